@@ -19,7 +19,7 @@ import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
 import { type ChallengeOmission, findingsUnder, type PlacementFindings } from "./challenge/risks.js";
 import type { TriedPolicy } from "./choice/loss-trials.js";
-import type { PolicyNeed } from "./choice/policy-needs.js";
+import type { PolicyNeed } from "./choice/policies/policy-needs.js";
 import { recoveryTable, worstTable } from "./judgement/recovery-table.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */

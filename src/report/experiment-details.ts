@@ -1,6 +1,6 @@
 /** The results of the experiments that have variants, with their answers. Their reports are made from these. */
 
-import type { LayoutsView } from "../assessment/choice/layouts-view.js";
+import type { LayoutsView } from "../assessment/choice/layouts/layouts-view.js";
 import type { VariantVerdict } from "../experiments/execution/kind.js";
 import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js";
 import type { RunRow } from "../experiments/results/study-runs.js";

@@ -1,6 +1,10 @@
 /** Describes where a layout has its clusters, its nodes, its etcd members and the copies of its data. */
 
-import type { LayoutSketch, SketchCentre, SketchCluster } from "../assessment/choice/layouts-view.js";
+import type {
+  LayoutSketch,
+  SketchCentre,
+  SketchCluster,
+} from "../assessment/choice/layouts/layout-sketch.js";
 import { durationText } from "../base/units/duration-text.js";
 import { countText, nameText } from "../base/words.js";
 import {

@@ -1,8 +1,11 @@
 /** Puts the table of a comparison into words, for the terminal and the page: a row for each policy or variant. */
 
-import { POLICIES_FILE } from "../assessment/choice/policies-csv.js";
-import type { PolicyChoice, PolicyFault } from "../assessment/choice/policy-choice.js";
-import { isOfPlannedClusters, type PolicyRow, STANDARD_METRICS } from "../assessment/choice/policy-table.js";
+import type { PolicyChoice, PolicyFault } from "../assessment/choice/policies/policy-choice.js";
+import {
+  isOfPlannedClusters,
+  type PolicyRow,
+  STANDARD_METRICS,
+} from "../assessment/choice/policies/policy-table.js";
 import { wholeRunMetric } from "../base/metrics/before-failure.js";
 import { isJobMetric } from "../base/metrics/job-metrics.js";
 import type { RankedRow, Ranking } from "../base/metrics/ranking.js";
@@ -11,6 +14,7 @@ import { counted } from "../base/text-table.js";
 import { listText } from "../base/words.js";
 import { PENDING_METRIC } from "../experiments/statistics/placed-work.js";
 import { lossesText } from "./plan/words.js";
+import { POLICIES_FILE } from "./policies-csv.js";
 import { rtoCell } from "./recovery-text.js";
 import { EXACT_SENTENCES, showsDifference, tieSentences } from "./summary/ranking-text.js";
 import { closeAmountText, metricTitle, runValueText, waitText } from "./summary/spread.js";

@@ -127,7 +127,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     ]),
   ),
   report: [...MODEL, "scenario", ...ANALYSES],
-  "report/ui": [WORKLOAD_KINDS, "base", "report", "assessment/choice/layouts-view.ts"],
+  "report/ui": [WORKLOAD_KINDS, "base", "report", "assessment/choice/layouts/layout-sketch.ts"],
   "app/experiments": [...MODEL, "scenario", ...ANALYSES, "report"],
   "app/web": LIBRARY,
   "app/cli": LIBRARY,
@@ -154,7 +154,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "scenario/applications/settings/table.ts",
     "assessment/simplifications/store-settings.ts",
     "cluster/results/skew.ts",
-    "assessment/choice/planned-results.ts",
+    "assessment/choice/policies/planned-results.ts",
     "outages/loss-screening.ts",
     "outages/selected-machines.ts",
     "experiments/statistics/statistics.ts",
@@ -405,7 +405,7 @@ describe("the checks themselves", () => {
 function judgingIn({ path, text, code }: SourceFile): string[] {
   const labels = /(?<![=!]== |case |count\(|"fails" : )"(?:pass|warn|fail)"/g;
   const calls =
-    /(?<![.\w])(?:judge|reasonsFor|withReasons|combined|evaluateObjectives|recoveryTable|choose)\(/g;
+    /(?<![.\w])(?:judge|reasonsFor|withReasons|combined|evaluateObjectives|recoveryTable|choose|chooseByCriteria)\(/g;
   return [...(text.match(labels) ?? []), ...(code.match(calls) ?? [])].map((found) => `${path}: ${found}`);
 }
 

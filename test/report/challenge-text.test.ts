@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { PolicyNeed } from "../../src/assessment/choice/policy-needs.js";
+import type { PolicyNeed } from "../../src/assessment/choice/policies/policy-needs.js";
 import { needCaveats, needClause, weaknessSentence } from "../../src/report/summary/challenge-text.js";
 import { type Partly, partly, SERVICE } from "../hand-made.js";
 

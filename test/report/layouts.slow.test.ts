@@ -1,7 +1,7 @@
 /** Tests how layouts are ranked and described, on hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { rankLayouts } from "../../src/assessment/choice/layout-ranking.js";
-import type { LayoutView } from "../../src/assessment/choice/layouts-view.js";
+import { rankLayouts } from "../../src/assessment/choice/layouts/layout-ranking.js";
+import type { LayoutView } from "../../src/assessment/choice/layouts/layouts-view.js";
 import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.js";
 import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";

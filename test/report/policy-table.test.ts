@@ -1,10 +1,10 @@
 /** Tests the table of a comparison of policies and its first screen, on hand-made runs. */
 import { describe, expect, it } from "vitest";
-import { policiesCsv } from "../../src/assessment/choice/policies-csv.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { withRepairWaits } from "../../src/base/metrics/repair-waits.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
 import { SECOND } from "../../src/base/units/time.js";
+import { policiesCsv } from "../../src/report/policies-csv.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { differenceText } from "../../src/report/terminal/estimates.js";
 import { failureRow, spansEndingAt, WEB } from "../hand-made.js";

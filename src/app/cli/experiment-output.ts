@@ -1,6 +1,6 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
 
-import { rankLayouts } from "../../assessment/choice/layout-ranking.js";
+import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";

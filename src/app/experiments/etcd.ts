@@ -3,6 +3,7 @@
  * are no scheduling policies to compare.
  */
 
+import { etcdChoice } from "../../assessment/choice/variants/variant-choice.js";
 import { withReasons } from "../../assessment/judgement/judge.js";
 import { judgeVerdicts } from "../../assessment/judgement/judge-scenario.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
@@ -23,12 +24,7 @@ import {
 import type { EtcdExperimentResult, EtcdJob } from "../../experiments/results/etcd-result.js";
 import { ETCD_TABLES, writeEtcdResult } from "../../experiments/results/etcd-tables.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import {
-  etcdChoice,
-  etcdRankings,
-  etcdRival,
-  unmeasuredWarnings,
-} from "../../experiments/results/rankings.js";
+import { etcdRankings, etcdRival, unmeasuredWarnings } from "../../experiments/results/rankings.js";
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";

@@ -4,7 +4,7 @@
  */
 
 import { isChosen } from "../../assessment/challenge/risks.js";
-import type { LayoutsView } from "../../assessment/choice/layouts-view.js";
+import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";

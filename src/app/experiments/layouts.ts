@@ -13,11 +13,13 @@ import {
   openMisses,
   reportedFindings,
 } from "../../assessment/challenge/risks.js";
-import { asCandidate, joined } from "../../assessment/choice/candidates.js";
+import { asCandidate, joinedEvidence } from "../../assessment/choice/candidates.js";
 import { choose, chooseFrom } from "../../assessment/choice/choose.js";
-import { judgeLayouts } from "../../assessment/choice/layout-judgement.js";
-import { isRanked, rankLayouts, withWorstLosses } from "../../assessment/choice/layout-ranking.js";
-import type { LayoutSketch, LayoutsView, LayoutView } from "../../assessment/choice/layouts-view.js";
+import { assessLayout, contendingLayouts } from "../../assessment/choice/layouts/assess-layouts.js";
+import { judgeLayouts } from "../../assessment/choice/layouts/layout-judgement.js";
+import { isRanked, rankLayouts, withWorstLosses } from "../../assessment/choice/layouts/layout-ranking.js";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
+import type { LayoutsView, LayoutView } from "../../assessment/choice/layouts/layouts-view.js";
 import { statusOf, withReasons } from "../../assessment/judgement/judge.js";
 import {
   DOUBTFUL_CHOICE,
@@ -69,7 +71,6 @@ import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
-import { assessLayout, contendingLayouts } from "./layout-challenges.js";
 import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
 import { PENDING, PendingParts } from "./pending.js";
 import { reportFile } from "./report-page.js";
@@ -128,7 +129,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     const hasError = outcomes.some(({ status }) => status === "failed");
     const ranking = rankLayouts(view);
     // The risks of the best layout come first.
-    const evidence = joined(
+    const evidence = joinedEvidence(
       ranking.ranked.flatMap(({ name }) => {
         const own = assessed.get(name);
         return own ? asCandidate(own, name, name) : [];

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type AssessOptions, assess } from "../../assessment/assess.js";
 import { Assessment } from "../../assessment/assessment.js";
 import type { WitnessFile } from "../../assessment/challenge/risks.js";
-import type { PolicyNeed } from "../../assessment/choice/policy-needs.js";
+import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
 import { planLabelOf } from "../../assessment/label.js";
 import { compactRun } from "../../assessment/own-runs.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";

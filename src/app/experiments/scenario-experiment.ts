@@ -6,9 +6,12 @@
 import { needsAssessment } from "../../assessment/challenge/challenge.js";
 import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import { isWitness } from "../../assessment/challenge/witness-scenario.js";
-import { assessPolicies, lossesToTry, tryContenders } from "../../assessment/choice/assess-policies.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
-import { NEEDS_FILE } from "../../assessment/choice/policy-needs.js";
+import {
+  assessPolicies,
+  lossesToTry,
+  tryContenders,
+} from "../../assessment/choice/policies/assess-policies.js";
 import type { Purpose } from "../../assessment/depth.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
 import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
@@ -36,6 +39,7 @@ import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
+import { NEEDS_FILE } from "../../report/needs-csv.js";
 import { sourcedInputsOf } from "../../report/print/inputs.js";
 import { leadSoFar } from "../../report/summary/choice-text.js";
 import { summaryOf } from "../../report/summary/summary.js";

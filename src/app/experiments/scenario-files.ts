@@ -1,9 +1,6 @@
 /** Writes the results of a scenario: the tables of its runs, and those of its outages and remedies. */
 
-import { LOSSES_FILE, lossesCsv } from "../../assessment/choice/loss-trials.js";
-import { POLICIES_FILE, policiesCsv } from "../../assessment/choice/policies-csv.js";
-import { NEEDS_FILE, needsCsv } from "../../assessment/choice/policy-needs.js";
-import type { PolicyTable } from "../../assessment/choice/policy-table.js";
+import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import { MARGINS_FILE, marginsCsv } from "../../assessment/margins/margins-csv.js";
 import type { Margins } from "../../assessment/margins/types.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
@@ -23,6 +20,9 @@ import type { RecoveryTable } from "../../outages/types.js";
 import { IMPROVEMENTS_FILE, improvementsCsv } from "../../remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
+import { LOSSES_FILE, lossesCsv } from "../../report/losses-csv.js";
+import { NEEDS_FILE, needsCsv } from "../../report/needs-csv.js";
+import { POLICIES_FILE, policiesCsv } from "../../report/policies-csv.js";
 import { explainStates } from "../../report/states.js";
 
 export interface WriteOptions extends Omit<RunFilesOptions, "analyses" | "ranked"> {

@@ -1,15 +1,15 @@
 /** Applies `--each-failure` to a study. Each variant gets the standard failures of its own topology. */
+
 import { present } from "../../base/assert.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
+import { withAppliedObjectives } from "../../experiments/input/open-study.js";
 import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import { Problems } from "../../kube/read/problems.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { resolveObjectives } from "../../scenario/compile/objective-failures.js";
 import type { Objective } from "../../scenario/objectives.js";
-import { withDerivedScenario } from "../../scenario/scenario.js";
 
 /** What the flag changes in a variant. The rest is compiled again when it is needed, because a model can be large. */
 interface Changes extends Pick<ScenarioModel, "replications" | "wantedReplications" | "assumptions"> {
@@ -73,16 +73,4 @@ function ownObjectives(opened: OpenedStudy, variant: number): Objective[] {
   const place = { document: opened.study.document, at: ["spec"] };
   const { parsed } = withAppliedObjectives(opened, variant);
   return resolveObjectives(parsed, opened.compiledVariant(variant).model, place, new Problems());
-}
-
-/** If the study has objectives, they replace those of its scenario. */
-export function withAppliedObjectives(
-  { study, plan, openedVariant }: OpenedStudy,
-  variant: number,
-): OpenedScenario {
-  const opened = openedVariant(variant);
-  if (plan.objectives === undefined) return opened;
-  const { spec, ...head } = opened.parsed.scenario;
-  const scenario = { ...head, spec: { ...spec, objectives: study.written.spec.objectives } };
-  return { ...opened, parsed: withDerivedScenario(opened.parsed, scenario) };
 }

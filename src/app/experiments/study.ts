@@ -4,7 +4,25 @@
  */
 
 import { type ChallengeOmission, reportedFindings } from "../../assessment/challenge/risks.js";
-import { LOSSES_FILE, lossesCsv } from "../../assessment/choice/loss-trials.js";
+import {
+  assessVariants,
+  type ChallengedVariant,
+  joinedVariants,
+  variantsOfShard,
+} from "../../assessment/choice/variants/assess-variants.js";
+import type { ExtendStudy } from "../../assessment/choice/variants/confirm-winner.js";
+import { findSafeWinner, type TunedStudy } from "../../assessment/choice/variants/safe-winner.js";
+import {
+  hasRequirements,
+  type JudgedHead,
+  outcomeJsonOf,
+  variantRequirements,
+} from "../../assessment/choice/variants/study-judgement.js";
+import {
+  isChallengeDeclined,
+  summariseStudy,
+  type UnchallengedVariant,
+} from "../../assessment/choice/variants/summarise-study.js";
 import { combined, withReasons } from "../../assessment/judgement/judge.js";
 import { inputReasons, interruptionReasons } from "../../assessment/judgement/judge-scenario.js";
 import { commandLine } from "../../base/command-line.js";
@@ -58,25 +76,15 @@ import { isOf } from "../../experiments/statistics/study-summary.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
+import { LOSSES_FILE, lossesCsv } from "../../report/losses-csv.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withLabel } from "../../report/summary/omissions.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
-import type { ExtendStudy } from "./confirm-winner.js";
 import { PENDING, PendingParts } from "./pending.js";
 import { reportFile } from "./report-page.js";
-import { findSafeWinner, type TunedStudy } from "./safe-winner.js";
-import {
-  assessVariants,
-  type ChallengedVariant,
-  challengeFiles,
-  joinedVariants,
-  partOf,
-  readChallenges,
-} from "./study-challenges.js";
+import { challengeFiles, readChallenges } from "./study-challenge-file.js";
 import { withStandardFailures } from "./study-failures.js";
-import { hasRequirements, type JudgedHead, outcomeJsonOf, variantRequirements } from "./study-judgement.js";
-import { isChallengeDeclined, summariseStudy, type UnchallengedVariant } from "./summarise-study.js";
 import { witnessFiles } from "./witness-files.js";
 
 interface Setup extends TunedStudy {
@@ -95,17 +103,8 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   evaluate(setup, outcomes, experimentHead) {
     const ended = outcomes.filter((run) => run.status !== "skipped");
     const head = rankedHead(experimentHead as StudyHead, ended);
-    const {
-      summary,
-      runs,
-      verdicts,
-      worstRtos = [],
-      judgements,
-      choice,
-      warnings,
-      challenged,
-      unchallenged,
-    } = summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
+    const { summary, runs, verdicts, worstRtos, judgements, choice, warnings, challenged, unchallenged } =
+      summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
     const evidence = joinedVariants(head, challenged, choice.chosen);
     const omission = omissionOf(head, setup, unchallenged) ?? evidence?.omission;
     // With `--each-failure`, each variant that lacks its challenge has a doubt of its own.
@@ -295,7 +294,7 @@ export async function openStudyExperiment(
     ...((isAssessed || plan.tunedAxes) && {
       followUp: async (outcomes, runner, shard) => {
         const ended = outcomes.filter((run) => run.status !== "skipped");
-        const wanted = shard ? partOf(head, shard) : summariseStudy(head, ended).unchallenged;
+        const wanted = shard ? variantsOfShard(head, shard) : summariseStudy(head, ended).unchallenged;
         const pending = [
           ...(isAssessed && wanted.length > 0 ? [PENDING.placements] : []),
           ...(plan.tunedAxes && !shard ? [PENDING.winner] : []),

@@ -29,7 +29,7 @@ export function joinedFindings(all: readonly PlacementFindings[]): PlacementFind
 }
 
 /** Returns undefined if there is none. */
-export function joined<Part extends Omit<CandidateEvidence, "chosenRuns">>(
+export function joinedEvidence<Part extends Omit<CandidateEvidence, "chosenRuns">>(
   all: readonly Part[],
 ): Omit<CandidateEvidence, "chosenRuns"> | undefined {
   if (all.length === 0) return undefined;

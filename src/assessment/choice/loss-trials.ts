@@ -1,7 +1,6 @@
 /** What happens to a policy if another centre or node fails than the scenario's (assessment/challenge/other-losses.ts). */
 import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { derived, type Table } from "../../experiments/results/columns.js";
 import {
   HARM_RESOLUTIONS,
   type Harm,
@@ -10,7 +9,6 @@ import {
   type WorseHarm,
   worstValue,
 } from "../../experiments/statistics/worse-harm.js";
-import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../outages/recovery-csv.js";
 import type { Survival } from "../../outages/survivals.js";
 import type { FailureOutcome } from "../../outages/types.js";
 
@@ -144,26 +142,4 @@ function harmsIn(outcomes: readonly FailureOutcome[], isSampled = false): Harm[]
       ),
     ];
   });
-}
-
-export const LOSSES_FILE = "losses.csv";
-
-const LOSS_COLUMNS = RECOVERY_COLUMNS.flatMap((name): readonly string[] =>
-  name === "atRisk" ? [name, "placement", "failingShare"] : [name],
-);
-
-export function lossesCsv(tried: readonly TriedPolicy[] = []): Table[] {
-  const rowsOf = (policy: string, placement: string, failures: readonly FailureOutcome[]) => {
-    const failing = failures.flatMap((one) => one.rows.map((row) => derived(row.failing)));
-    return recoveryCsvRows({ policy, failures }).map((cells, row) =>
-      cells.toSpliced(LOSS_COLUMNS.indexOf("placement"), 0, placement, failing[row] ?? null),
-    );
-  };
-  const rows = tried.flatMap(({ policy, trials }) =>
-    trials.flatMap(({ others, searched }) => [
-      ...rowsOf(policy, "own", others),
-      ...rowsOf(policy, "worst", searched),
-    ]),
-  );
-  return rows.length === 0 ? [] : [{ file: LOSSES_FILE, header: LOSS_COLUMNS, rows }];
 }

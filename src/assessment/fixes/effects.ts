@@ -13,7 +13,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
-import { type Criterion, choose } from "../../experiments/statistics/choice.js";
+import { type Criterion, chooseByCriteria } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import type { Effect, Improvement, Level, Measure } from "../../remedies/improvements/types.js";
@@ -155,7 +155,7 @@ export function bestFirst<State extends { readonly improvement: Improvement }>(
   });
   const netGain = ({ better, worse }: Improvement, measure: Measure): number =>
     [...better, ...worse].reduce((sum, one) => sum + (one.measure === measure ? gainOf(one) : 0), 0);
-  return choose(
+  return chooseByCriteria(
     states,
     [by("objectives", ({ missed }) => missed)],
     [

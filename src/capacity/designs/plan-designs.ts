@@ -9,7 +9,7 @@ import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import { choose } from "../../experiments/statistics/choice.js";
+import { chooseByCriteria } from "../../experiments/statistics/choice.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
@@ -342,7 +342,7 @@ async function nearestOf(
     ({ design }) => Number(design.addsNodes),
     ({ price }) => price,
   ];
-  const [nearest] = choose(
+  const [nearest] = chooseByCriteria(
     failed,
     [],
     costs.map((cost) => ({ merit: "objectives", cost })),

@@ -17,6 +17,7 @@ import { compileObjectives } from "../../scenario/objectives.js";
 import { pathBeside } from "../../scenario/paths.js";
 import { clairvoyantAmong, lenientAmong } from "../../scenario/plugin-points.js";
 import { questionOf } from "../../scenario/question.js";
+import { withDerivedScenario } from "../../scenario/scenario.js";
 import { type ExportedPolicy, exportedPolicy } from "../../scenario/scheduler-export.js";
 import { STUDY_FILE_DEFAULTS } from "../../scenario/schema/study.js";
 import { addProblem } from "../../scenario/shape.js";
@@ -365,4 +366,16 @@ export function unknownName(
   const message = `expected a name that occurs in the results: ${listSimilarNames(name, [...new Set(known)])}`;
   addProblem(place, [], { message, value: name, suggestion }, problems);
   return new BadInput(problems.list().map(formatProblem));
+}
+
+/** If the study has objectives, they replace those of its scenario. */
+export function withAppliedObjectives(
+  { study, plan, openedVariant }: OpenedStudy,
+  variant: number,
+): OpenedScenario {
+  const opened = openedVariant(variant);
+  if (plan.objectives === undefined) return opened;
+  const { spec, ...head } = opened.parsed.scenario;
+  const scenario = { ...head, spec: { ...spec, objectives: study.written.spec.objectives } };
+  return { ...opened, parsed: withDerivedScenario(opened.parsed, scenario) };
 }

@@ -8,20 +8,9 @@ import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
 import { isOneCluster, parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
-import type { VariantVerdict } from "../execution/kind.js";
 import { labelsOf, type StudyPlan, valueIndicesOf } from "../execution/study-plan.js";
-import type { Verdict } from "../runner/objectives.js";
-import { type Choice, type Criterion, choose, meetingObjectives } from "../statistics/choice.js";
 import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../statistics/clearly-better.js";
 import {
-  PENDING_METRIC,
-  type PendingRisk,
-  pendingRisk,
-  placingAsMuch,
-  workingAsMuch,
-} from "../statistics/placed-work.js";
-import {
-  bestMean,
   type Candidate,
   type Contest,
   hasExactValue,
@@ -29,11 +18,9 @@ import {
   rankAll,
   worstCandidate,
 } from "../statistics/ranking.js";
-import type { SlowerRecovery } from "../statistics/slower-recovery.js";
 import { isOf, type StudySummary, type VariantRow } from "../statistics/study-summary.js";
 import type { SummaryRow } from "../statistics/summary.js";
 import type { EtcdExperimentResult } from "./etcd-result.js";
-import type { LessSafe } from "./tuning.js";
 
 /**
  * Ranks a scenario's policies by each declared metric, the primary one first. If none of them was measured, a
@@ -234,62 +221,8 @@ export function studyRankings(plan: StudyPlan, summary: StudySummary): Ranking[]
   return [...rankAll(primary), ...rankAll(also.flat())];
 }
 
-/** Chooses by the primary metric. If the variants can differ in their nodes and their load, only Pending pods compare. */
-export function studyChoice(
-  plan: StudyPlan,
-  summary: StudySummary,
-  verdictsOf: (row: VariantRow) => readonly Verdict[],
-  fails: (name: string) => boolean = () => false,
-  lessSafe: readonly LessSafe[] = [],
-): VariantChoice {
-  const nameOf = variantNamer(plan);
-  const rows = summary.rows.map((row) => ({ ...row, policy: nameOf(row) }));
-  const hasSameLoad = plan.axes.every((_, axis) => plan.tunedAxes?.includes(axis));
-  const verdicts = new Map(
-    summary.rows.filter((row) => isOf(plan.primary, row)).map((row) => [nameOf(row), verdictsOf(row)]),
-  );
-  const unsafe = new Set(lessSafe.map(({ name }) => name));
-  const choice = variantChoice(
-    studyContests(plan, summary)[0]?.[0],
-    [
-      placingAsMuch(rows.filter(({ metric }) => metric === PENDING_METRIC)),
-      workingAsMuch(hasSameLoad ? rows : [], plan.primary.metric),
-      ...meetingObjectives((name: string) => verdicts.get(name) ?? []),
-      { merit: "objectives", cost: (name) => Number(fails(name)) },
-    ],
-    [{ merit: "safety", cost: (name) => Number(unsafe.has(name)) }],
-  );
-  const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
-  const clairvoyant = plan.clairvoyantPolicies?.find((policy) => policy === best?.policy);
-  return { ...choice, risk: pendingRisk(rows, choice.chosen.slice(0, 1)), clairvoyant, lessSafe };
-}
-
-type VariantMerit = "placement" | "work" | "objectives" | "safety" | "primary";
-export interface VariantChoice extends Choice<string, VariantMerit> {
-  readonly risk?: PendingRisk | undefined;
-  /** Set if a chosen variant recovers clearly later than the first. */
-  readonly slower?: SlowerRecovery | undefined;
-  /** In a study that tunes the scheduler. */
-  readonly lessSafe?: readonly LessSafe[];
-  /** The policy of the best variant, if it plans with the actual run times. */
-  readonly clairvoyant?: string | undefined;
-}
-
-function variantChoice(
-  primary: Contest | undefined,
-  requirements: readonly Criterion<string, VariantMerit>[],
-  preferences: readonly Criterion<string, VariantMerit>[] = [],
-): VariantChoice {
-  const names = primary?.candidates.map(({ name }) => name) ?? [];
-  return choose(
-    names,
-    requirements,
-    primary ? [...preferences, bestMean("primary", primary, names.length - 1)] : [],
-  );
-}
-
 /** Has one entry for each metric, which is empty if no run has it. */
-function studyContests(plan: StudyPlan, { rows }: StudySummary): Contest[][] {
+export function studyContests(plan: StudyPlan, { rows }: StudySummary): Contest[][] {
   const nameOf = variantNamer(plan);
   return [plan.primary, ...plan.also].map((name): Contest[] => {
     const metric = METRICS.Scenario.find(name.metric);
@@ -341,18 +274,8 @@ export function etcdRankings(result: EtcdExperimentResult): Ranking[] {
   return primary === undefined ? [] : [...rankAll([primary]), ...rankAll(also)];
 }
 
-/** With `rankBy`, a value must meet the objectives in all of its variants. */
-export function etcdChoice(result: EtcdExperimentResult, verdicts: readonly VariantVerdict[]): VariantChoice {
-  const { study } = result;
-  const rankedAs = new Map(study.cells.map(({ name }, variant) => [name, etcdRankedName(study, variant)]));
-  const own = groupedBy(verdicts, ({ variant = "" }) => rankedAs.get(variant));
-  return variantChoice(
-    etcdContests(result)[0],
-    meetingObjectives((name: string) => own.get(name) ?? []),
-  );
-}
-
-function etcdContests({ study, summary }: EtcdExperimentResult): Contest[] {
+/** The primary metric comes first. */
+export function etcdContests({ study, summary }: EtcdExperimentResult): Contest[] {
   const names = study.cells.map(({ name }) => name);
   const contestsOf = (metrics: readonly MetricRef[]): Contest[] =>
     metrics.flatMap((name) => contestOf(METRICS.EtcdStudy, name, names, summary));

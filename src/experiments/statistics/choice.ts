@@ -27,7 +27,7 @@ export interface Choice<Candidate, Merit> {
   readonly steps: readonly { readonly merit: Merit; readonly removed: readonly Candidate[] }[];
 }
 
-export function choose<Candidate, Merit>(
+export function chooseByCriteria<Candidate, Merit>(
   candidates: readonly Candidate[],
   requirements: readonly Criterion<Candidate, Merit>[],
   preferences: readonly Criterion<Candidate, Merit>[],

@@ -1,6 +1,6 @@
 /** The data of the report of `seatrial plan --layouts`, which uses the page of a plan. */
 
-import type { LayoutSketch } from "../../assessment/choice/layouts-view.js";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { VERSION } from "../../base/version.js";
 import { capitalised, listText, nameText } from "../../base/words.js";

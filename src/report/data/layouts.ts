@@ -1,6 +1,6 @@
 /** The data of the report that compares layouts. */
 
-import { missedIn } from "../../assessment/choice/layout-judgement.js";
+import { missedIn } from "../../assessment/choice/layouts/layout-judgement.js";
 import {
   carriedFraction,
   cellOf,
@@ -10,15 +10,16 @@ import {
   lossesOf,
   outcomeOf,
   shortfallOf,
-} from "../../assessment/choice/layout-outcomes.js";
+} from "../../assessment/choice/layouts/layout-outcomes.js";
 import {
   failuresByInterest,
   isRecommended,
   type LayoutRanking,
   type RatedLayout,
   rankLayouts,
-} from "../../assessment/choice/layout-ranking.js";
-import type { LayoutCell, LayoutSketch, LayoutView } from "../../assessment/choice/layouts-view.js";
+} from "../../assessment/choice/layouts/layout-ranking.js";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
+import type { LayoutCell, LayoutView } from "../../assessment/choice/layouts/layouts-view.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";

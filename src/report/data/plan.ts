@@ -1,6 +1,6 @@
 /** The data of the report of `seatrial plan`. */
 
-import type { LayoutSketch } from "../../assessment/choice/layouts-view.js";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { planAnswer } from "../plan/answer.js";
 import { inputNotes } from "../plan/inputs.js";

@@ -1,6 +1,6 @@
 /** The matrix of the mean wait of each user under each policy. */
 
-import { userWaits } from "../../assessment/choice/user-waits.js";
+import { userWaits } from "../../assessment/choice/policies/user-waits.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { waitText } from "../summary/spread.js";
 import type { AnyChart } from "./chart-types.js";

@@ -1,6 +1,6 @@
 /** Says what has to change to get from today's design to another. */
 
-import type { LayoutSketch } from "../../assessment/choice/layouts-view.js";
+import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { sortTexts } from "../../base/units/lists.js";
 import { countText, listText, nameText } from "../../base/words.js";

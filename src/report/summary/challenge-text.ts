@@ -1,8 +1,8 @@
 /** Says how a policy fares under other losses, and how many nodes it needs to survive them. */
 
 import type { PolicyWeakness } from "../../assessment/choice/loss-trials.js";
-import type { PolicyChoice } from "../../assessment/choice/policy-choice.js";
-import type { PolicyNeed } from "../../assessment/choice/policy-needs.js";
+import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
+import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";

@@ -1,13 +1,13 @@
 /** Puts the choice of a policy into words: which one to choose, its gain and its price, and which to avoid. */
 
-import type { FaultRuns } from "../../assessment/choice/fault-runs.js";
+import type { FaultRuns } from "../../assessment/choice/policies/fault-runs.js";
 import {
   MEAN_WAIT,
   type PolicyChoice,
   type PolicyFault,
   type PolicyFigures,
   recoverySeconds,
-} from "../../assessment/choice/policy-choice.js";
+} from "../../assessment/choice/policies/policy-choice.js";
 import {
   figuresOf,
   type Gain,
@@ -16,8 +16,8 @@ import {
   lastFault,
   rowsOf,
   slowerThanRival,
-} from "../../assessment/choice/policy-reliability.js";
-import type { PolicyTable } from "../../assessment/choice/policy-table.js";
+} from "../../assessment/choice/policies/policy-reliability.js";
+import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import { fails } from "../../assessment/judgement/judge.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";

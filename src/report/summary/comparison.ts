@@ -1,9 +1,9 @@
 /** Puts a comparison of scheduling policies into sentences. */
 
-import { challengedChoice } from "../../assessment/choice/policy-challenge.js";
-import type { PolicyChoice } from "../../assessment/choice/policy-choice.js";
-import { idleLeader, rowsOf } from "../../assessment/choice/policy-reliability.js";
-import { type PolicyTable, policyTableOf } from "../../assessment/choice/policy-table.js";
+import { challengedChoice } from "../../assessment/choice/policies/policy-challenge.js";
+import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
+import { idleLeader, rowsOf } from "../../assessment/choice/policies/policy-reliability.js";
+import { type PolicyTable, policyTableOf } from "../../assessment/choice/policies/policy-table.js";
 import { isJobFailure } from "../../assessment/judgement/run-conditions.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { Ranking } from "../../base/metrics/ranking.js";

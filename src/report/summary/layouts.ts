@@ -5,7 +5,7 @@ import {
   isUndecidedIn,
   judgeLayouts,
   missedIn,
-} from "../../assessment/choice/layout-judgement.js";
+} from "../../assessment/choice/layouts/layout-judgement.js";
 import {
   hasClusters,
   isReplicatedDifferently,
@@ -14,16 +14,16 @@ import {
   outcomeOf,
   SHORTFALLS,
   shortfallOf,
-} from "../../assessment/choice/layout-outcomes.js";
+} from "../../assessment/choice/layouts/layout-outcomes.js";
 import {
   AVOIDED_MAX,
   decidingCell,
   fastestWriters,
   isRecommended,
+  type LayoutMerit,
   type LayoutRanking,
-  type Merit,
   type RatedLayout,
-} from "../../assessment/choice/layout-ranking.js";
+} from "../../assessment/choice/layouts/layout-ranking.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { listText } from "../../base/words.js";
@@ -150,7 +150,7 @@ function choiceSentence(ranking: LayoutRanking): string {
       : `No layout is shown to recover by itself from ${shared.length === 1 ? shared[0] : `any of the ${failures}`}.`;
   const merits = steps.map(({ merit }) => merit);
   const price = priceText(best);
-  const advantages: Partial<Record<Merit, string>> = {
+  const advantages: Partial<Record<LayoutMerit, string>> = {
     capacity: "the most capacity left",
     availability: `the best expected availability, ${best.year && availabilityText(best.year)}`,
     data: "the least data loss",

@@ -1,6 +1,6 @@
 /** Orders the sentences of a scenario's verdict: whether the objectives are met, why it has its label, and the rest. */
 
-import { isOfPlannedClusters } from "../../assessment/choice/policy-table.js";
+import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
 import { type Judgement, statusOf, type VerdictStatus } from "../../assessment/judgement/judge.js";
 import { requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";

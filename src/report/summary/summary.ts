@@ -1,8 +1,8 @@
 /** Builds the {@link Summary} of a scenario's results. */
 
 import { isChosen, reportedFindings } from "../../assessment/challenge/risks.js";
-import { plannedComparison } from "../../assessment/choice/planned-results.js";
-import { isChoiceDoubtful } from "../../assessment/choice/policy-reliability.js";
+import { plannedComparison } from "../../assessment/choice/policies/planned-results.js";
+import { isChoiceUnreliable } from "../../assessment/choice/policies/policy-reliability.js";
 import { fails, isMissed, REQUEST_METRICS } from "../../assessment/judgement/judge.js";
 import { judgeResults } from "../../assessment/judgement/judge-scenario.js";
 import { worstTable } from "../../assessment/judgement/recovery-table.js";
@@ -65,7 +65,11 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const { choice, policyTable } = answer;
-  const judgement = judgeResults(input, choice && isChoiceDoubtful(choice, planned ?? input), choice?.chosen);
+  const judgement = judgeResults(
+    input,
+    choice && isChoiceUnreliable(choice, planned ?? input),
+    choice?.chosen,
+  );
   const chosen = policies.filter(({ results: { policy } }) => choice?.chosen.includes(policy) ?? true);
   const { quoted, topic, ...verdict } = scenarioVerdict(
     judgement,

@@ -4,8 +4,8 @@
  */
 
 import type { ReportedFindings, WitnessFile } from "../../assessment/challenge/risks.js";
-import type { PolicyChoice } from "../../assessment/choice/policy-choice.js";
-import type { PolicyTable } from "../../assessment/choice/policy-table.js";
+import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
+import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import type { Judgement, VerdictStatus } from "../../assessment/judgement/judge.js";
 import type { Margins } from "../../assessment/margins/types.js";
 import type { Assumption } from "../../base/assumption.js";

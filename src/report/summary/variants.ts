@@ -1,14 +1,14 @@
 /** The answers of the experiments that compare variants: a Study, an EtcdStudy and a comparison of layouts. */
 
-import { isMissedIn } from "../../assessment/choice/layout-judgement.js";
-import { rankLayouts } from "../../assessment/choice/layout-ranking.js";
-import type { LayoutsView } from "../../assessment/choice/layouts-view.js";
-import { judgeChoice, withoutTie } from "../../assessment/choice/variant-reliability.js";
+import { isMissedIn } from "../../assessment/choice/layouts/layout-judgement.js";
+import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
+import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
+import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.js";
+import { judgeChoice, withoutTie } from "../../assessment/choice/variants/variant-reliability.js";
 import { fails, type Judgement, statusOf } from "../../assessment/judgement/judge.js";
 import type { ReasonKind } from "../../assessment/judgement/reasons.js";
 import type { Ranking, Rival } from "../../base/metrics/ranking.js";
 import { listText } from "../../base/words.js";
-import type { VariantChoice } from "../../experiments/results/rankings.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { Tuning } from "../../experiments/results/tuning.js";
 import {

@@ -3,7 +3,7 @@
  * table, the reasons for a warning or a failure, and the files.
  */
 
-import { isOfPlannedClusters } from "../../assessment/choice/policy-table.js";
+import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
 import { withProgram } from "../../base/command-line.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";

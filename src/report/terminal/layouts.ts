@@ -1,6 +1,6 @@
 /** The terminal's matrix of layouts and failures. The best layouts and the failures that separate them come first. */
 
-import { missedIn } from "../../assessment/choice/layout-judgement.js";
+import { missedIn } from "../../assessment/choice/layouts/layout-judgement.js";
 import {
   carriedFraction,
   cellOf,
@@ -8,14 +8,14 @@ import {
   isReplicatedDifferently,
   lossesOf,
   outcomeOf,
-} from "../../assessment/choice/layout-outcomes.js";
+} from "../../assessment/choice/layouts/layout-outcomes.js";
 import {
   decidingFailures,
   failuresByInterest,
   type RatedLayout,
   rankLayouts,
-} from "../../assessment/choice/layout-ranking.js";
-import type { LayoutsView } from "../../assessment/choice/layouts-view.js";
+} from "../../assessment/choice/layouts/layout-ranking.js";
+import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";

@@ -1,6 +1,5 @@
 /** Everything that `run` and `compare` print about a result. */
 
-import { POLICIES_FILE } from "../../assessment/choice/policies-csv.js";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
@@ -9,6 +8,7 @@ import type { CompactResult } from "../../experiments/runner/experiment.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
+import { POLICIES_FILE } from "../policies-csv.js";
 import { measuredText } from "../recovery-text.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import type { Summary } from "../summary/types.js";

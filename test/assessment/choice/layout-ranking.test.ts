@@ -1,7 +1,7 @@
 /** Tests that a layout gains nothing by a value that its runs do not have. */
 import { expect, it } from "vitest";
-import { rankLayouts } from "../../../src/assessment/choice/layout-ranking.js";
-import type { LayoutView } from "../../../src/assessment/choice/layouts-view.js";
+import { rankLayouts } from "../../../src/assessment/choice/layouts/layout-ranking.js";
+import type { LayoutView } from "../../../src/assessment/choice/layouts/layouts-view.js";
 import { measurement } from "../../../src/base/metrics/metric-table.js";
 import type { MetricValue } from "../../../src/base/metrics/replication.js";
 import { inputOf, runOf } from "../../report/hand-made-runs.js";

@@ -1,12 +1,15 @@
 /** Tests when the choice of a policy or a variant gets a warning, and what is held against a layout. */
 import { describe, expect, it } from "vitest";
-import { shortfallOf } from "../../../src/assessment/choice/layout-outcomes.js";
-import type { PolicyChoice } from "../../../src/assessment/choice/policy-choice.js";
-import { isChoiceDoubtful, isConfirmed } from "../../../src/assessment/choice/policy-reliability.js";
-import { judgeChoice } from "../../../src/assessment/choice/variant-reliability.js";
+import { shortfallOf } from "../../../src/assessment/choice/layouts/layout-outcomes.js";
+import type { PolicyChoice } from "../../../src/assessment/choice/policies/policy-choice.js";
+import {
+  isChoiceUnreliable,
+  isConfirmed,
+} from "../../../src/assessment/choice/policies/policy-reliability.js";
+import type { VariantChoice } from "../../../src/assessment/choice/variants/variant-choice.js";
+import { judgeChoice } from "../../../src/assessment/choice/variants/variant-reliability.js";
 import type { ScenarioResults } from "../../../src/assessment/scenario-results.js";
 import type { RankedRow } from "../../../src/base/metrics/ranking.js";
-import type { VariantChoice } from "../../../src/experiments/results/rankings.js";
 import type { Tuning } from "../../../src/experiments/results/tuning.js";
 import type { FailureOutcome } from "../../../src/outages/types.js";
 import { type Partly, partly } from "../../hand-made.js";
@@ -53,7 +56,7 @@ describe("the choice of a policy", () => {
       figures: [],
       ...fields,
     });
-    expect(isChoiceDoubtful(choice, partly({ rankings: rankings(true), objectives: [], ...results }))).toBe(
+    expect(isChoiceUnreliable(choice, partly({ rankings: rankings(true), objectives: [], ...results }))).toBe(
       isDoubtful,
     );
   });

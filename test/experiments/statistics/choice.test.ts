@@ -1,12 +1,13 @@
 /** Tests the choice among candidates, what counts as clearly better, and what counts as doing less of the work. */
 import { describe, expect, it } from "vitest";
+import { studyChoice } from "../../../src/assessment/choice/variants/variant-choice.js";
 import { judgeVerdicts } from "../../../src/assessment/judgement/judge-scenario.js";
 import { measurement } from "../../../src/base/metrics/metric-table.js";
 import type { MetricValue } from "../../../src/base/metrics/replication.js";
 import { RandomStreams } from "../../../src/engine/random.js";
-import { policyRankings, studyChoice, studyRankings } from "../../../src/experiments/results/rankings.js";
+import { policyRankings, studyRankings } from "../../../src/experiments/results/rankings.js";
 import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
-import { choose, measured, meetingObjectives } from "../../../src/experiments/statistics/choice.js";
+import { chooseByCriteria, measured, meetingObjectives } from "../../../src/experiments/statistics/choice.js";
 import { isClearlyLower } from "../../../src/experiments/statistics/clearly-better.js";
 import { placingAsMuch } from "../../../src/experiments/statistics/placed-work.js";
 import { StudySummariser } from "../../../src/experiments/statistics/study-summary.js";
@@ -22,7 +23,7 @@ describe("the choice among candidates", () => {
       return [{ objective, value, met: value !== null && value <= 60 }];
     };
     const cost = measured("cost", (name: string) => candidates[name]?.[1] ?? 0);
-    return choose<string, string>(Object.keys(candidates), meetingObjectives(verdictsOf), [cost]);
+    return chooseByCriteria<string, string>(Object.keys(candidates), meetingObjectives(verdictsOf), [cost]);
   }
 
   it("prefers one that meets the objectives to any that does not, and names the ties", () => {

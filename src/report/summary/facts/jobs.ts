@@ -1,6 +1,6 @@
 /** How many Jobs completed. A Job that failed is a condition. */
 
-import { userWaits } from "../../../assessment/choice/user-waits.js";
+import { userWaits } from "../../../assessment/choice/policies/user-waits.js";
 import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import { boundsText, capitalised, listText, nameText, subjectText } from "../../../base/words.js";

@@ -1,6 +1,10 @@
 /** A small picture of a layout: its sites and centres, with the etcd members and the copies of the data in each, and its clusters below them. */
 
-import type { LayoutSketch, SketchCentre, SketchCluster } from "../../../assessment/choice/layouts-view.js";
+import type {
+  LayoutSketch,
+  SketchCentre,
+  SketchCluster,
+} from "../../../assessment/choice/layouts/layout-sketch.js";
 import { countText, listText } from "../../../base/words.js";
 import { tip } from "../charts/frame.js";
 import { fittedText, textWidth } from "../charts/text.js";

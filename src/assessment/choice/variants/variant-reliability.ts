@@ -1,9 +1,10 @@
 /** Decides whether a user can rely on the choice of a variant of a study. */
-import type { VariantChoice } from "../../experiments/results/rankings.js";
-import type { Tuning } from "../../experiments/results/tuning.js";
-import type { LenientPolicy } from "../../scenario/plugin-points.js";
-import { type Judgement, withReasons } from "../judgement/judge.js";
-import { DOUBTFUL_CHOICE } from "../judgement/judge-scenario.js";
+
+import type { Tuning } from "../../../experiments/results/tuning.js";
+import type { LenientPolicy } from "../../../scenario/plugin-points.js";
+import { type Judgement, withReasons } from "../../judgement/judge.js";
+import { DOUBTFUL_CHOICE } from "../../judgement/judge-scenario.js";
+import type { VariantChoice } from "./variant-choice.js";
 
 /** Adds the doubts about the choice to the judgement of the variants. */
 export function judgeChoice(

@@ -1,9 +1,7 @@
 /**
- * The results of a comparison of layouts, which are alternative arrangements of a cluster across
- * centres and sites.
+ * What a layout consists of, as plain data that a shard stores. The ranking reads its price, its clusters and its
+ * replication, and the report draws it.
  */
-import type { CommitLatency } from "../../cluster/etcd/commit-latency.js";
-import type { ScenarioResults } from "../scenario-results.js";
 
 export interface LayoutSketch {
   readonly sites: readonly { readonly name: string; readonly centres: readonly SketchCentre[] }[];
@@ -41,33 +39,4 @@ export interface SketchCentre {
     readonly of: string;
     readonly role: "primary" | "sync" | "semiSync" | "async" | "replica";
   }[];
-}
-
-export interface LayoutView {
-  readonly name: string;
-  readonly question: string;
-  /** The shards of older versions have none. */
-  readonly sketch?: LayoutSketch | undefined;
-  readonly latencies: readonly CommitLatency[];
-  readonly cells: readonly LayoutCell[];
-  /** Whether an objective names a failure that the layout does not have. */
-  readonly hasUntested?: boolean;
-}
-
-export interface LayoutCell {
-  readonly failure: string;
-  readonly result: ScenarioResults;
-  /** Set if the cell is the worst of several, which all count in the yearly downtime. */
-  readonly worstOf?: readonly LayoutCell[];
-  /** Whether users can move to a second cluster. */
-  readonly hasStandby?: boolean;
-}
-
-export interface LayoutsView {
-  readonly layouts: readonly LayoutView[];
-  readonly replications: number;
-  /** Whether each layout has the standard failures of its topology. */
-  readonly isEachFailure?: boolean;
-  /** Whether the failures and their rates follow from each topology, so that a missing failure cannot happen there. */
-  readonly isExhaustive?: boolean;
 }

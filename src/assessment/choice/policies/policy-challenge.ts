@@ -1,7 +1,7 @@
 /** Decides which policies of a comparison must be tried under the other losses, and what those say about the winner. */
-import { isImprovedByHarm, wholeRunMetric } from "../../base/metrics/before-failure.js";
-import type { ScenarioResults } from "../scenario-results.js";
-import { type Contender, givenWeaknessOf, luckOf, weaknessOf } from "./loss-trials.js";
+import { isImprovedByHarm, wholeRunMetric } from "../../../base/metrics/before-failure.js";
+import type { ScenarioResults } from "../../scenario-results.js";
+import { type Contender, givenWeaknessOf, luckOf, weaknessOf } from "../loss-trials.js";
 import { choosePolicy, failuresOf, type PolicyChoice } from "./policy-choice.js";
 import { gainOf, lastFault, slowerThanRival } from "./policy-reliability.js";
 

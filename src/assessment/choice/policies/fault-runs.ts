@@ -1,16 +1,19 @@
 /** Counts the runs that speak against a policy, because a reader weighs one bad run of eight differently from eight. */
 
-import { present } from "../../base/assert.js";
-import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import { recoveryTimeOf } from "../../outages/recovery-time.js";
-import { isChosen } from "../challenge/risks.js";
-import { brokenRulesIn } from "../judgement/isolation.js";
-import { isMissed } from "../judgement/judge.js";
-import { factsOf } from "../judgement/judge-scenario.js";
-import { isJobFailure } from "../judgement/run-conditions.js";
-import type { ScenarioResults } from "../scenario-results.js";
-import { otherOutcomes } from "./loss-trials.js";
+import { present } from "../../../base/assert.js";
+import {
+  isClearlyLower,
+  WORST_RTO_RESOLUTION_SECONDS,
+} from "../../../experiments/statistics/clearly-better.js";
+import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
+import { recoveryTimeOf } from "../../../outages/recovery-time.js";
+import { isChosen } from "../../challenge/risks.js";
+import { brokenRulesIn } from "../../judgement/isolation.js";
+import { isMissed } from "../../judgement/judge.js";
+import { factsOf } from "../../judgement/judge-scenario.js";
+import { isJobFailure } from "../../judgement/run-conditions.js";
+import type { ScenarioResults } from "../../scenario-results.js";
+import { otherOutcomes } from "../loss-trials.js";
 import { type PolicyChoice, recoverySeconds } from "./policy-choice.js";
 import { figuresOf } from "./policy-reliability.js";
 

@@ -3,21 +3,21 @@
  * study is too high. The winner and the baseline therefore run again, on seeds that played no part in the choice.
  */
 
-import { present } from "../../base/assert.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import type { OpenedStudy } from "../../experiments/input/open-study.js";
-import { studyRankings } from "../../experiments/results/rankings.js";
-import type { StudyRun } from "../../experiments/results/study-runs.js";
-import type { StudyHead } from "../../experiments/results/study-tables.js";
-import type { Confirmation, Entrant, Tuning } from "../../experiments/results/tuning.js";
-import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
-import type { EndedRun } from "../../experiments/runner/runs.js";
-import { recoveriesOf, roundsOf, slowerRecovery } from "../../experiments/statistics/slower-recovery.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import { isExactRun } from "../../experiments/statistics/summary.js";
-import { formatPath } from "../../kube/read/field.js";
-import { clairvoyantAmong, lenientAmong } from "../../scenario/plugin-points.js";
-import { isTuningPath } from "../../scenario/tuning-paths.js";
+import { present } from "../../../base/assert.js";
+import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
+import type { OpenedStudy } from "../../../experiments/input/open-study.js";
+import { studyRankings } from "../../../experiments/results/rankings.js";
+import type { StudyRun } from "../../../experiments/results/study-runs.js";
+import type { StudyHead } from "../../../experiments/results/study-tables.js";
+import type { Confirmation, Entrant, Tuning } from "../../../experiments/results/tuning.js";
+import { type RunPlan, runPlan } from "../../../experiments/runner/runner.js";
+import type { EndedRun } from "../../../experiments/runner/runs.js";
+import { recoveriesOf, roundsOf, slowerRecovery } from "../../../experiments/statistics/slower-recovery.js";
+import { isOf } from "../../../experiments/statistics/study-summary.js";
+import { isExactRun } from "../../../experiments/statistics/summary.js";
+import { formatPath } from "../../../kube/read/field.js";
+import { clairvoyantAmong, lenientAmong } from "../../../scenario/plugin-points.js";
+import { isTuningPath } from "../../../scenario/tuning-paths.js";
 import type { JudgedHead } from "./study-judgement.js";
 import { summariseStudy } from "./summarise-study.js";
 

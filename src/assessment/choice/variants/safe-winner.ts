@@ -1,18 +1,19 @@
 /** Finds the best variant of a tuning study that is no less safe than its baseline, on new seeds and under other losses. */
-import { assessUnderOtherLosses } from "../../assessment/challenge/challenge.js";
-import { lossesToTry } from "../../assessment/choice/assess-policies.js";
-import { choose } from "../../assessment/choice/choose.js";
-import { type TriedPolicy, weaknessOf } from "../../assessment/choice/loss-trials.js";
-import { present } from "../../base/assert.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import type { OpenedStudy } from "../../experiments/input/open-study.js";
-import { baselineFinder, variantNamer } from "../../experiments/results/rankings.js";
-import type { StudyRun } from "../../experiments/results/study-runs.js";
-import type { StudyHead } from "../../experiments/results/study-tables.js";
-import type { Entrant, LessSafe, Tuning } from "../../experiments/results/tuning.js";
-import type { EndedRun } from "../../experiments/runner/runs.js";
+
+import { present } from "../../../base/assert.js";
+import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
+import type { OpenedStudy } from "../../../experiments/input/open-study.js";
+import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.js";
+import type { StudyRun } from "../../../experiments/results/study-runs.js";
+import type { StudyHead } from "../../../experiments/results/study-tables.js";
+import type { Entrant, LessSafe, Tuning } from "../../../experiments/results/tuning.js";
+import type { EndedRun } from "../../../experiments/runner/runs.js";
+import { assessUnderOtherLosses } from "../../challenge/challenge.js";
+import { choose } from "../choose.js";
+import { type TriedPolicy, weaknessOf } from "../loss-trials.js";
+import { lossesToTry } from "../policies/assess-policies.js";
+import { type ChallengedVariant, variantSubject } from "./assess-variants.js";
 import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
-import { type ChallengedVariant, subjectOf } from "./study-challenges.js";
 import { isChallengeDeclined, summariseStudy } from "./summarise-study.js";
 
 export interface TunedStudy {
@@ -40,7 +41,7 @@ export async function findSafeWinner(
 ): Promise<TunedStudy> {
   const tried = new Map<string, TriedPolicy>();
   const triedOnce = async (one: Entrant): Promise<TriedPolicy | undefined> => {
-    const subject = subjectOf(opened, one);
+    const subject = variantSubject(opened, one);
     const kinds = head.eachFailure || isChallengeDeclined(head) ? [] : lossesToTry(subject);
     const found = tried.get(one.name) ?? (await assessUnderOtherLosses(subject, kinds, runner, one.name));
     if (found !== undefined) tried.set(one.name, found);

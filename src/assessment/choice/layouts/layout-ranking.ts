@@ -1,19 +1,19 @@
 /** Chooses among layouts. They are compared on the failures that all of them have, so that none gains by what its file leaves out. */
 
-import type { FailureClass } from "../../base/failures/failure-selectors.js";
-import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
-import { SECOND, YEAR } from "../../base/units/time.js";
+import type { FailureClass } from "../../../base/failures/failure-selectors.js";
+import { SUBJECT_FORMS } from "../../../base/metrics/metric-definition.js";
+import { SECOND, YEAR } from "../../../base/units/time.js";
 import {
   type Choice,
   type Criterion,
-  choose,
+  chooseByCriteria,
   measured,
   meetingObjectives,
-} from "../../experiments/statistics/choice.js";
-import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import { commonCurrency } from "../../kube/machines/currencies.js";
-import type { FailureOutcome, ServiceYear } from "../../outages/types.js";
-import { yearlyAvailability } from "../../outages/yearly.js";
+} from "../../../experiments/statistics/choice.js";
+import { isClearlyLower } from "../../../experiments/statistics/clearly-better.js";
+import { commonCurrency } from "../../../kube/machines/currencies.js";
+import type { FailureOutcome, ServiceYear } from "../../../outages/types.js";
+import { yearlyAvailability } from "../../../outages/yearly.js";
 import { isMissedIn } from "./layout-judgement.js";
 import {
   carriedFraction,
@@ -44,7 +44,7 @@ export interface RatedLayout extends LayoutView {
   readonly ownYear: ServiceYear | undefined;
 }
 
-export type Merit =
+export type LayoutMerit =
   | "placement"
   | "objectives"
   | "tested"
@@ -57,7 +57,7 @@ export type Merit =
   | "recovery";
 
 /** `chosen` is empty if no layout is ranked. `ranked` ends with those that are not. */
-export interface LayoutRanking extends Choice<RatedLayout, Merit> {
+export interface LayoutRanking extends Choice<RatedLayout, LayoutMerit> {
   /** The failures that every layout has, and the others. */
   readonly shared: readonly string[];
   readonly unshared: readonly string[];
@@ -67,7 +67,7 @@ export interface LayoutRanking extends Choice<RatedLayout, Merit> {
   readonly hasObjectives: boolean;
 }
 
-type LayoutCriterion = Criterion<RatedLayout, Merit>;
+type LayoutCriterion = Criterion<RatedLayout, LayoutMerit>;
 
 export function rankLayouts(view: LayoutsView): LayoutRanking {
   const failures = failuresOf(view);
@@ -81,14 +81,14 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
   const finished = all.filter(({ isFinished }) => isFinished && shared.length + rated.length > 0);
   const required = requirements(finished, shared);
   const tested: LayoutCriterion = { merit: "tested", cost: ({ isLessTested }) => Number(isLessTested) };
-  const eligible = choose(finished, required, [tested]);
+  const eligible = chooseByCriteria(finished, required, [tested]);
   const hasObjectives = eligible.chosen.every(({ cells }) => cells.some(hasVerdicts));
   const price = priceCriteria(finished);
   // Of the layouts that do what the user asked for, the cheapest is the best. Otherwise the price only breaks ties.
   const isPriceFirst = hasObjectives && eligible.passes;
   // The disaster that rules out a single cluster is the one in which the capacities of the others differ most.
   const rivals = hasClusters(finished) ? eligible.chosen : finished;
-  const choice = choose(finished, required, [
+  const choice = chooseByCriteria(finished, required, [
     tested,
     ...(isPriceFirst ? [capacity(rivals), ...price] : []),
     // A failure without rates has no weight in the availability, so a layout must not gain by omitting them.
@@ -190,7 +190,7 @@ export function decidingFailures({ chosen: [best], steps }: LayoutRanking): stri
 export function decidingCell(
   { cells }: RatedLayout,
   best: RatedLayout | undefined,
-  merit: Merit,
+  merit: LayoutMerit,
 ): LayoutCell | undefined {
   if (best === undefined || !["objectives", "survival", "availability", "capacity"].includes(merit))
     return undefined;
@@ -209,7 +209,7 @@ function severityOf(cell: LayoutCell): number {
 }
 
 export function fastestWriters(layouts: readonly RatedLayout[]): readonly RatedLayout[] {
-  return choose(layouts, [], writeCriteria(layouts)).chosen;
+  return chooseByCriteria(layouts, [], writeCriteria(layouts)).chosen;
 }
 
 /** A latency counts only if every layout has one. That of a managed control plane, for example, is unknown. */

@@ -3,12 +3,12 @@
  * clusters under their losses into one comparison, from which the choice and every figure of the table come.
  */
 import { least, mean } from "d3-array";
-import { policyRankings } from "../../experiments/results/rankings.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import { summarise } from "../../experiments/statistics/summary.js";
-import { isChosen } from "../challenge/risks.js";
-import type { ScenarioResults } from "../scenario-results.js";
+import { policyRankings } from "../../../experiments/results/rankings.js";
+import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
+import { isOf } from "../../../experiments/statistics/study-summary.js";
+import { summarise } from "../../../experiments/statistics/summary.js";
+import { isChosen } from "../../challenge/risks.js";
+import type { ScenarioResults } from "../../scenario-results.js";
 
 /** Returns undefined if no policy has a planned cluster. */
 export function plannedComparison(own: ScenarioResults): ScenarioResults | undefined {

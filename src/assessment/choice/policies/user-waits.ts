@@ -1,5 +1,5 @@
 /** The mean wait of each user of a job log. */
-import type { ScenarioResults } from "../scenario-results.js";
+import type { ScenarioResults } from "../../scenario-results.js";
 
 export interface UserWait {
   readonly user: string;

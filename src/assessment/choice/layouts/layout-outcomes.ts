@@ -1,7 +1,7 @@
 /** How each layout fares under each failure. */
-import { hasLostData } from "../../outages/data-losses.js";
-import { finalFraction } from "../../outages/timeline.js";
-import { type FailureOutcome, type StoreOutcome, worstCourse } from "../../outages/types.js";
+import { hasLostData } from "../../../outages/data-losses.js";
+import { finalFraction } from "../../../outages/timeline.js";
+import { type FailureOutcome, type StoreOutcome, worstCourse } from "../../../outages/types.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
 /** What can be wrong with a layout after a failure, from the worst to the least. */

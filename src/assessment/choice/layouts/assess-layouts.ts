@@ -1,14 +1,14 @@
 /** Assesses the layouts that decide a comparison. */
 
-import { type ChallengeRecord, challengeAlone } from "../../assessment/assess.js";
-import { judgeLayouts } from "../../assessment/choice/layout-judgement.js";
-import { rankLayouts, withWorstLosses } from "../../assessment/choice/layout-ranking.js";
-import type { LayoutsView } from "../../assessment/choice/layouts-view.js";
-import { fails } from "../../assessment/judgement/judge.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { withDerivedScenario } from "../../scenario/scenario.js";
+import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
+import type { Version } from "../../../experiments/input/derived-scenario.js";
+import type { OpenedScenario } from "../../../experiments/input/open-scenario.js";
+import { withDerivedScenario } from "../../../scenario/scenario.js";
+import { type ChallengeRecord, challengeAlone } from "../../assess.js";
+import { fails } from "../../judgement/judge.js";
+import { judgeLayouts } from "./layout-judgement.js";
+import { rankLayouts, withWorstLosses } from "./layout-ranking.js";
+import type { LayoutsView } from "./layouts-view.js";
 
 /** With `areBinding`, a miss of any layout fails the command, so each that passes its own runs is assessed too. */
 export function contendingLayouts(view: LayoutsView, areBinding: boolean): string[] {

@@ -1,9 +1,10 @@
 /** Builds policies.csv, which is the table of a comparison with a row for each policy. */
-import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { REPAIR_METRICS } from "../../base/metrics/repair-waits.js";
-import { capitalised } from "../../base/words.js";
-import { derived, type Table, type TableCell } from "../../experiments/results/columns.js";
-import type { PolicyRow, PolicyTable } from "./policy-table.js";
+
+import type { PolicyRow, PolicyTable } from "../assessment/choice/policies/policy-table.js";
+import type { RankedRow, Ranking } from "../base/metrics/ranking.js";
+import { REPAIR_METRICS } from "../base/metrics/repair-waits.js";
+import { capitalised } from "../base/words.js";
+import { derived, type Table, type TableCell } from "../experiments/results/columns.js";
 
 export const POLICIES_FILE = "policies.csv";
 

@@ -1,27 +1,23 @@
 /** Judges the variants of a study as `seatrial run` judges a scenario, from the outcome that each run has stored. */
 
+import type { CompactRun } from "../../../base/metrics/replication.js";
+import { groupedBy } from "../../../base/units/lists.js";
+import { isJudged, objectivesOf, valueIndicesOf } from "../../../experiments/execution/study-plan.js";
+import type { OpenedStudy } from "../../../experiments/input/open-study.js";
+import type { StudyRun } from "../../../experiments/results/study-runs.js";
+import type { StudyHead } from "../../../experiments/results/study-tables.js";
+import type { RunSummary } from "../../../experiments/runner/task.js";
+import { type TrialFacts, trialFactsOf } from "../../../outages/trial-facts.js";
 import {
   type Judgement,
   type ObjectiveMeasurement,
   type PolicyOutcome,
   withReasons,
-} from "../../assessment/judgement/judge.js";
-import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../assessment/judgement/outcomes.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
-import {
-  type Requirements,
-  requirementsOf,
-  requiresAnything,
-} from "../../assessment/judgement/requirements.js";
-import { areObjectivesAssumed } from "../../assessment/scenario-results.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
-import { isJudged, objectivesOf, valueIndicesOf } from "../../experiments/execution/study-plan.js";
-import type { OpenedStudy } from "../../experiments/input/open-study.js";
-import type { StudyRun } from "../../experiments/results/study-runs.js";
-import type { StudyHead } from "../../experiments/results/study-tables.js";
-import type { RunSummary } from "../../experiments/runner/task.js";
-import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
+} from "../../judgement/judge.js";
+import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../judgement/outcomes.js";
+import type { Reason } from "../../judgement/reasons.js";
+import { type Requirements, requirementsOf, requiresAnything } from "../../judgement/requirements.js";
+import { areObjectivesAssumed } from "../../scenario-results.js";
 
 export interface JudgedHead extends StudyHead {
   /** What each variant requires besides its objectives. Only a study that {@link isJudged} has this. */

@@ -5,24 +5,20 @@
  * variants, and stores the results for `seatrial merge`.
  */
 
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { type AssessedScenario, type ChallengeRecord, challengeAlone } from "../../assessment/assess.js";
-import { numberedRuns } from "../../assessment/challenge/risks.js";
-import { asCandidate, joined } from "../../assessment/choice/candidates.js";
-import { choose } from "../../assessment/choice/choose.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { objectivesOf, replicationsOf, valueIndicesOf } from "../../experiments/execution/study-plan.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
-import type { OpenedStudy } from "../../experiments/input/open-study.js";
-import { variantNamer } from "../../experiments/results/rankings.js";
-import type { ResultFile } from "../../experiments/results/results-folder.js";
-import type { StudyRun } from "../../experiments/results/study-runs.js";
-import { PLACEMENTS_FILE, type StudyHead } from "../../experiments/results/study-tables.js";
-import type { Shard } from "../../experiments/runner/runs.js";
-import type { MeasuredRun } from "../../experiments/statistics/summary.js";
-import { trialFactsOf } from "../../outages/trial-facts.js";
-import { withAppliedObjectives } from "./study-failures.js";
+import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
+import { objectivesOf, replicationsOf, valueIndicesOf } from "../../../experiments/execution/study-plan.js";
+import type { OpenedStudy } from "../../../experiments/input/open-study.js";
+import { withAppliedObjectives } from "../../../experiments/input/open-study.js";
+import { variantNamer } from "../../../experiments/results/rankings.js";
+import type { StudyRun } from "../../../experiments/results/study-runs.js";
+import type { StudyHead } from "../../../experiments/results/study-tables.js";
+import type { Shard } from "../../../experiments/runner/runs.js";
+import type { MeasuredRun } from "../../../experiments/statistics/summary.js";
+import { trialFactsOf } from "../../../outages/trial-facts.js";
+import { type AssessedScenario, type ChallengeRecord, challengeAlone } from "../../assess.js";
+import { numberedRuns } from "../../challenge/risks.js";
+import { asCandidate, joinedEvidence } from "../candidates.js";
+import { choose } from "../choose.js";
 import { hasBounds, type JudgedHead, outcomeJsonOf } from "./study-judgement.js";
 
 export interface VariantPolicy {
@@ -44,7 +40,7 @@ export async function assessVariants(
   const assessed = await choose<VariantPolicy, ChallengedVariant>(
     () => wanted,
     async (one) => {
-      const subject = subjectOf(opened, one);
+      const subject = variantSubject(opened, one);
       const found = await challengeAlone(subject, "full", runner);
       if (found === undefined) return undefined;
       const { model, replications } = subject.compiled;
@@ -65,7 +61,7 @@ export async function assessVariants(
   return [...assessed.values()];
 }
 
-export function subjectOf(study: OpenedStudy, { variant, policy }: VariantPolicy): AssessedScenario {
+export function variantSubject(study: OpenedStudy, { variant, policy }: VariantPolicy): AssessedScenario {
   const { plan, compiledVariant } = study;
   const opened = withAppliedObjectives(study, variant);
   return {
@@ -78,7 +74,7 @@ export function subjectOf(study: OpenedStudy, { variant, policy }: VariantPolicy
 }
 
 /** Returns what one shard assesses. */
-export function partOf(head: JudgedHead, { index, count }: Shard): VariantPolicy[] {
+export function variantsOfShard(head: JudgedHead, { index, count }: Shard): VariantPolicy[] {
   const all = valueIndicesOf(head).flatMap((_, variant) =>
     head.policies.map((policy) => ({ variant, policy })),
   );
@@ -93,7 +89,7 @@ export function joinedVariants(
 ) {
   const nameOf = variantNamer(head);
   const isChosen = (one: VariantPolicy): number => Number(chosen.includes(nameOf(one)));
-  return joined(
+  return joinedEvidence(
     challenged
       .toSorted((a, b) => isChosen(b) - isChosen(a))
       .map((one) => {
@@ -101,25 +97,4 @@ export function joinedVariants(
         return asCandidate(one, nameOf(one), `variant-${one.variant}${policy}`);
       }),
   );
-}
-
-export function challengeFiles(challenged: readonly ChallengedVariant[]): ResultFile[] {
-  return challenged.length === 0
-    ? []
-    : [{ file: PLACEMENTS_FILE, chunks: [`${JSON.stringify(challenged)}\n`] }];
-}
-
-/** The shards of earlier versions have no such file. */
-export function readChallenges(folder: string): ChallengedVariant[] {
-  const file = join(folder, PLACEMENTS_FILE);
-  if (!existsSync(file)) return [];
-  try {
-    const stored: unknown = JSON.parse(readFileSync(file, "utf8"));
-    if (Array.isArray(stored)) return stored;
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-  }
-  throw new BadInput([
-    `${file}: expected the file as the shard wrote it; run the shard again without --resume`,
-  ]);
 }

@@ -1,24 +1,24 @@
 /** Assesses a scenario under its policies. With several, the choice among them is also tried under the other losses. */
 
-import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { RunOutcome } from "../../experiments/runner/runs.js";
-import { type LossKind, lossKindsOf } from "../../outages/loss-kinds.js";
-import type { Survival } from "../../outages/survivals.js";
-import { assess } from "../assess.js";
+import type { CompactRun } from "../../../base/metrics/replication.js";
+import type { Version } from "../../../experiments/input/derived-scenario.js";
+import type { RunOutcome } from "../../../experiments/runner/runs.js";
+import { type LossKind, lossKindsOf } from "../../../outages/loss-kinds.js";
+import type { Survival } from "../../../outages/survivals.js";
+import { assess } from "../../assess.js";
 import {
   type AssessedScenario,
   type AssessOptions,
   assessUnderOtherLosses,
   type ChallengeRecord,
   coverageOf,
-} from "../challenge/challenge.js";
-import { fails } from "../judgement/judge.js";
-import { judgePolicy } from "../judgement/judge-scenario.js";
-import type { ScenarioResults } from "../scenario-results.js";
-import { type CandidateEvidence, joined } from "./candidates.js";
-import { type Contenders, choose, chooseFrom } from "./choose.js";
-import type { TriedPolicy } from "./loss-trials.js";
+} from "../../challenge/challenge.js";
+import { fails } from "../../judgement/judge.js";
+import { judgePolicy } from "../../judgement/judge-scenario.js";
+import type { ScenarioResults } from "../../scenario-results.js";
+import { type CandidateEvidence, joinedEvidence } from "../candidates.js";
+import { type Contenders, choose, chooseFrom } from "../choose.js";
+import type { TriedPolicy } from "../loss-trials.js";
 import { contendersOf, untriedContenders } from "./policy-challenge.js";
 import { choosePolicy } from "./policy-choice.js";
 
@@ -75,7 +75,7 @@ function joinedPolicies(
   assessed: ReadonlyMap<string, ChallengeRecord>,
 ): CandidateEvidence | undefined {
   const all = names.flatMap((name) => assessed.get(name) ?? []);
-  const whole = joined(all);
+  const whole = joinedEvidence(all);
   return whole && { ...whole, chosenRuns: all.flatMap(({ chosenRuns }) => chosenRuns) };
 }
 

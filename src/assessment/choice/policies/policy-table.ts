@@ -1,16 +1,16 @@
 /** The table of a comparison of policies, as values. The terminal, the report and policies.csv all show this one table. */
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { Ranking } from "../../base/metrics/ranking.js";
-import { contestOf } from "../../experiments/results/rankings.js";
-import { PENDING_METRIC } from "../../experiments/statistics/placed-work.js";
-import { rankAll } from "../../experiments/statistics/ranking.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import { type ReportedRisk, reportedFindings } from "../challenge/risks.js";
-import { brokenRulesIn } from "../judgement/isolation.js";
-import { judgePolicy, requirementsIn } from "../judgement/judge-scenario.js";
-import { type JudgedResult, REASONS } from "../judgement/reasons.js";
-import { requiresAnything } from "../judgement/requirements.js";
-import { resultsUnder, type ScenarioResults } from "../scenario-results.js";
+import { METRICS } from "../../../base/metrics/metric-table.js";
+import type { Ranking } from "../../../base/metrics/ranking.js";
+import { contestOf } from "../../../experiments/results/rankings.js";
+import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
+import { rankAll } from "../../../experiments/statistics/ranking.js";
+import { isOf } from "../../../experiments/statistics/study-summary.js";
+import { type ReportedRisk, reportedFindings } from "../../challenge/risks.js";
+import { brokenRulesIn } from "../../judgement/isolation.js";
+import { judgePolicy, requirementsIn } from "../../judgement/judge-scenario.js";
+import { type JudgedResult, REASONS } from "../../judgement/reasons.js";
+import { requiresAnything } from "../../judgement/requirements.js";
+import { resultsUnder, type ScenarioResults } from "../../scenario-results.js";
 import { type FaultRuns, faultRunsOf } from "./fault-runs.js";
 import { resultsOfPolicy, worstLossOf } from "./planned-results.js";
 import type { PolicyChoice, PolicyFigures } from "./policy-choice.js";

@@ -1,6 +1,4 @@
-/** The nodes that each policy needs to survive a loss, as `compare --survive` gets them from the planner. */
-import { derived, type Table } from "../../experiments/results/columns.js";
-import type { Survival } from "../../outages/survivals.js";
+import type { Survival } from "../../../outages/survivals.js";
 
 export interface PolicyNeed {
   readonly policy: string;
@@ -21,16 +19,4 @@ export interface PolicyNeed {
 
 export function costOfNeed(need: PolicyNeed | undefined): number {
   return need?.price?.sum ?? need?.nodes ?? Number.POSITIVE_INFINITY;
-}
-
-export const NEEDS_FILE = "needs.csv";
-
-const NEED_COLUMNS = ["policy", "survive", "nodes", "price", "pricePerMonth", "result", "folder"] as const;
-
-export function needsCsv(needs: readonly PolicyNeed[] = []): Table[] {
-  const rows = needs.map(({ policy, survive, nodes, price, result, folder }) => [
-    ...[policy, survive.join(" "), nodes],
-    ...[derived(price?.sum ?? null), price?.perMonth ?? null, result, folder],
-  ]);
-  return rows.length === 0 ? [] : [{ file: NEEDS_FILE, header: NEED_COLUMNS, rows }];
 }

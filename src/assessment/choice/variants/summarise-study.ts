@@ -1,33 +1,33 @@
 /** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
 
-import { challengedReasons, type PlacementFindings } from "../../assessment/challenge/risks.js";
-import { fails, type Judgement, ofCandidate, withReasons } from "../../assessment/judgement/judge.js";
-import { RUN_ERROR } from "../../assessment/judgement/judge-scenario.js";
-import { groupedBy } from "../../base/units/lists.js";
-import { isJudged, labelsOf, objectivesOf } from "../../experiments/execution/study-plan.js";
-import {
-  baselineFinder,
-  studyChoice,
-  type VariantChoice,
-  variantNamer,
-} from "../../experiments/results/rankings.js";
-import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
-import type { StudyHead } from "../../experiments/results/study-tables.js";
-import type { LessSafe } from "../../experiments/results/tuning.js";
-import { narrowedTo } from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
-import type { EndedRun } from "../../experiments/runner/runs.js";
+import { groupedBy } from "../../../base/units/lists.js";
+import type { VariantVerdict } from "../../../experiments/execution/kind.js";
+import { isJudged, labelsOf, objectivesOf } from "../../../experiments/execution/study-plan.js";
+import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.js";
+import { type RunRow, runRowOf, type StudyRun } from "../../../experiments/results/study-runs.js";
+import type { StudyHead } from "../../../experiments/results/study-tables.js";
+import type { LessSafe } from "../../../experiments/results/tuning.js";
+import { narrowedTo } from "../../../experiments/runner/objective-context.js";
+import { evaluateObjectives, type Verdict } from "../../../experiments/runner/objectives.js";
+import type { EndedRun } from "../../../experiments/runner/runs.js";
 import {
   type Recoveries,
+  type Recovery,
   recoveriesOf,
   roundsOf,
   slowerRecovery,
   worstRto,
-} from "../../experiments/statistics/slower-recovery.js";
-import { StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
-import { summarise } from "../../experiments/statistics/summary.js";
-import type { StudyDetails } from "../../report/experiment-details.js";
-import type { ChallengedVariant, VariantPolicy } from "./study-challenges.js";
+} from "../../../experiments/statistics/slower-recovery.js";
+import {
+  StudySummariser,
+  type StudySummary,
+  type VariantRun,
+} from "../../../experiments/statistics/study-summary.js";
+import { summarise } from "../../../experiments/statistics/summary.js";
+import { challengedReasons, type PlacementFindings } from "../../challenge/risks.js";
+import { fails, type Judgement, ofCandidate, withReasons } from "../../judgement/judge.js";
+import { RUN_ERROR } from "../../judgement/judge-scenario.js";
+import type { ChallengedVariant, VariantPolicy } from "./assess-variants.js";
 import {
   hasBounds,
   type JudgedHead,
@@ -35,6 +35,7 @@ import {
   mayHaveFailed,
   storedOutcomes,
 } from "./study-judgement.js";
+import { studyChoice, type VariantChoice } from "./variant-choice.js";
 
 type JudgedRun = ChallengedVariant["chosenRuns"][number];
 
@@ -52,7 +53,11 @@ export function summariseStudy(
   ended: readonly EndedRun<StudyRun>[],
   available: readonly ChallengedVariant[] = [],
   refuted?: readonly LessSafe[],
-): Pick<StudyDetails, "worstRtos" | "summary" | "runs" | "verdicts"> & {
+): {
+  readonly summary: StudySummary;
+  readonly runs: readonly RunRow[];
+  readonly verdicts: readonly VariantVerdict[];
+  readonly worstRtos: readonly (Recovery & { readonly isLessSafe: boolean })[];
   /** By the name of the variant and policy. It is empty for a shard, and if the study requires nothing. */
   readonly judgements: ReadonlyMap<string, Judgement>;
   readonly choice: VariantChoice;

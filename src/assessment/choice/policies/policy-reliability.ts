@@ -1,11 +1,14 @@
 /** Finds what the chosen policy gains, and whether a user can rely on that choice. */
-import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import type { ScenarioResults } from "../scenario-results.js";
+import type { RankedRow, Ranking } from "../../../base/metrics/ranking.js";
+import {
+  isClearlyLower,
+  WORST_RTO_RESOLUTION_SECONDS,
+} from "../../../experiments/statistics/clearly-better.js";
+import { isOf } from "../../../experiments/statistics/study-summary.js";
+import type { ScenarioResults } from "../../scenario-results.js";
 import { type PolicyChoice, type PolicyFault, type PolicyFigures, recoverySeconds } from "./policy-choice.js";
 
-export function isChoiceDoubtful(choice: PolicyChoice, results: ScenarioResults): boolean {
+export function isChoiceUnreliable(choice: PolicyChoice, results: ScenarioResults): boolean {
   const { rankings = [], lenientPolicies = [], objectives } = results;
   const { steps, passes, risk, clairvoyant, isFairByDelay, challenge, figures } = choice;
   if (challenge?.weakness || challenge?.untried || (figures[0]?.need?.result ?? "confirmed") !== "confirmed")

@@ -1,6 +1,6 @@
 /** Judges layouts, and each of them under each failure. */
 
-import { present } from "../../base/assert.js";
+import { present } from "../../../base/assert.js";
 import {
   combined,
   fails,
@@ -9,11 +9,11 @@ import {
   ofCandidate,
   type PolicyOutcome,
   withReasons,
-} from "../judgement/judge.js";
-import { outcomesIn, requirementsIn } from "../judgement/judge-scenario.js";
-import { judgeOutcomes } from "../judgement/outcomes.js";
-import type { ReasonKind } from "../judgement/reasons.js";
-import { requiresAnything } from "../judgement/requirements.js";
+} from "../../judgement/judge.js";
+import { outcomesIn, requirementsIn } from "../../judgement/judge-scenario.js";
+import { judgeOutcomes } from "../../judgement/outcomes.js";
+import type { ReasonKind } from "../../judgement/reasons.js";
+import { requiresAnything } from "../../judgement/requirements.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
 /** A layout of which nothing is required does not affect the label. Its harms are what the table compares. */

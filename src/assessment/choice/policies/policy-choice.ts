@@ -1,12 +1,20 @@
 /** Chooses among the policies of a comparison, and collects the figures that are shown for each of them. */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { isJobMetric } from "../../base/metrics/job-metrics.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
-import { contestOf } from "../../experiments/results/rankings.js";
-import { type Choice, choose, measured, meetingObjectives } from "../../experiments/statistics/choice.js";
-import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
+import type { ConditionRow } from "../../../base/metrics/conditions.js";
+import { isJobMetric } from "../../../base/metrics/job-metrics.js";
+import { METRICS } from "../../../base/metrics/metric-table.js";
+import type { MetricRef, Ranking } from "../../../base/metrics/ranking.js";
+import { contestOf } from "../../../experiments/results/rankings.js";
+import {
+  type Choice,
+  chooseByCriteria,
+  measured,
+  meetingObjectives,
+} from "../../../experiments/statistics/choice.js";
+import {
+  isClearlyLower,
+  WORST_RTO_RESOLUTION_SECONDS,
+} from "../../../experiments/statistics/clearly-better.js";
+import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
 import {
   completingAsMany,
   PENDING_METRIC,
@@ -14,18 +22,18 @@ import {
   pendingRisk,
   placingAsMuch,
   workingAsMuch,
-} from "../../experiments/statistics/placed-work.js";
-import { bestMean } from "../../experiments/statistics/ranking.js";
-import { isOf } from "../../experiments/statistics/study-summary.js";
-import type { Survival } from "../../outages/survivals.js";
-import type { FailureOutcome, RecoveryRow } from "../../outages/types.js";
-import { brokenRulesIn } from "../judgement/isolation.js";
-import { fails, isMissed } from "../judgement/judge.js";
-import { judgePolicy } from "../judgement/judge-scenario.js";
-import { REASONS } from "../judgement/reasons.js";
-import { isJobFailure } from "../judgement/run-conditions.js";
-import { resultsUnder, type ScenarioResults } from "../scenario-results.js";
-import type { PolicyWeakness } from "./loss-trials.js";
+} from "../../../experiments/statistics/placed-work.js";
+import { bestMean } from "../../../experiments/statistics/ranking.js";
+import { isOf } from "../../../experiments/statistics/study-summary.js";
+import type { Survival } from "../../../outages/survivals.js";
+import type { FailureOutcome, RecoveryRow } from "../../../outages/types.js";
+import { brokenRulesIn } from "../../judgement/isolation.js";
+import { fails, isMissed } from "../../judgement/judge.js";
+import { judgePolicy } from "../../judgement/judge-scenario.js";
+import { REASONS } from "../../judgement/reasons.js";
+import { isJobFailure } from "../../judgement/run-conditions.js";
+import { resultsUnder, type ScenarioResults } from "../../scenario-results.js";
+import type { PolicyWeakness } from "../loss-trials.js";
 import { resultsOfPolicy } from "./planned-results.js";
 import { costOfNeed, type PolicyNeed } from "./policy-needs.js";
 import { type UserWait, userWaits } from "./user-waits.js";
@@ -114,7 +122,7 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
   ];
   const needOf = (policy: string) => input.needs?.find((one) => one.policy === policy);
   const servers = { merit: "servers" as const, cost: (policy: string) => costOfNeed(needOf(policy)) };
-  const choice = choose<string, PolicyFault | MetricRef>(
+  const choice = chooseByCriteria<string, PolicyFault | MetricRef>(
     policies,
     [
       {

@@ -1,0 +1,29 @@
+/** Writes and reads the file in which a shard of a study keeps the challenges of its variants for `seatrial merge`. */
+
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ChallengedVariant } from "../../assessment/choice/variants/assess-variants.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import type { ResultFile } from "../../experiments/results/results-folder.js";
+import { PLACEMENTS_FILE } from "../../experiments/results/study-tables.js";
+
+export function challengeFiles(challenged: readonly ChallengedVariant[]): ResultFile[] {
+  return challenged.length === 0
+    ? []
+    : [{ file: PLACEMENTS_FILE, chunks: [`${JSON.stringify(challenged)}\n`] }];
+}
+
+/** The shards of earlier versions have no such file. */
+export function readChallenges(folder: string): ChallengedVariant[] {
+  const file = join(folder, PLACEMENTS_FILE);
+  if (!existsSync(file)) return [];
+  try {
+    const stored: unknown = JSON.parse(readFileSync(file, "utf8"));
+    if (Array.isArray(stored)) return stored;
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+  }
+  throw new BadInput([
+    `${file}: expected the file as the shard wrote it; run the shard again without --resume`,
+  ]);
+}

@@ -1,0 +1,37 @@
+/**
+ * The results of a comparison of layouts, which are alternative arrangements of a cluster across
+ * centres and sites.
+ */
+
+import type { CommitLatency } from "../../../cluster/etcd/commit-latency.js";
+import type { ScenarioResults } from "../../scenario-results.js";
+import type { LayoutSketch } from "./layout-sketch.js";
+
+export interface LayoutView {
+  readonly name: string;
+  readonly question: string;
+  /** The shards of older versions have none. */
+  readonly sketch?: LayoutSketch | undefined;
+  readonly latencies: readonly CommitLatency[];
+  readonly cells: readonly LayoutCell[];
+  /** Whether an objective names a failure that the layout does not have. */
+  readonly hasUntested?: boolean;
+}
+
+export interface LayoutCell {
+  readonly failure: string;
+  readonly result: ScenarioResults;
+  /** Set if the cell is the worst of several, which all count in the yearly downtime. */
+  readonly worstOf?: readonly LayoutCell[];
+  /** Whether users can move to a second cluster. */
+  readonly hasStandby?: boolean;
+}
+
+export interface LayoutsView {
+  readonly layouts: readonly LayoutView[];
+  readonly replications: number;
+  /** Whether each layout has the standard failures of its topology. */
+  readonly isEachFailure?: boolean;
+  /** Whether the failures and their rates follow from each topology, so that a missing failure cannot happen there. */
+  readonly isExhaustive?: boolean;
+}
