@@ -25,6 +25,7 @@ export type {
   StageName,
 } from "./base/metrics/replication.js";
 export { STAGES } from "./base/metrics/replication.js";
+export type { Problem, Severity } from "./base/problem.js";
 export type {
   CapacityResult,
   CapacitySearch,
@@ -66,7 +67,6 @@ export type { ComparisonRow, Summary, SummaryRow } from "./experiments/statistic
 export { summarise } from "./experiments/statistics/summary.js";
 export type { FileSource } from "./kube/read/files.js";
 export { fileSource } from "./kube/read/files.js";
-export type { Problem, Severity } from "./kube/read/problems.js";
 export { formatProblem, Problems } from "./kube/read/problems.js";
 export { TRACE_FORMATS } from "./kube/traces/formats.js";
 export {

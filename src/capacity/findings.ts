@@ -13,6 +13,7 @@ import { assert, present } from "../base/assert.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
 import { parseNamespacedName } from "../base/metrics/subject.js";
+import { unmodelledIn } from "../base/released/problems.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
@@ -85,7 +86,7 @@ export function findingsOf(
   const outcomes = outcomesOf({ ...facts, runs, verdicts }, policy).map((one) => ({
     ...one,
     verdicts: [...one.verdicts, ...verdicts.filter(({ untested }) => untested)],
-    doubts: [...(one.doubts ?? []), ...unmodelledReasons(scenario.unmodelled)],
+    doubts: [...(one.doubts ?? []), ...unmodelledReasons(unmodelledIn(scenario))],
   }));
   assert(outcomes.length > 0, "the runs of the plan's policy have an outcome");
   const unmet = outcomes.flatMap((one) => unmetHarms(judge(one, requirements)));

@@ -14,6 +14,7 @@ import type { Reason } from "../assessment/judgement/reasons.js";
 import { requirementsOf } from "../assessment/judgement/requirements.js";
 import { present } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
+import { unmodelledIn } from "../base/released/problems.js";
 import { VERSION } from "../base/version.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
@@ -314,7 +315,7 @@ async function evaluateCount(
   const policy = present(result.header.policies[0], "a plan has a policy");
   const judgement = withReasons(
     judgeRuns(sources, policy, requirementsOf(objectives, sources)),
-    unmodelledReasons(compiled.unmodelled),
+    unmodelledReasons(unmodelledIn(compiled)),
   );
   results.set(count, { replications, verdicts, judgement, summary });
   const harms = new Set(unmetHarms(judgement).map(harmText));

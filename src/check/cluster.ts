@@ -2,13 +2,14 @@
 
 import type { Assumption } from "../base/assumption.js";
 import type { Unchecked } from "../base/check/result.js";
+import type { Problem } from "../base/problem.js";
 import { isMapping, valueAt } from "../base/units/plain-data.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { Field } from "../kube/read/field.js";
 import { injectsRegularContainers } from "../kube/read/mesh-proxies.js";
-import { formatProblem, type Problem, Problems } from "../kube/read/problems.js";
+import { formatProblem, Problems } from "../kube/read/problems.js";
 import { withWrittenAdditions } from "../kube/read/written-additions.js";
 import { addOnsOf } from "../kube/rules/add-ons.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";

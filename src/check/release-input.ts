@@ -1,10 +1,12 @@
 /** Turns the releases of one environment into the input of a check. What cannot be used is named, and stops nothing. */
+
 import type { Unchecked } from "../base/check/result.js";
+import type { Problem } from "../base/problem.js";
 import { isDeepEqual, isMapping } from "../base/units/plain-data.js";
 import { isMeshObject } from "../kube/api/meshes.js";
 import { Field } from "../kube/read/field.js";
 import { omissionAt, omittedPath } from "../kube/read/omissions.js";
-import { failsStrict, formatProblem, type Problem, Problems } from "../kube/read/problems.js";
+import { failsStrict, formatProblem, Problems } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { workloadKindOf } from "../kube/rules/workload-kinds.js";
 import { keyOfManifest } from "../remedies/manifests/edits.js";

@@ -9,12 +9,13 @@
  * a plugin that is enabled both at MultiPoint and at an extension point keeps its MultiPoint position.
  */
 
+import type { Severity } from "../base/problem.js";
 import { closestOf } from "../base/spelling.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import type { SchedulerSettings } from "../cluster/model/control-plane.js";
 import { DEFAULT_KUBERNETES_VERSION, isAtLeast, type KubernetesVersion } from "../kube/api/version.js";
 import { formatPath } from "../kube/read/field.js";
-import type { Problems, Severity } from "../kube/read/problems.js";
+import type { Problems } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import {

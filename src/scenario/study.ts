@@ -4,10 +4,11 @@
  * study file or in the scenario file.
  */
 
+import type { Problem } from "../base/problem.js";
 import { quoted } from "../base/shell-word.js";
 import { formatPath } from "../kube/read/field.js";
 import type { FileSource } from "../kube/read/files.js";
-import { type Problem, Problems } from "../kube/read/problems.js";
+import { Problems } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { readYaml } from "../kube/read/yaml-reader.js";
 import { checkScenario } from "./checks.js";

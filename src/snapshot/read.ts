@@ -1,5 +1,6 @@
 /** Reads snapshots and manifests from files, and reports the content that Seatrial does not model. */
 
+import type { Severity } from "../base/problem.js";
 import { describesDevices } from "../kube/api/devices.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { Field } from "../kube/read/field.js";
@@ -8,7 +9,7 @@ import { isHarmless } from "../kube/read/harmless-kinds.js";
 import { readDocuments } from "../kube/read/json-documents.js";
 import { readManifests } from "../kube/read/manifests.js";
 import { type AutoscaledGroup, NodeGroupReader } from "../kube/read/node-groups.js";
-import type { Problems, Severity } from "../kube/read/problems.js";
+import type { Problems } from "../kube/read/problems.js";
 import { deployedFiles } from "../kube/read/unlisted-files.js";
 import { isCustomGroup } from "../kube/read/unmodelled.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";

@@ -26,7 +26,10 @@ const FLOW = "flowcontrol.apiserver.k8s.io/v1 FlowSchema";
 function verdictsOf(text: string): string[] {
   const problems = new Problems();
   readManifests(readYaml(text, "m.yaml", problems), problems);
-  return [gapsText(inputOf(text).unread ?? []), unmodelledSentences(problems.unmodelled())[0] ?? ""];
+  return [
+    gapsText(inputOf(text).unread ?? []),
+    unmodelledSentences(problems.list().filter(({ isUnmodelled }) => isUnmodelled))[0] ?? "",
+  ];
 }
 
 function reasonsOf(...objects: string[]): string {

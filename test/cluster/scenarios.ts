@@ -1,11 +1,12 @@
 /** Small scenario files for tests that run the whole cluster. */
 
+import type { Problem } from "../../src/base/problem.js";
 import { Cluster } from "../../src/cluster/cluster.js";
 import { Invariants } from "../../src/cluster/invariants/invariants.js";
 import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { JsonLocator } from "../../src/kube/read/json-locator.js";
-import { formatProblem, type Problem, Problems } from "../../src/kube/read/problems.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import type { YamlPath } from "../../src/kube/read/yaml-document.js";
 import { lineAndColumn } from "../../src/kube/read/yaml-parts.js";
 import { registryWith } from "../../src/policies/registry.js";

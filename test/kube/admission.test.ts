@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
+import type { Problem } from "../../src/base/problem.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import type { PodSpec } from "../../src/kube/api/pods.js";
-import { type Problem, Problems } from "../../src/kube/read/problems.js";
+import { Problems } from "../../src/kube/read/problems.js";
 import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.js";
 import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
 import { expectProblems, objectsOf } from "./helpers.js";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { Problem } from "../../src/base/problem.js";
 import { readCsv } from "../../src/kube/read/csv.js";
-import { type Problem, Problems } from "../../src/kube/read/problems.js";
+import { Problems } from "../../src/kube/read/problems.js";
 import { expectProblems } from "./helpers.js";
 
 function read(text: string): { rows: unknown[][]; problems: readonly Problem[] } {

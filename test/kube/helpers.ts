@@ -1,8 +1,9 @@
 import { expect } from "vitest";
+import type { Problem } from "../../src/base/problem.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import type { FileSource } from "../../src/kube/read/files.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, type Problem, Problems } from "../../src/kube/read/problems.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readSnapshotFiles, type Snapshot } from "../../src/kube/read/snapshot.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { readManifestYaml, readYaml } from "../../src/kube/read/yaml-reader.js";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { Problem } from "../../src/base/problem.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
-import { type Problem, Problems } from "../../src/kube/read/problems.js";
+import { Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { expectProblems } from "./helpers.js";
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Problem, Problems } from "../../src/kube/read/problems.js";
+import type { Problem } from "../../src/base/problem.js";
+import { Problems } from "../../src/kube/read/problems.js";
 import {
   placeOf,
   reducedSnapshot,

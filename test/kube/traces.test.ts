@@ -1,7 +1,9 @@
 /** Tests the trace importers with rows in each trace's own schema. */
+
 import { describe, expect, it } from "vitest";
+import type { Problem } from "../../src/base/problem.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { type Problem, Problems } from "../../src/kube/read/problems.js";
+import { Problems } from "../../src/kube/read/problems.js";
 import { readTextParts } from "../../src/kube/read/text-parts.js";
 import { RowProblems, type TraceFormat, type TraceTask } from "../../src/kube/traces/format.js";
 import { TRACE_FORMATS } from "../../src/kube/traces/formats.js";

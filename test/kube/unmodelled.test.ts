@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { Problem } from "../../src/base/problem.js";
 import { loadManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, type Problem, Problems } from "../../src/kube/read/problems.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { assumedStorage, describeMissing, missingStorage } from "../../src/kube/read/storage.js";
 import { writeYaml } from "../../src/kube/read/yaml.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatProblem, type Problem, Problems } from "../../src/kube/read/problems.js";
+import type { Problem } from "../../src/base/problem.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { writeYaml } from "../../src/kube/read/yaml.js";
 import type { YamlDocument } from "../../src/kube/read/yaml-document.js";
 import { readPlainYaml } from "../../src/kube/read/yaml-plain.js";

@@ -31,7 +31,8 @@ import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
-import type { Unmodelled } from "../../base/unmodelled.js";
+import type { UnmodelledRecord } from "../../base/released/problems.js";
+import { unmodelledIn } from "../../base/released/problems.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type {
@@ -91,7 +92,7 @@ interface Layout {
   /** Set if `seatrial run` would have several of its failures in one run. */
   readonly combinesFailures?: true;
   /** Older shards lack it. */
-  readonly unmodelled?: readonly Unmodelled[];
+  readonly unmodelled?: readonly UnmodelledRecord[];
   /** The sentence about its unchanged placeholders, if it has any. */
   readonly placeholders?: string | undefined;
 }
@@ -138,7 +139,9 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     const omission = setup.omission ?? (isComplete ? evidence?.omission : { kind: "stopped" });
     // Layouts usually share their manifests.
     const unmodelled = new Map(
-      setup.layouts.flatMap((layout) => layout.unmodelled ?? []).map((one) => [JSON.stringify(one), one]),
+      setup.layouts
+        .flatMap((layout) => unmodelledIn(layout))
+        .map((problem) => [JSON.stringify(problem), problem]),
     );
     const isAdvisory = setup.layouts.some((one) => one.isAdvisory);
     // Without `--objectives`, the label is that of the recommendation, whatever the other layouts miss.

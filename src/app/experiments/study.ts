@@ -30,6 +30,7 @@ import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failu
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
+import { unmodelledIn, unmodelledRecords } from "../../base/released/problems.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -114,7 +115,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
         : interruptionReasons(omission);
     const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
     const judgement = withReasons(combined([...judgements.values()]), [
-      ...inputReasons(head.caveats?.unmodelled),
+      ...inputReasons(unmodelledIn(head.caveats)),
       ...stopped,
     ]);
     const answer = withUnmodelled(
@@ -124,7 +125,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
         choice,
         judgement,
       ),
-      head.caveats?.unmodelled,
+      unmodelledIn(head.caveats),
     );
     const details: StudyDetails = {
       kind: "Study",
@@ -361,7 +362,7 @@ function caveatsOf({
       assumptions: assumptions.map((one) => ({ ...one, file: one.file.replace(/^.*[/\\]/, "") })),
       warnings: warnings.map((text) => text.replace(/^.*?([^/\\]*: warning: )/, "$1")),
       ...(ignoresObjectives && { ignoresObjectives }),
-      ...(unmodelled.length > 0 && { unmodelled }),
+      ...(unmodelled.length > 0 && { unmodelled: unmodelledRecords(unmodelled) }),
     },
   };
 }

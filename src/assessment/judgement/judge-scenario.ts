@@ -1,7 +1,9 @@
 /** Judges the results of a scenario: each policy, each objective, and the whole. */
+
 import { assert } from "../../base/assert.js";
+import type { Problem } from "../../base/problem.js";
+import { unmodelledIn } from "../../base/released/problems.js";
 import { groupedBy } from "../../base/units/lists.js";
-import type { Unmodelled } from "../../base/unmodelled.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import type { ChallengeOmission } from "../challenge/risks.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
@@ -24,7 +26,7 @@ export function judgeResults(
   isChoiceDoubtful = false,
   chosen = results.policies,
 ): Judgement {
-  const { policies, failedRuns = [], unmodelled, omission, placements } = results;
+  const { policies, failedRuns = [], omission, placements } = results;
   const parts = policies.map((policy) =>
     policies.length === 1 ? judgePolicy(results, policy) : ofCandidate(judgePolicy(results, policy), policy),
   );
@@ -39,7 +41,7 @@ export function judgeResults(
   return withReasons(whole, [
     ...(failedRuns.length > 0 ? [RUN_ERROR] : interruptionReasons(omission)),
     ...(isChoiceDoubtful ? [DOUBTFUL_CHOICE] : []),
-    ...inputReasons(unmodelled),
+    ...inputReasons(unmodelledIn(results)),
   ]);
 }
 
@@ -56,12 +58,12 @@ export function interruptionReasons(omission: ChallengeOmission | undefined): Re
   return omission?.kind === "stopped" ? [{ kind: "unchallenged", of: "cluster" }] : [];
 }
 
-export function unmodelledReasons(unmodelled: readonly Unmodelled[] = []): Reason[] {
+export function unmodelledReasons(unmodelled: readonly Problem[]): Reason[] {
   return unmodelled.length === 0 ? [] : [{ kind: "unmodelled", of: "cluster" }];
 }
 
 /** Adds what a drill has missed. No number of nodes changes that, so it is only a doubt in a plan. */
-export function inputReasons(unmodelled: readonly Unmodelled[] = []): Reason[] {
+export function inputReasons(unmodelled: readonly Problem[]): Reason[] {
   const misses: Reason[] = unmodelled.some(({ isMiss }) => isMiss)
     ? [{ kind: "missedInDrill", of: "cluster" }]
     : [];

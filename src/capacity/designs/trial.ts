@@ -7,6 +7,7 @@ import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
+import { unmodelledIn } from "../../base/released/problems.js";
 import { MINUTE } from "../../base/units/time.js";
 import { cachesOf } from "../../cluster/model/data.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -88,7 +89,7 @@ export function trialOf(
     losesHome: home.every((centre) => lostCentres.includes(centre)),
     carried: outcome?.carriedLoad ? finalFraction(outcome.carriedLoad) : 1,
     isOverloaded: result.replications.some(endsOverloaded),
-    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledReasons(scenario.unmodelled)] },
+    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledReasons(unmodelledIn(scenario))] },
     recovery,
     replicaCentres: Object.fromEntries(
       (failure ? [] : stores).map(({ of }) => [

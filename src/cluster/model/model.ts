@@ -8,9 +8,9 @@ import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import type { ProviderFault } from "../../base/failures/fault-injector.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { LatencyBound } from "../../base/metrics/state-facts.js";
+import type { UnmodelledRecord } from "../../base/released/problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { Micros } from "../../base/units/time.js";
-import type { Unmodelled } from "../../base/unmodelled.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
 import type { PoolSettings } from "../../kube/providers/pools.js";
@@ -261,7 +261,7 @@ export interface ScenarioModel {
   /** The defaults that can decide an outage. The simulation does not read it. */
   readonly outageDefaults?: readonly OutageDefault[];
   /** What the compilation had to leave out. The simulation does not read it. */
-  readonly unmodelled?: readonly Unmodelled[];
+  readonly unmodelled?: readonly UnmodelledRecord[];
   /** The metrics that the summary starts with, the primary one first. */
   readonly declaredMetrics?: readonly MetricRef[];
 }

@@ -4,11 +4,12 @@
  */
 
 import { commandLine } from "../../base/command-line.js";
+import type { Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
-import { formatProblem, type Problem, Problems } from "../../kube/read/problems.js";
+import { formatProblem, Problems } from "../../kube/read/problems.js";
 import {
   type CompiledScenario,
   type CompileOverrides,

@@ -5,9 +5,9 @@
 
 import { extname } from "node:path";
 import { present } from "../../base/assert.js";
+import type { Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
-import type { Unmodelled } from "../../base/unmodelled.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
@@ -48,7 +48,7 @@ export interface OpenedStudy {
   readonly hasFailures: boolean;
   readonly hasActors: boolean;
   /** What is not simulated in any of the variants. */
-  readonly unmodelled: readonly Unmodelled[];
+  readonly unmodelled: readonly Problem[];
 }
 
 /** Reads a study with every file that it refers to, and validates each variant by compiling it. */
@@ -112,7 +112,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     hasFailures,
     hasActors,
     warnings: problems.list().map(formatProblem),
-    unmodelled: problems.unmodelled(),
+    unmodelled: problems.list().filter(({ isUnmodelled }) => isUnmodelled),
   };
 }
 

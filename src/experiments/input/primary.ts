@@ -1,10 +1,12 @@
 /** Applies `--primary` to a scenario, and checks it as early as each mistake can be known. */
+
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
+import type { Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { listText } from "../../base/words.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
-import { formatProblem, type Problem, type Problems } from "../../kube/read/problems.js";
+import { formatProblem, type Problems } from "../../kube/read/problems.js";
 import { unknownSubject } from "../../scenario/compile/checks.js";
 import { checkMetricName } from "../../scenario/objectives.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Assumption } from "../../base/assumption.js";
-import type { Unmodelled } from "../../base/unmodelled.js";
+import type { UnmodelledRecord } from "../../base/released/problems.js";
 import type { ExperimentHead, VariantVerdict } from "../execution/kind.js";
 import { isJudged, labelsOf, type StudyPlan } from "../execution/study-plan.js";
 import { policyFileIfThrownIn } from "../runner/experiment.js";
@@ -46,7 +46,7 @@ export interface StudyHead extends StudyPlan, ExperimentHead {
   readonly caveats?: {
     readonly assumptions: readonly Assumption[];
     readonly warnings: readonly string[];
-    readonly unmodelled?: readonly Unmodelled[];
+    readonly unmodelled?: readonly UnmodelledRecord[];
     /** Set if the base scenario has objectives, and the study applies none. */
     readonly ignoresObjectives?: true;
   };

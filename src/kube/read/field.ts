@@ -4,11 +4,12 @@
  * file finds all of its errors.
  */
 
+import type { Problem, Severity } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../../base/units/quantity.js";
 import { omissionAt } from "./omissions.js";
-import { OnlyWarnings, type Problem, Problems, type Severity, withoutDuplicates } from "./problems.js";
+import { OnlyWarnings, Problems, withoutDuplicates } from "./problems.js";
 import { isEncryptedValue } from "./sops.js";
 import type { YamlDocument, YamlPath } from "./yaml-document.js";
 

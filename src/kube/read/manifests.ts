@@ -3,6 +3,7 @@
  * errors.
  */
 
+import type { Problem } from "../../base/problem.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { isMeshObject } from "../api/meshes.js";
 import type { KubernetesObject } from "../api/objects.js";
@@ -22,7 +23,7 @@ import { hasLonghornSettings, longhornSettingsIn } from "./longhorn-settings.js"
 import { checkNodePorts } from "./node-ports.js";
 import { CustomResources, type ObjectStore, type ReadObject } from "./operators/custom-resources.js";
 import { checkPodLimits } from "./pod-limits.js";
-import { type Problem, Problems } from "./problems.js";
+import { Problems } from "./problems.js";
 import { unmodelledQueueFields } from "./queue-labels.js";
 import type { ReadOptions } from "./read-options.js";
 import { reducedManifest } from "./reduce/reduce.js";

@@ -5,51 +5,9 @@
 
 import type { Assumption } from "../../base/assumption.js";
 import type { Unchecked } from "../../base/check/result.js";
-import type { Unmodelled } from "../../base/unmodelled.js";
+import type { Problem } from "../../base/problem.js";
+import { type UnmodelledRecord, unmodelledRecords } from "../../base/released/problems.js";
 import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
-
-export type Severity = "error" | "warning";
-
-/** An error or a warning about an input file. */
-export interface Problem {
-  /** The file's path, as the user wrote it. */
-  readonly file: string;
-  /** The line number, counted from 1. */
-  readonly line?: number;
-  /** The column, counted from 1. */
-  readonly column?: number;
-  /** The path of the field in the document, such as `spec.replicas`, or "" for the whole document. */
-  readonly path: string;
-  /** The offending value, shown after the message as "got …". It is omitted if there is no value. */
-  readonly value?: unknown;
-  /** A clause that says what was expected, such as "expected a whole number of at least 0". */
-  readonly message: string;
-  /** A likely correction, which is shown as `did you mean "…"?`. */
-  readonly suggestion?: string;
-  /** True if the problem is that a required field is absent. */
-  readonly isMissing?: true;
-  /** Set on a warning about an object or field that is not simulated although it may change the results. */
-  readonly isUnmodelled?: true;
-  /** See `Unmodelled`. */
-  readonly topic?: string;
-  /** See `Unmodelled`. */
-  readonly isMiss?: true;
-  /** Set if the verdict names it, but `--strict` accepts it. */
-  readonly passesStrict?: true;
-  /** Set on the warning that counts the objects which cannot affect a simulation. */
-  readonly ignoredKinds?: readonly string[];
-  /** The objects or files that are left out, wholly or in part. A check lists them instead of the warning. */
-  readonly omissions?: readonly Unchecked[];
-  /** Set on a warning about invalid input that does not stop the command. `--strict` makes it an error. */
-  readonly isTolerated?: true;
-  /** Set on a warning about a value that kube-scheduler refuses. `seatrial validate` makes it an error. */
-  readonly stopsScheduler?: true;
-  /** Set on the warning about pods for whose `schedulerName` the policy has no profile. */
-  readonly isUnknownScheduler?: true;
-  /** Set if an isolation rule names workloads that do not exist. Another cluster may have them. */
-  readonly isOfAbsentWorkload?: true;
-  readonly severity: Severity;
-}
 
 export function failsStrict({ isUnmodelled, passesStrict, isTolerated }: Problem): boolean {
   return (isUnmodelled === true && passesStrict !== true) || isTolerated === true;
@@ -81,17 +39,9 @@ export class Problems {
     return [...this.#assumptions.values()];
   }
 
-  /** Returns what the warnings say is not simulated. */
-  unmodelled(): Unmodelled[] {
-    return this.list()
-      .filter(({ isUnmodelled }) => isUnmodelled)
-      .map(({ file, line, message, topic, isMiss }) => ({
-        text: message,
-        ...(topic !== undefined && { topic }),
-        ...(isMiss && { isMiss }),
-        file: file.replace(/^.*[/\\]/, ""),
-        ...(line !== undefined && { line }),
-      }));
+  /** Returns what the warnings say is not simulated, in the form in which a compiled scenario has it. */
+  unmodelled(): UnmodelledRecord[] {
+    return unmodelledRecords(this.list());
   }
 
   /** Turns the warnings about what is invalid or not simulated into errors, as `--strict` asks. */

@@ -5,11 +5,12 @@
  */
 
 import type { Unchecked, UncheckedType } from "../../base/check/result.js";
+import type { Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import type { Field } from "./field.js";
 import { isHarmless } from "./harmless-kinds.js";
 import { omissionAt, passesStrict, topicOf } from "./omissions.js";
-import { formatProblem, type Problem, type Problems } from "./problems.js";
+import { formatProblem, type Problems } from "./problems.js";
 import type { ReadOptions } from "./read-options.js";
 import { isMeshGroup, MESH_OBJECT_EFFECT } from "./unmodelled-meshes.js";
 import { multiClusterEffect } from "./unmodelled-multi-cluster.js";

@@ -3,10 +3,10 @@
  * error. However, a value that a deployment tool replaces is no fault, and an old cluster accepts an old schema. Such
  * an object cannot be simulated as it is written, so it is left out and reported as not simulated.
  */
+import type { Problem } from "../../base/problem.js";
 import { isInert } from "./api-rules/inert-fields.js";
 import type { Field } from "./field.js";
 import { omissionAt } from "./omissions.js";
-import type { Problem } from "./problems.js";
 import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
 
 /** `${NAME}` and `$NAME` of Flux and envsubst, and `$(NAME)` of kustomize. */

@@ -2,10 +2,11 @@
  * Detects Helm charts and kustomizations, which must be rendered before they can be read, and explains how to
  * render them.
  */
+import type { Severity } from "../../base/problem.js";
 import { quoted } from "../../base/shell-word.js";
 import { isMapping } from "../../base/units/plain-data.js";
 import type { FileSource } from "./file-source.js";
-import { Problems, type Severity } from "./problems.js";
+import { Problems } from "./problems.js";
 import { readYaml } from "./yaml-reader.js";
 
 export interface ManifestSource {

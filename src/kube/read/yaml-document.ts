@@ -2,8 +2,8 @@
  * The result of reading YAML or JSON: a document's plain data, and a way to find the position of each path in
  * the file.
  */
+import type { Problem } from "../../base/problem.js";
 import type { Generated } from "./generated-text.js";
-import type { Problem } from "./problems.js";
 import type { Position } from "./yaml-parts.js";
 
 /** The keys and 0-based list indices that lead from the document's root to a value. */

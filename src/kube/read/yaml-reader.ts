@@ -3,13 +3,14 @@
  * would read them, and can find the line and column of any field path. It uses the fastest parser that can
  * handle each document. The full parser in yaml.ts defines the expected result.
  */
+import type { Problem } from "../../base/problem.js";
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { encryptionOf } from "./encrypted-files.js";
 import { formatPath } from "./field.js";
 import { generatedMarkOf, helmTemplateOf } from "./generated-text.js";
 import { JsonLocator, jsonErrorOffset } from "./json-locator.js";
 import { omittedPath } from "./omissions.js";
-import { type Problem, Problems, showValue } from "./problems.js";
+import { Problems, showValue } from "./problems.js";
 import { isEncryptedDocument, SOPS_ADVICE } from "./sops.js";
 import { readFullYaml, YamlLocator, type YamlSyntaxError } from "./yaml.js";
 import { causeOf } from "./yaml-causes.js";

@@ -4,6 +4,7 @@
  * break a limit or a quota. Admission is separate from reading, because the pods of a snapshot have already passed it.
  */
 
+import type { Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import type { Container } from "../api/containers.js";
 import type { PriorityClass } from "../api/disruptions.js";
@@ -15,7 +16,7 @@ import { qosClassOf } from "../api/qos.js";
 import { SECURITY_LEVELS, type SecurityLevel, securityViolation } from "../api/security.js";
 import { isTolerated, type TaintEffect, type Toleration } from "../api/tolerations.js";
 import { TAINT_MEMORY_PRESSURE, TAINT_NOT_READY, TAINT_UNREACHABLE } from "../api/well-known.js";
-import type { Problem, Problems } from "../read/problems.js";
+import type { Problems } from "../read/problems.js";
 import { initialPodCount } from "./desired-pods.js";
 import { LimitRanges } from "./limit-ranges.js";
 import { Quotas } from "./quotas.js";

@@ -1,5 +1,5 @@
 /** The types and error handling that the importers of published traces share. */
-import type { Problem } from "../read/problems.js";
+import type { Problem } from "../../base/problem.js";
 
 /** A group of identical pods that arrive together. */
 export interface TraceTask {

@@ -1,9 +1,10 @@
 /** Words what a check has not covered, and what has lost its coverage since the baseline. */
+
 import { UNCHECKED_TYPES, type Unchecked } from "../../base/check/result.js";
 import type { CheckReview, LostSubject } from "../../base/check/review.js";
+import { topicsText } from "../../base/problem.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { topicsText } from "../../base/unmodelled.js";
 import { listText, nameText, subjectText } from "../../base/words.js";
 
 export const LOST_TITLE = "Checked in the baseline, but not now";

@@ -84,7 +84,7 @@ export interface FailureDetails {
 export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   const ranking = rankLayouts(view);
   const { header, rows } = layoutsTable(view);
-  const { verdict, rest } = openingOf({ verdict: answer.verdict, unmodelled: answer.unmodelled ?? [] });
+  const { verdict, rest } = openingOf(answer);
   const failures = failuresByInterest(ranking);
   const matrix = matrixOf(ranking, failures, worstRunsText(view));
   return {

@@ -22,6 +22,7 @@ import { fails } from "../../assessment/judgement/judge.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import { unmodelledIn } from "../../base/released/problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Choice } from "../../experiments/statistics/choice.js";
@@ -417,15 +418,16 @@ function outageText(
 const VERDICT_SENTENCES = 2;
 
 /** Divides the sentences of a comparison between its verdict and the notes below its table. */
-export function openingOf({ verdict, unmodelled = [] }: Pick<Summary, "verdict" | "unmodelled">): {
+export function openingOf(answer: Pick<Summary, "verdict" | "unmodelled">): {
   verdict: Headline;
   rest: string[];
 } {
+  const { verdict } = answer;
   const { status, sentences } = verdict;
   // That something was not simulated qualifies the answer itself.
   const opening = new Set([
     ...sentences.slice(0, VERDICT_SENTENCES),
-    ...unmodelledSentences(unmodelled).slice(0, 1),
+    ...unmodelledSentences(unmodelledIn(answer)).slice(0, 1),
   ]);
   return {
     verdict: {

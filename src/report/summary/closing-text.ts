@@ -1,5 +1,7 @@
 /** The next step and the assumptions, with which the first screen of the terminal and of the report ends. */
+
 import { placeholderSentences } from "../../base/assumption.js";
+import { unmodelledIn } from "../../base/released/problems.js";
 import { hasLeftOut, wasTriedInVain } from "../improvement-text.js";
 import { assumptionsText } from "./prose.js";
 import type { Summary } from "./types.js";
@@ -7,8 +9,8 @@ import { unmodelledSentences } from "./unmodelled.js";
 
 /** Everything on which the result rests, with at most `max` of the assumptions. */
 export function assumedSentences(summary: Summary, max?: number): string[] {
-  const { assumptions, unmodelled = [], opening, choice } = summary;
-  const omitted = choice ? [] : unmodelledSentences(unmodelled).slice(0, 1);
+  const { assumptions, opening, choice } = summary;
+  const omitted = choice ? [] : unmodelledSentences(unmodelledIn(summary)).slice(0, 1);
   return [
     ...placeholderSentences(assumptions),
     max === 0 ? "" : assumptionsText(summary, max),

@@ -12,6 +12,7 @@ import {
   type ScenarioResults,
 } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
+import { unmodelledIn } from "../../base/released/problems.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { type RankedCause, rankCauses } from "../causes.js";
@@ -112,7 +113,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
       ...(fails(judgement) ? [] : stateAssumptions(input, chosen.flatMap(coveredParts), judgement)),
     ],
   };
-  const { unmodelled } = input;
+  const unmodelled = unmodelledIn(input);
   const qualified = openedWith(missSentences(unmodelled), withUnmodelled(summary, unmodelled));
   return withLabel(withFailedRuns(qualified, input), input.omission, input.onlyFailure);
 }

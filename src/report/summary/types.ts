@@ -11,8 +11,8 @@ import type { Margins } from "../../assessment/margins/types.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
+import type { UnmodelledRecord } from "../../base/released/problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
-import type { Unmodelled } from "../../base/unmodelled.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
@@ -49,7 +49,7 @@ export interface Answer {
   /** The best candidate and those that tie with it. A scenario with one policy has none. */
   readonly choice?: Pick<PolicyChoice, "chosen" | "passes">;
   /** Absent if everything that matters was simulated. */
-  readonly unmodelled?: readonly Unmodelled[];
+  readonly unmodelled?: readonly UnmodelledRecord[];
   /** Set if the placements were challenged. */
   readonly placements?: ReportedFindings;
   /** The sentence of the verdict that says why they were not. */

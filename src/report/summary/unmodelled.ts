@@ -1,16 +1,17 @@
-/** Qualifies an answer whose input was not simulated completely. */
-import { topicsText, type Unmodelled } from "../../base/unmodelled.js";
+/** Qualifies an answer whose input was not simulated completely. Each function takes the problems with `isUnmodelled`. */
+import { type Problem, topicsText } from "../../base/problem.js";
+import { unmodelledRecords } from "../../base/released/problems.js";
 import { capitalised } from "../../base/words.js";
 import { verdictOf } from "./prose.js";
 import type { Answer } from "./types.js";
 
-/** The warnings name the others. */
+/** The verdict names this many problems. The warnings on the standard error name all of them. */
 const NAMED_MAX = 2;
 
-/** Adds the sentences that name the input. */
+/** Adds the problems to the answer, and the sentences about them to its verdict. */
 export function withUnmodelled<Result extends Answer>(
   answer: Result,
-  unmodelled: readonly Unmodelled[] = [],
+  unmodelled: readonly Problem[],
 ): Result {
   if (unmodelled.length === 0) return answer;
   const { status, sentences } = answer.verdict;
@@ -19,29 +20,32 @@ export function withUnmodelled<Result extends Answer>(
     ...sentences,
     ...unmodelledSentences(unmodelled),
   ]);
-  return { ...answer, verdict: { ...answer.verdict, ...verdict }, unmodelled };
+  return { ...answer, verdict: { ...answer.verdict, ...verdict }, unmodelled: unmodelledRecords(unmodelled) };
 }
 
-/** A measured miss comes before what the simulation says. */
-export function missSentences(unmodelled: readonly Unmodelled[] = []): string[] {
+/** States the first objective that a drill has missed. A measurement comes before what the simulation says. */
+export function missSentences(unmodelled: readonly Problem[]): string[] {
   const miss = unmodelled.find(({ isMiss }) => isMiss);
-  return miss
-    ? [`${capitalised(miss.text)}.`, `Remove the entry at ${placeText(miss)} once a new drill meets it.`]
-    : [];
-}
-
-function placeText({ file, line }: Unmodelled): string {
-  return line === undefined ? file : `${file}:${line}`;
-}
-
-export function unmodelledSentences(all: readonly Unmodelled[]): string[] {
-  const unmodelled = all.filter(({ isMiss }) => !isMiss);
-  if (unmodelled.length === 0) return [];
-  const named = unmodelled.slice(0, NAMED_MAX).map((one) => `${placeText(one)}: ${one.text}.`);
-  const more = unmodelled.length - named.length;
+  if (miss === undefined) return [];
   return [
-    `What is not simulated${topicsText(unmodelled)} may change this result.`,
+    `${capitalised(miss.message)}.`,
+    `Remove the entry at ${placeText(miss)} once a new drill meets it.`,
+  ];
+}
+
+/** The first sentence says that the result is qualified, and can stand alone. The others give the places. */
+export function unmodelledSentences(unmodelled: readonly Problem[]): string[] {
+  const leftOut = unmodelled.filter(({ isMiss }) => !isMiss);
+  if (leftOut.length === 0) return [];
+  const named = leftOut.slice(0, NAMED_MAX).map((problem) => `${placeText(problem)}: ${problem.message}.`);
+  const more = leftOut.length - named.length;
+  return [
+    `What is not simulated${topicsText(leftOut)} may change this result.`,
     ...named,
     ...(more > 0 ? [`The warnings name ${more} more.`] : []),
   ];
+}
+
+function placeText({ file, line }: Problem): string {
+  return line === undefined ? file : `${file}:${line}`;
 }

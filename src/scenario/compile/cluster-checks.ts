@@ -1,8 +1,9 @@
 /** The rules that apply only to a scenario with `spec.clusters`. */
+import type { Problem } from "../../base/problem.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isForeign, locationName } from "../../cluster/network/rules/locations.js";
-import { formatProblem, type Problem, type Problems } from "../../kube/read/problems.js";
+import { formatProblem, type Problems } from "../../kube/read/problems.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { clusterNames, clusterOfCentre } from "../../topology/topology.js";

@@ -4,6 +4,7 @@
  */
 
 import type { ObjectLines } from "../../base/metrics/settings.js";
+import type { Problem } from "../../base/problem.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import type { Micros } from "../../base/units/time.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
@@ -12,7 +13,7 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
 import type { FileSource } from "../../kube/read/files.js";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { type Problem, Problems } from "../../kube/read/problems.js";
+import { Problems } from "../../kube/read/problems.js";
 import { releaseNamespaceWarning } from "../../kube/read/release-namespace.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";

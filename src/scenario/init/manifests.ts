@@ -2,6 +2,7 @@
 
 import { relative } from "node:path";
 import type { Unchecked } from "../../base/check/result.js";
+import type { Problem } from "../../base/problem.js";
 import { isMapping } from "../../base/units/plain-data.js";
 import type { ProviderName } from "../../kube/providers/table.js";
 import { encryptionOf } from "../../kube/read/encrypted-files.js";
@@ -10,7 +11,7 @@ import { readDocuments } from "../../kube/read/json-documents.js";
 import { type NodeGroup, NodeGroupReader } from "../../kube/read/node-groups.js";
 import { omittedPath } from "../../kube/read/omissions.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { failsStrict, formatProblem, type Problem, Problems } from "../../kube/read/problems.js";
+import { failsStrict, formatProblem, Problems } from "../../kube/read/problems.js";
 import type { ReadOptions } from "../../kube/read/read-options.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";

@@ -1,9 +1,10 @@
 /** One scenario file of a folder, without what it inherits, for reading and editing. */
 
 import { assert, present } from "../../../base/assert.js";
+import type { Problem } from "../../../base/problem.js";
 import { valueAt, withValue } from "../../../base/units/plain-data.js";
 import type { Model } from "../../../cluster/model/model.js";
-import { type Problem, Problems, showValue } from "../../../kube/read/problems.js";
+import { Problems, showValue } from "../../../kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../kube/read/texts.js";
 import { spliceYaml } from "../../../kube/read/yaml-splice.js";
 import { compile } from "../../../scenario/compile/compile.js";

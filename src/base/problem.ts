@@ -1,0 +1,61 @@
+/**
+ * A problem is something wrong in the user's input, or left out of it. A reader records it once, and the message on the
+ * standard error, the reason of a verdict and the list of what a check has not covered all derive from that value.
+ * `kube/read/problems.ts` collects and formats problems.
+ */
+import type { Unchecked } from "./check/result.js";
+import { listText } from "./words.js";
+
+export type Severity = "error" | "warning";
+
+/** An error or a warning about an input file. */
+export interface Problem {
+  /** The file's path, as the user wrote it. */
+  readonly file: string;
+  /** The line number, counted from 1. */
+  readonly line?: number;
+  /** The column, counted from 1. */
+  readonly column?: number;
+  /** The path of the field in the document, such as `spec.replicas`, or "" for the whole document. */
+  readonly path: string;
+  /** The offending value, shown after the message as "got …". It is omitted if there is no value. */
+  readonly value?: unknown;
+  /** A clause without a full stop, such as "expected a whole number of at least 0". */
+  readonly message: string;
+  /** A likely correction, which is shown as `did you mean "…"?`. */
+  readonly suggestion?: string;
+  /** True if the problem is that a required field is absent. */
+  readonly isMissing?: true;
+  /** Set on a warning about something that is not simulated although it may change the results. It turns PASS into WARN. */
+  readonly isUnmodelled?: true;
+  /** The mechanism that is not simulated, such as "KEDA's triggers", if the verdict names it. */
+  readonly topic?: string;
+  /** Set beside `isUnmodelled` if a drill has missed an objective. That measurement outweighs the simulated results. */
+  readonly isMiss?: true;
+  /** Set beside `isUnmodelled` if `--strict` accepts the input all the same. */
+  readonly passesStrict?: true;
+  /** Set on the warning that counts the objects which cannot affect a simulation. */
+  readonly ignoredKinds?: readonly string[];
+  /** The objects or files that are left out, wholly or in part. A check lists them instead of the warning. */
+  readonly omissions?: readonly Unchecked[];
+  /** Set on a warning about invalid input that does not stop the command. `--strict` makes it an error. */
+  readonly isTolerated?: true;
+  /** Set on a warning about a value that kube-scheduler refuses. `seatrial validate` makes it an error. */
+  readonly stopsScheduler?: true;
+  /** Set on the warning about pods for whose `schedulerName` the policy has no profile. */
+  readonly isUnknownScheduler?: true;
+  /** Set if an isolation rule names workloads that do not exist. Another cluster may have them. */
+  readonly isOfAbsentWorkload?: true;
+  readonly severity: Severity;
+}
+
+/** For example ` (KEDA's triggers and Volcano's queues)`. It is empty if no problem has a topic. */
+export function topicsText(problems: readonly Pick<Problem, "topic">[]): string {
+  const topics = [...new Set(problems.flatMap(({ topic }) => topic ?? []))];
+  return topics.length === 0 ? "" : ` (${listText(topics, topics.length)})`;
+}
+
+/** Stored results name files without their folders, so that they do not depend on where they were made. */
+export function withoutFolder(problem: Problem): Problem {
+  return { ...problem, file: problem.file.replace(/^.*[/\\]/, "") };
+}
