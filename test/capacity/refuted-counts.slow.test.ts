@@ -1,8 +1,9 @@
 /** A plan goes on to more nodes if a new cluster refutes its counts. The challenge is replaced by a rule on their number. */
 
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { challengePlacements, distinctMisses } from "../../src/assessment/challenge/placements.js";
+import { challengePlacements } from "../../src/assessment/challenge/placements.js";
 import type { Risk } from "../../src/assessment/challenge/risks.js";
+import { distinctMisses } from "../../src/assessment/challenge/witnessed-risks.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { decidingMisses } from "../../src/capacity/risks.js";
@@ -35,10 +36,10 @@ const RISK: Risk = {
 /** Today's two nodes pass the trials. Today's cluster has no risk, so none is excused. */
 async function planWith(nodesNeeded: number, options: PlanOptions) {
   const challenged: number[] = [];
-  vi.mocked(challengePlacements).mockImplementation(async (_, { compiled }, { skipsHistory }) => {
+  vi.mocked(challengePlacements).mockImplementation(async (_, { compiled }, { depth }) => {
     const { length } = compiled.model.topology.nodes;
-    if (!skipsHistory) challenged.push(length);
-    const isToday = skipsHistory && length === 2;
+    if (depth === "full") challenged.push(length);
+    const isToday = depth !== "full" && length === 2;
     const risks = isToday || length >= nodesNeeded ? [] : [RISK];
     return { samples: 1, simulations: 1, risks, untried: [], chosenRuns: [] };
   });

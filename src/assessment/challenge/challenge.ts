@@ -19,7 +19,7 @@ import { trialFactsOf } from "../../outages/trial-facts.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { TriedPolicy } from "../choice/loss-trials.js";
-import { type ChallengeDepth, type Purpose, reaches } from "../depth.js";
+import type { ChallengeDepth, Purpose } from "../depth.js";
 import { doubtsAbout } from "../doubts/table.js";
 import { coversAny } from "../judgement/coverage.js";
 import { requirementsOf } from "../judgement/requirements.js";
@@ -51,18 +51,6 @@ export interface ChallengeRecord {
   readonly omission?: ChallengeOmission;
 }
 
-function switchesOf(depth: ChallengeDepth, purpose: Purpose): Omit<ChallengeOptions, "workers"> {
-  return {
-    skipsHistory: !reaches(depth, "full"),
-    skipsDoubts: !reaches(depth, "doubts"),
-    skipsFixes: !reaches(depth, "doubts"),
-    skipsMissedObjectives: purpose === "verdict",
-    skipsChosenRuns: purpose === "plan",
-    // A plan screens counts that it has not simulated, so nothing else has judged their own runs.
-    countsOwnMisses: purpose === "plan" && depth === "placements",
-  };
-}
-
 export type AssessOptions = FollowUpOptions &
   Pick<ChallengeOptions, "isWanted" | "unoptimised" | "onSampling">;
 
@@ -92,7 +80,8 @@ export async function challengeScenario(
     const isWanted = (one: FailureModel): boolean => covers(one) && (runner.isWanted?.(one) ?? true);
     const options = {
       ...runner,
-      ...switchesOf(depth, subject.purpose),
+      depth,
+      purpose: subject.purpose,
       isWanted,
       known,
       ...(onProgress && { onProgress }),
@@ -129,7 +118,13 @@ export async function assessUnderOtherLosses(
   const { tryOtherLosses } = await import("./other-losses.js");
   const onProgress = progressOf?.(`${candidate} under other losses`);
   try {
-    const options = { ...runner, known, ...(onProgress && { onProgress }) };
+    const options = {
+      ...runner,
+      depth: "full",
+      purpose: "comparison",
+      known,
+      ...(onProgress && { onProgress }),
+    } as const;
     const trials = await tryOtherLosses(opened, version, kinds, options);
     return trials && { policy: candidate, trials };
   } catch (error) {

@@ -1,17 +1,16 @@
 /** Names the first remedy for each risk. Only `--try-fixes` simulates it (assessment/fixes). */
 
-import { groupedBy } from "../../base/units/lists.js";
 import { nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { ChangeSet, caveatsOf } from "../../remedies/fixes/change-set.js";
-import type { EditedFiles } from "../../remedies/fixes/files.js";
+import { EditedFiles } from "../../remedies/fixes/files.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS, type Need } from "../../remedies/list/remedy.js";
-import type { RiskNeed } from "../../remedies/list/risks.js";
-import { fixesForRisk } from "../../remedies/list/risks.js";
 import { needsOf } from "../fixes/needs.js";
-import type { RiskFix } from "./risks.js";
+import type { PlacementSearch } from "./placements.js";
+import type { PlacementFindings, RiskFix } from "./risks.js";
 import type { PlacementTrial } from "./search.js";
+import { mergedRisks } from "./witnessed-risks.js";
 
 const SWITCH_BACK: RiskFix = {
   changes: ["move the primary and its standbys back after each failover or upgrade"],
@@ -20,41 +19,21 @@ const SWITCH_BACK: RiskFix = {
   simulated: false,
 };
 
-/** Returns the fixes that prevent the placements which are blamed on `of`. */
-export function riskNeeds(of: string, findings: readonly PlacementTrial[]): RiskNeed[] {
-  const found = blamedOn(of, findings).flatMap(
-    ({ culprits, family: { topologyKey }, placement: { history }, results }) => {
-      const { operators = [] } = results.model.applications?.find(({ name }) => name === of) ?? {};
-      return culprits.flatMap(({ kind, size, amount, workloads, ...one }) => {
-        if (one.of !== of || of === "cluster") return [];
-        const subjects =
-          kind === "operator" ? operators : kind === "dependency" && size === 1 ? [of] : workloads;
-        const others = workloads.filter((name) => !subjects.includes(name));
-        return fixesForRisk(kind, kind === "primary" ? amount : size).flatMap((fix) =>
-          subjects.map((subject) => ({ fix, subject, topologyKey, history, others })),
-        );
-      });
-    },
-  );
-  return [...groupedBy(found, ({ fix, subject }) => `${fix} ${subject}`).values()].flatMap((own) => {
-    // What holds through a history also holds in a new cluster, and the loss of a centre needs the strictest constraint.
-    const worst =
-      own.find(({ history }) => history === "centreLoss") ??
-      own.find(({ history }) => history !== "new") ??
-      own[0];
-    const topologyKeys = [...new Set(own.map(({ topologyKey }) => topologyKey))];
-    return worst
-      ? {
-          fix: worst.fix,
-          subject: worst.subject,
-          risk: { history: worst.history, topologyKeys, others: worst.others },
-        }
-      : [];
-  });
+/** Returns the findings of the search, with a fix for each risk to which one applies. */
+export function withFirstFixes({ files, findings, byStartTime }: PlacementSearch): PlacementFindings {
+  if (findings.risks.length === 0) return findings;
+  const editedFiles = new EditedFiles(files);
+  const risks = byStartTime
+    .flatMap((search) => search.risks)
+    .map(({ risk, blamedTrials }) => ({
+      ...risk,
+      fix: firstFix(risk.of, risk.needs ?? [], blamedTrials, editedFiles),
+    }));
+  return { ...findings, risks: mergedRisks(risks) };
 }
 
 /** Returns the change that `--try-fixes` would try first, or null. */
-export function firstFix(
+function firstFix(
   of: string,
   needs: readonly Need[],
   findings: readonly PlacementTrial[],

@@ -20,10 +20,11 @@ import { type LossKind, survivalOf } from "../../outages/loss-kinds.js";
 import { BEFORE_FAILURE_US, settlingUs } from "../../outages/settling.js";
 import type { LossTrial, LostPods } from "../choice/loss-trials.js";
 import { versionResults } from "../version-results.js";
-import { ChallengeStopped, resultOfTrial, unlessStopped } from "./errors.js";
+import { resultOfTrial, unlessStopped } from "./errors.js";
 import { failuresWith, turnsOf } from "./failure-runs.js";
-import { challengePlacements } from "./placements.js";
+import { searchPlacements } from "./placements.js";
 import type { TrialOptions } from "./trials.js";
+import { worseRuns } from "./worse-runs.js";
 
 /** The search covers the placements that these few runs lack. */
 const ROUNDS_MAX = 2;
@@ -60,12 +61,9 @@ async function tryKind(
   const version = { compiled, objectives };
   // As with `--each-failure`, the machines that were selected stand for all.
   const files = { ...opened, options: { ...opened.options, eachFailure: isOfMachines(kind) } };
-  const findings = await challengePlacements(files, version, {
-    ...runner,
-    skipsFixes: true,
-    known: (replication) => runs[replication],
-  });
-  if (findings === undefined) throw new ChallengeStopped();
+  const options = { ...runner, known: (replication: number) => runs[replication] };
+  const search = await searchPlacements(files, version, options, "everything");
+  const challenge = { findings: search.findings, chosenRuns: await worseRuns(search) };
   const ended = runs.flatMap((run, replication) =>
     run ? heldRun({ variant: 0, policyIndex: 0, replication }, { ...run, replication }) : [],
   );
@@ -78,8 +76,7 @@ async function tryKind(
       compiled,
     ),
     others: failures.filter(({ failure }) => !originals.some((one) => one?.name === failure)),
-    searched: versionResults(version, ended, true, { findings, chosenRuns: findings.chosenRuns }).table
-      .failures,
+    searched: versionResults(version, ended, true, challenge).table.failures,
   };
 }
 

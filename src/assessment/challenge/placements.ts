@@ -1,253 +1,171 @@
 /**
- * Tries to refute a result that rests on a few placements in a new cluster.
+ * Searches for a placement of the pods on which a failure misses an objective that the scenario's own runs meet.
  *
- * It samples many placements with the scheduler alone, as built and after the events that move pods (placement/sampling).
- * It then simulates those that differ in what a failure takes (search.ts). A miss is reported only with a scenario that
- * repeats it (witness.ts), and with a change that may remove it (fixes.ts). The result depends only on the files.
+ * The own runs show only a few placements, all in a new cluster, and simulating every possible placement would take too
+ * long. The search therefore has four steps:
+ * 1. It samples hundreds of placements, mostly with the scheduler alone (screened-samples.ts).
+ * 2. It works out what each failure would take away in each sample, without simulating it (exposures.ts).
+ * 3. It simulates the few samples that would lose more than any placement that was simulated before (search.ts).
+ * 4. It reports a miss as a risk once a scenario file, the witness, has repeated it (witnessed-risks.ts).
+ *
+ * The result depends only on the files, and neither on the number of workers nor on the runs that the caller already has.
  */
 
-import { transpose } from "d3-array";
 import { present } from "../../base/assert.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
+import type { Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import { REQUIREMENTS } from "../../outages/types.js";
-import { EditedFiles } from "../../remedies/fixes/files.js";
 import type { Objective } from "../../scenario/objectives.js";
-import { effectsBetween } from "../fixes/effects.js";
+import { reaches } from "../depth.js";
 import { unlessStopped } from "./errors.js";
 import { type FailureFamily, failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
-import { firstFix, riskNeeds } from "./first-fix.js";
-import type { Challenge, ChosenRun, Risk, SubjectMiss } from "./risks.js";
-import { screenedSamples } from "./screened-samples.js";
-import { FamilySearch, familiesToTry, inTurns, type PlacementTrial, runSearch } from "./search.js";
+import { withFirstFixes } from "./first-fix.js";
+import { type PassResults, searchInPasses } from "./passes.js";
+import type { Challenge, PlacementFindings, Risk } from "./risks.js";
 import { stepFamilies } from "./step-families.js";
-import { FailureTrials, isOnEveryRun, placementFields, type TrialOptions } from "./trials.js";
-import { failureFields, witnessFile } from "./witness.js";
+import { FailureTrials, type TrialOptions, type TrialUse, trialUseFor } from "./trials.js";
+import { mergedRisks, type RiskEvidence, witnessedRisks } from "./witnessed-risks.js";
+import { worseRuns } from "./worse-runs.js";
 
 export interface ChallengeOptions extends TrialOptions {
   /** Without it, every failure is challenged. */
   readonly isWanted?: (failure: FailureModel) => boolean;
-  readonly skipsFixes?: boolean;
-  readonly skipsHistory?: boolean;
-  readonly skipsDoubts?: boolean;
   /** Called before each sampling. There is none if the scenario's own runs have left nothing open. */
   readonly onSampling?: () => void;
-  /** If set, an objective that one subject misses under one failure is searched for no other. */
-  readonly skipsMissedObjectives?: boolean;
 }
 
-/** `version` is `opened`, compiled with its failures and one policy. Returns undefined if the search was interrupted. */
+/** The findings of a search, and the trials from which later steps select the chosen runs and name the fixes. */
+export interface PlacementSearch {
+  readonly files: OpenedScenario;
+  /** None of its risks has a fix yet. */
+  readonly findings: PlacementFindings;
+  readonly byStartTime: readonly StartTimeSearch[];
+}
+
+/** The part of a search that covers the failures which begin at one time. */
+export interface StartTimeSearch extends PassResults {
+  readonly trials: FailureTrials;
+  readonly risks: readonly RiskEvidence[];
+}
+
+/** `version` is `files`, compiled with its failures and one policy. Returns undefined if the search was interrupted. */
 export function challengePlacements(
-  opened: OpenedScenario,
+  files: OpenedScenario,
   version: Version,
   options: ChallengeOptions,
 ): Promise<Challenge | undefined> {
-  const { model, policies } = version.compiled;
-  const policy = present(policies[0], "a version has a policy").name;
-  const wanted = turnsOf(model).filter((one) => options.isWanted?.(one) ?? true);
+  const { depth, purpose } = options;
+  return unlessStopped(async () => {
+    const search = await searchPlacements(files, version, options, trialUseFor(purpose));
+    // The lowest depth only discards candidates, so its risks are never shown.
+    const findings = reaches(depth, "doubts") ? withFirstFixes(search) : search.findings;
+    return { ...findings, chosenRuns: purpose === "plan" ? [] : await worseRuns(search) };
+  });
+}
+
+/** Returns only the risks, without fixes, which takes fewer simulations. Throws `ChallengeStopped` if it is interrupted. */
+export async function findRisks(
+  files: OpenedScenario,
+  version: Version,
+  options: ChallengeOptions,
+): Promise<readonly Risk[]> {
+  return (await searchPlacements(files, version, options, "misses")).findings.risks;
+}
+
+/** `use` says what the caller reads of the runs on new clusters. Throws `ChallengeStopped` if it is interrupted. */
+export async function searchPlacements(
+  files: OpenedScenario,
+  version: Version,
+  options: ChallengeOptions,
+  use: TrialUse,
+): Promise<PlacementSearch> {
+  const policy = present(version.compiled.policies[0], "a version has a policy").name;
+  const groups = failuresByStartTime(files, version, options).map((group) => ({
+    ...group,
+    trials: new FailureTrials(version, group.atUs, options, use),
+  }));
+  // One miss decides the verdict on an objective. A comparison and a plan also need to know which other subjects miss it.
+  const missed = options.purpose === "verdict" ? await objectivesMissedAlready(groups) : [];
+
+  const witnessFiles = new Set<string>();
+  const byStartTime: StartTimeSearch[] = [];
+  for (const { families, trials } of groups) {
+    trials.settle(missed);
+    const passes = await searchInPasses(files, families, trials, options, use);
+    const risks = await witnessedRisks(files, passes.simulated, trials, witnessFiles);
+    byStartTime.push({ ...passes, trials, risks });
+  }
+
+  const leftOut = missed.length > 0 && { missed: missed.map((objective) => objective ?? REQUIREMENTS) };
+  const findings: PlacementFindings = {
+    samples: sumOf(byStartTime, ({ sampleCount }) => sampleCount),
+    simulations: sumOf(byStartTime, ({ trials }) => trials.simulations),
+    risks: mergedRisks(byStartTime.flatMap(({ risks }) => risks.map(({ risk }) => risk))),
+    untried: byStartTime.flatMap((search) => untriedSubjects(search, policy)),
+    searches: [{ policy, ...leftOut }],
+  };
+  return { files, findings, byStartTime };
+}
+
+interface SimultaneousFailures {
+  readonly atUs: Micros;
+  readonly failures: ReadonlySet<FailureModel>;
+  readonly families: readonly FailureFamily[];
+}
+
+/**
+ * Lists the failures and the runbook steps that are challenged. A sample is the placement at one moment, so each start time
+ * needs its own samples. A failure with random times has no such moment, and is left out.
+ */
+function failuresByStartTime(
+  files: OpenedScenario,
+  version: Version,
+  { isWanted = () => true }: ChallengeOptions,
+): SimultaneousFailures[] {
+  const { model } = version.compiled;
+  const wantedTurns = turnsOf(model).filter((turn) => isWanted(turn));
   const steps = stepFamilies(version).filter(({ family }) =>
-    family.failures.every((one) => options.isWanted?.(one) ?? true),
+    family.failures.every((failure) => isWanted(failure)),
   );
-  const timesUs = new Set([
-    ...wanted.flatMap((one) => firstFailureUs(one, model) ?? []),
+  const startTimesUs = new Set([
+    ...wantedTurns.flatMap((turn) => firstFailureUs(turn, model) ?? []),
     ...steps.map(({ atUs }) => atUs),
   ]);
   // With `--failure`, a machine stands for no others.
-  const areStandard = opened.options.eachFailure === true && model.onlyFailure === undefined;
-  const byTime = Array.from(timesUs, (atUs) => {
-    const turns = wanted.filter((one) => firstFailureUs(one, model) === atUs);
-    const ofSteps = steps.flatMap((one) => (one.atUs === atUs ? one.family : []));
+  const areStandard = files.options.eachFailure === true && model.onlyFailure === undefined;
+  return Array.from(startTimesUs, (atUs) => {
+    const turns = wantedTurns.filter((turn) => firstFailureUs(turn, model) === atUs);
+    const familiesOfSteps = steps.filter((step) => step.atUs === atUs).map(({ family }) => family);
     return {
-      turns: new Set([...turns, ...ofSteps.flatMap(({ failures }) => failures)]),
-      families: [...failureFamilies(turns, model, areStandard), ...ofSteps],
-      trials: new FailureTrials(version, atUs, options),
-    };
-  });
-  return unlessStopped(async () => {
-    const missed = new Set<Objective | undefined>();
-    for (const { turns, trials } of options.skipsMissedObjectives ? byTime : [])
-      for (const own of await concurrently(turns, options, (turn) => trials.certainMisses(turn)))
-        for (const one of own) missed.add(one);
-    const witnessFiles = new Set<string>();
-    const parts: ChallengePart[] = [];
-    for (const { families, trials } of byTime) {
-      trials.settle([...missed]);
-      parts.push(await challengeFamilies(opened, families, trials, policy, witnessFiles, options));
-    }
-    return {
-      samples: sumOf(parts, ({ samples }) => samples),
-      simulations: sumOf(parts, ({ simulations }) => simulations),
-      risks: mergedRisks(parts.flatMap(({ risks }) => risks)),
-      untried: parts.flatMap(({ untried }) => untried),
-      searches: [
-        { policy, ...(missed.size > 0 && { missed: Array.from(missed, (one) => one ?? REQUIREMENTS) }) },
-      ],
-      chosenRuns: parts.flatMap(({ chosenRuns }) => chosenRuns),
+      atUs,
+      failures: new Set([...turns, ...familiesOfSteps.flatMap(({ failures }) => failures)]),
+      families: [...failureFamilies(turns, model, areStandard), ...familiesOfSteps],
     };
   });
 }
 
-type ChallengePart = Omit<Challenge, "searches">;
-
-const NOTHING_SEARCHED: ChallengePart = {
-  samples: 0,
-  simulations: 0,
-  risks: [],
-  untried: [],
-  chosenRuns: [],
-};
-
-/** The harm of each family begins at the time of `trials`. */
-async function challengeFamilies(
-  files: OpenedScenario,
-  families: readonly FailureFamily[],
-  trials: FailureTrials,
-  policy: string,
-  witnessFiles: Set<string>,
-  options: ChallengeOptions,
-): Promise<ChallengePart> {
-  const { skipsHistory, skipsChosenRuns, countsOwnMisses, skipsMissedObjectives } = options;
-  const { objectives } = trials.original;
-  const { onlyFailure } = trials.original.compiled.model;
-  // Otherwise it would depend on the runs of this process whether the baselines are known.
-  const open = skipsMissedObjectives ? await familiesToTry(families, trials, false) : families;
-  if (open.length === 0) return NOTHING_SEARCHED;
-  options.onSampling?.();
-  const screened = trials.isUnoptimised
-    ? undefined
-    : {
-        inNewCluster: await familiesToTry(families, trials, false),
-        afterHistory: skipsHistory ? [] : await familiesToTry(families, trials, true),
-      };
-  const { own, samples, screening } = await screenedSamples(trials.original, trials, trials.rounds, screened);
-  const searches = families.map((family) => new FamilySearch(family, screening));
-  // Under an objective on the mean, a placement that only some runs had can still be a risk.
-  if (!countsOwnMisses) for (const search of searches) search.clear(own, !objectives.every(isOnEveryRun));
-
-  const passOf = async (search: FamilySearch, needsHistory: boolean) => {
-    if (needsHistory && skipsHistory) return { findings: [], untried: [] };
-    const offered = [...samples, ...(countsOwnMisses ? own : [])].filter(
-      ({ history }) => (history !== "new") === needsHistory,
-    );
-    search.offer(offered);
-    // Only a run on the placement of a new cluster can be chosen, and then counts like one of the scenario's own.
-    const use = needsHistory || skipsChosenRuns ? "misses" : "everything";
-    return { findings: await runSearch(search, trials, files, needsHistory, use), untried: search.untried() };
-  };
-  const passes = transpose<Awaited<ReturnType<typeof passOf>>>(
-    await concurrently(searches, trials.pool, async (one) => [
-      await passOf(one, false),
-      await passOf(one, true),
-    ]),
-  );
-  const findings = passes.flatMap((pass) => inTurns(pass.map((one) => one.findings)));
-  const untried = passes.flat().flatMap((one) => one.untried);
-
-  const fieldsOf = (finding: PlacementTrial, wanted: Parameters<typeof failureFields>[3]) => ({
-    ...placementFields(files, finding.placement),
-    ...failureFields(finding, files, objectives, wanted, trials.atUs),
-  });
-  const blamed = findings.flatMap((finding) => finding.culprits.map((culprit) => ({ finding, culprit })));
-  const bySubject = groupedBy(blamed, ({ culprit }) => culprit.of);
-  const witnessed = await concurrently(bySubject.values(), trials.pool, async (same) => {
-    for (const { finding, culprit } of same) {
-      const fields = fieldsOf(finding, finding.misses);
-      if (await trials.fails(files, fields, finding.failure)) return [{ finding, culprit, fields, same }];
-    }
-    return [];
-  });
-  const risks = witnessed.flat().map(({ finding, culprit, fields, same }): Omit<Risk, "fix"> => {
-    const { of, kind, count, size, dependent } = culprit;
-    const { place, placement } = finding;
-    return {
-      policy,
-      of,
-      history: placement.history,
-      kind,
-      count,
-      size,
-      place,
-      dependent,
-      misses: distinctMisses([finding, ...same.map((one) => one.finding)]),
-      witness: {
-        file: witnessFile(of, place, witnessFiles),
-        fields,
-        ...(onlyFailure && !fields.failures && { failure: onlyFailure.name }),
-      },
-    };
-  });
-  const edited = risks.length > 0 && !options.skipsFixes && new EditedFiles(files);
-  const withFix = (risk: Omit<Risk, "fix">): Risk => {
-    const needs = riskNeeds(risk.of, findings);
-    return { ...risk, needs, fix: edited ? firstFix(risk.of, needs, findings, edited) : null };
-  };
-
-  const chosenRuns: ChosenRun[] = [];
-  for (const finding of skipsChosenRuns ? [] : findings) {
-    if (finding.placement.history !== "new" || !(await isWorse(finding, trials))) continue;
-    const { failure, run, results } = finding;
-    chosenRuns.push({
-      failure: failure.own.name,
-      run,
-      fields: fieldsOf(
-        finding,
-        results.verdicts.filter(({ untested }) => !untested),
-      ),
-    });
+/** Returns the objectives that the own runs miss for any subject under any failure. `undefined` stands for `spec.requirements`. */
+async function objectivesMissedAlready(
+  groups: readonly (SimultaneousFailures & { readonly trials: FailureTrials })[],
+): Promise<(Objective | undefined)[]> {
+  const missed = new Set<Objective | undefined>();
+  for (const { failures, trials } of groups) {
+    const byFailure = await concurrently(failures, trials.pool, (failure) => trials.certainMisses(failure));
+    for (const objective of byFailure.flat()) missed.add(objective);
   }
-  const unexplained = untried.filter(({ of }) => !risks.some((risk) => risk.of === of));
-  return {
-    samples: samples.length,
-    simulations: trials.simulations,
-    risks: risks.map(withFix),
-    untried: [...groupedBy(unexplained, ({ of }) => of).values()].flatMap(([first]) =>
-      first ? { ...first, policy } : [],
-    ),
-    chosenRuns,
-  };
+  return [...missed];
 }
 
-/** Failures at different times can find a risk of the same subject. */
-function mergedRisks(risks: readonly Risk[]): Risk[] {
-  return Array.from(groupedBy(risks, ({ policy, of }) => `${policy} ${of}`).values(), (same) => {
-    const sorted = same.toSorted((a, b) => Number(b.history === "new") - Number(a.history === "new"));
-    const first = present(sorted[0], "a group has a risk");
-    const misses = distinctMisses(sorted.map((one) => ({ misses: one.misses, placement: one })));
-    const needs = sorted.flatMap((one) => one.needs ?? []);
-    return { ...first, misses, needs, fix: same.every(({ fix }) => fix !== null) ? first.fix : null };
-  });
-}
-
-/** The first finding is that of the witness, and those of new clusters precede the rest. */
-export function distinctMisses(
-  findings: readonly { misses: readonly SubjectMiss[]; placement: Pick<Risk, "history"> }[],
-): SubjectMiss[] {
-  const distinct = new Map<string, SubjectMiss>();
-  for (const { misses, placement } of findings) {
-    const needsHistory = findings[0]?.placement.history === "new" && placement.history !== "new";
-    for (const miss of misses.filter((one) => !distinct.has(JSON.stringify(one))))
-      distinct.set(JSON.stringify(miss), needsHistory ? { ...miss, needsHistory } : miss);
-  }
-  return [...distinct.values()];
-}
-
-/** Whether the run misses an objective, or is clearly worse in some respect than all of the scenario's own. */
-async function isWorse(
-  { misses, results, failure }: PlacementTrial,
-  trials: FailureTrials,
-): Promise<boolean> {
-  const { results: own } = await trials.baseline(failure.own);
-  const worse = own
-    .flatMap((one) => effectsBetween(one, results).worse)
-    .filter(({ failure: name }) => name !== null);
-  return (
-    misses.length > 0 ||
-    [...groupedBy(worse, ({ measure, of }) => `${measure} ${of}`).values()].some(
-      ({ length }) => length >= own.length,
-    )
-  );
+/** Lists each subject once, unless it has a risk, which already says that its placement matters. */
+function untriedSubjects({ untried, risks }: StartTimeSearch, policy: string): PlacementFindings["untried"] {
+  const withoutRisk = untried.filter(({ of }) => !risks.some(({ risk }) => risk.of === of));
+  return Array.from(groupedBy(withoutRisk, ({ of }) => of).values(), ([first]) => ({
+    ...present(first, "a group is not empty"),
+    policy,
+  }));
 }

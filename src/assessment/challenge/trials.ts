@@ -18,6 +18,7 @@ import type { SampledPlacement } from "../../placement/sampling/samples.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
+import type { ChallengeDepth, Purpose } from "../depth.js";
 import type { VersionResults } from "../fixes/effects.js";
 import { isMissed } from "../judgement/judge.js";
 import { versionResults } from "../version-results.js";
@@ -27,12 +28,10 @@ import { failuresWith, turnsOf } from "./failure-runs.js";
 import type { SubjectMiss } from "./risks.js";
 
 export interface TrialOptions extends RunnerOptions {
+  readonly depth: ChallengeDepth;
+  readonly purpose: Purpose;
   /** Returns a run of the scenario itself, if it has been simulated. That saves time, and changes no result. */
   readonly known?: (replication: number) => CompactRun | undefined;
-  /** Set if nothing else evaluates the scenario's own runs. Their placements and misses then count like any other. */
-  readonly countsOwnMisses?: boolean;
-  /** Set if the caller reads only the risks, so that no run is compared with the scenario's own, or shown. */
-  readonly skipsChosenRuns?: boolean;
   /** Makes every paired run and finds every shortage, even if nothing reads it. Tests compare the two. */
   readonly unoptimised?: boolean;
   /** The runs of each failure that count as the scenario's own. */
@@ -59,6 +58,19 @@ const NEEDED = {
 } as const satisfies Record<string, RunOptions>;
 
 export type TrialUse = keyof typeof NEEDED;
+
+/** A run on a new cluster can be shown like one of the scenario's own, except in a plan, which reads only the risks. */
+export function trialUseFor(purpose: Purpose): TrialUse {
+  return purpose === "plan" ? "misses" : "everything";
+}
+
+/**
+ * Whether the caller judges the scenario's own runs, so that the challenge may leave out their placements and their misses. At
+ * the lowest depth, a plan screens node counts that it has not simulated.
+ */
+export function areOwnRunsJudged({ depth, purpose }: TrialOptions): boolean {
+  return purpose !== "plan" || depth !== "placements";
+}
 
 export interface TrialResult {
   /** What was simulated. */
@@ -98,12 +110,13 @@ export class FailureTrials {
   readonly isUnoptimised: boolean;
   readonly pool: PoolOptions;
   readonly #options: TrialOptions;
+  readonly #useOfOwnRuns: TrialUse;
   readonly #progress = { finished: 0, total: 0, resumed: 0 };
   readonly #baselines = new Map<FailureModel, Promise<OwnRuns>>();
   #settled: readonly RequiredBound["objective"][] = [];
 
   /** `original` has one policy. The trials are for the runs whose first failure begins at `atUs`. */
-  constructor(original: Version, atUs: Micros, options: TrialOptions) {
+  constructor(original: Version, atUs: Micros, options: TrialOptions, use = trialUseFor(options.purpose)) {
     const { model, replications } = original.compiled;
     this.original = original;
     this.atUs = atUs;
@@ -111,6 +124,7 @@ export class FailureTrials {
     this.isUnoptimised = options.unoptimised === true;
     this.pool = options;
     this.#options = options;
+    this.#useOfOwnRuns = use === "misses" ? "misses" : "recovery";
   }
 
   async baseline(failure: FailureModel): Promise<OwnRunBaseline> {
@@ -155,7 +169,7 @@ export class FailureTrials {
   async #judgeOwnRuns(failure: FailureModel): Promise<OwnRuns> {
     const { objectives } = this.original;
     const version = withFailure(this.original, failure);
-    const use = this.#options.skipsChosenRuns ? "misses" : "recovery";
+    const use = this.#useOfOwnRuns;
     const byRound = await concurrently(
       this.#knownRuns(failure).entries(),
       this.pool,
@@ -166,7 +180,7 @@ export class FailureTrials {
     for (const [round, run] of runs.entries()) this.#options.onOwnRun?.(this.#numberOf(failure, round), run);
     const results = runs.map((run) => resultsOf(version, run));
     const misses = groupedBy(
-      this.#options.countsOwnMisses ? [] : results.flatMap((one) => missesIn(one, failure.name)),
+      areOwnRunsJudged(this.#options) ? results.flatMap((one) => missesIn(one, failure.name)) : [],
       (one) => keyOf(one, objectives),
     );
     // A single run does not decide an objective on the mean, or on a fraction of the runs.

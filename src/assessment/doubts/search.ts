@@ -20,6 +20,7 @@ import { type ChallengeOptions, challengePlacements } from "../challenge/placeme
 import { type Challenge, placementOf, type Risk, type SubjectMiss } from "../challenge/risks.js";
 import { isOnEveryRun, missesIn } from "../challenge/trials.js";
 import { doubtFile } from "../challenge/witness.js";
+import { reaches } from "../depth.js";
 import type { VersionResults } from "../fixes/effects.js";
 import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../simplifications/table.js";
 import {
@@ -67,7 +68,8 @@ export async function challengeWithDoubts(
       model.requirements !== undefined ||
       version.objectives.some(({ metric }) => SIMPLIFICATIONS[name].metrics.includes(metric)),
   );
-  if (doubts.length === 0 || options.skipsDoubts) return challengePlacements(opened, version, options);
+  if (doubts.length === 0 || !reaches(options.depth, "doubts"))
+    return challengePlacements(opened, version, options);
 
   const written = new WorseReading(opened, version, options);
   const onPlacements: (readonly [string, Reliance])[] = [];

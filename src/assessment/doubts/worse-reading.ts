@@ -11,10 +11,9 @@ import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
 import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
-import { ChallengeStopped } from "../challenge/errors.js";
 import { standardScope } from "../challenge/failure-families.js";
 import { firstFailureUs } from "../challenge/failure-runs.js";
-import { type ChallengeOptions, challengePlacements } from "../challenge/placements.js";
+import { type ChallengeOptions, findRisks } from "../challenge/placements.js";
 import type { Risk, SubjectMiss } from "../challenge/risks.js";
 import { FailureTrials, turnCountOf } from "../challenge/trials.js";
 import { writtenObjectives } from "../challenge/witness.js";
@@ -98,10 +97,7 @@ export class WorseReading {
   async risks(turns: readonly FailureModel[]): Promise<readonly Risk[]> {
     const isWanted = (one: FailureModel): boolean =>
       this.version.compiled.model.failures.length === 0 || turns.some(({ name }) => name === one.name);
-    const options = { ...this.options, skipsFixes: true, skipsChosenRuns: true, triesFixes: false, isWanted };
-    const challenge = await challengePlacements(this.files, this.version, options);
-    if (challenge === undefined) throw new ChallengeStopped();
-    return challenge.risks;
+    return findRisks(this.files, this.version, { ...this.options, isWanted });
   }
 
   /** Repeats the witness of a risk. Returns undefined if that places pods which this reading lacks. */

@@ -230,7 +230,7 @@ async function witnessedNeeds(
   { progressOf: _, ...runner }: AssessOptions,
 ): Promise<Witnessed[]> {
   const { risks = [], deciding = [] } = assessment?.findings ?? {};
-  const trials = new FailureTrials(version, 0, runner);
+  const trials = new FailureTrials(version, 0, { ...runner, depth: "full", purpose: version.purpose });
   const all: Witnessed[] = [];
   for (const one of [
     ...risks,

@@ -1,6 +1,7 @@
 /** Tests what the scenario's own runs leave for a challenge to refute. The runs are hand-made. */
 import { expect, it } from "vitest";
 import { FailureTrials } from "../../../src/assessment/challenge/trials.js";
+import type { ChallengeDepth } from "../../../src/assessment/depth.js";
 import { present } from "../../../src/base/assert.js";
 import type { CompactRun } from "../../../src/base/metrics/replication.js";
 import type { Objective } from "../../../src/scenario/objectives.js";
@@ -19,7 +20,7 @@ const MEAN: Objective = { metric: "rto", of: WEB, atMost: 60 };
 const WORST: Objective = { ...MEAN, runsFraction: 1 };
 
 /** `rtos` has the RTO of each run. The two failures take turns, so the runs of b are at the odd positions. */
-function baselineOfB(objectives: Objective[], rtos: number[], countsOwnMisses = false) {
+function baselineOfB(objectives: Objective[], rtos: number[], depth: ChallengeDepth = "full") {
   const known = (replication: number): CompactRun =>
     partly({
       policy: "default",
@@ -32,7 +33,7 @@ function baselineOfB(objectives: Objective[], rtos: number[], countsOwnMisses = 
   const trials = new FailureTrials(
     { compiled: { ...compiled, replications: rtos.length }, objectives },
     seconds(100),
-    { workers: 0, known, countsOwnMisses },
+    { workers: 0, known, depth, purpose: "plan" },
   );
   return trials.baseline(present(compiled.model.failures[1], "there are two failures"));
 }
@@ -53,5 +54,5 @@ it("has nothing to refute without an objective", async () => {
 });
 
 it("excuses no miss if nothing else evaluates the scenario's own runs", async () => {
-  expect(await baselineOfB([WORST], [10, 90], true)).toMatchObject({ isOpen: true });
+  expect(await baselineOfB([WORST], [10, 90], "placements")).toMatchObject({ isOpen: true });
 });

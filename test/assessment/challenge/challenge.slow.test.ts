@@ -65,7 +65,7 @@ describe("a placement that a new cluster can get", () => {
 
 describe("a placement that needs history", () => {
   it("gathers a quorum in an upgrade, and a required spread prevents that", async () => {
-    const { risks, chosenRuns } = await challengeOf(store(SOFT), { skipsFixes: false });
+    const { risks, chosenRuns } = await challengeOf(store(SOFT));
     expect(
       chosenRuns
         .flatMap(({ run }) => run.metrics)
@@ -80,7 +80,6 @@ describe("a placement that needs history", () => {
   it("gets past a required spread that honours taints", async () => {
     const { risks } = await challengeOf(
       store(spread("db", ZONE, "DoNotSchedule", { nodeTaintsPolicy: "Honor" })),
-      { skipsFixes: false },
     );
     expect(risks[0]?.fix?.changes).toEqual([expect.stringContaining("nodeTaintsPolicy: Ignore")]);
   });
@@ -113,10 +112,7 @@ describe("a placement that needs history", () => {
 
   it("is found for the loss of a node", async () => {
     const spec = specOf(app("web", 2), { objectives: [rto(WEB, { under: ["anyNode"] })] }, {}, { a: 2 });
-    const { risks } = await challengeOf(spec, {
-      ...NODES,
-      skipsFixes: false,
-    });
+    const { risks } = await challengeOf(spec, NODES);
     expect(risks).toMatchObject([
       {
         count: 2,
@@ -131,9 +127,7 @@ describe("a placement that needs history", () => {
       objectives: [rto(DB, { metric: "rpo", atMost: "0s" })],
       data: [{ of: DB, writes: "10/s" }],
     };
-    const { risks } = await challengeOf(store(STRICT, { profile: "patroni", primaryIn: ["b"] }, more), {
-      skipsFixes: false,
-    });
+    const { risks } = await challengeOf(store(STRICT, { profile: "patroni", primaryIn: ["b"] }, more));
     expect(risks).toMatchObject([{ kind: "primary", fix: { changes: [expect.stringMatching(/sync/)] } }]);
     expect(risks[0]?.history).not.toBe("new");
   });

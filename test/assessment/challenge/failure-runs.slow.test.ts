@@ -20,7 +20,7 @@ const alone = { separateRuns: true };
 
 /** The scenario's own runs count too, so that the seed does not matter. */
 async function risksOf(spec: object) {
-  const options = { isWanted: () => true, skipsHistory: true, countsOwnMisses: true };
+  const options = { isWanted: () => true, depth: "placements", purpose: "plan" } as const;
   return (await challengeOf(spec, options, false)).risks;
 }
 
@@ -62,7 +62,7 @@ it("finds that all pods of a Service can be Pending in a full cluster", async ()
   const objects = [sizedWorkload("web", 3, 2), serviceOf("web"), sizedWorkload("worker", 12, 2)];
   const requirements = { recoverFrom: ["anyCentre"], allowPending: ["default/*"] };
   const { risks } = await challengeOf(specOf(objects, { requirements }, {}, { a: 1, b: 1, c: 1 }), {
-    skipsHistory: true,
+    depth: "placements",
   });
   expect(risks.map(riskClause)).toContain("in a new cluster, all 3 pods of web can be Pending");
   expect(
@@ -95,7 +95,7 @@ it("finds gathered pods beside unrelated Services that are Pending, and blames o
 it("counts only the running pods of a workload in a full cluster", async () => {
   const objects = [sizedWorkload("web", 3, 2), serviceOf("web"), sizedWorkload("worker", 11, 2)];
   const { risks } = await challengeOf(specOf(objects, { objectives }, {}, { a: 1, b: 1, c: 1 }), {
-    skipsHistory: true,
+    depth: "placements",
   });
   expect(risks.map(riskClause).join()).toContain("the only running pod of web");
 });

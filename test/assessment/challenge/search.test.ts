@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
 import type { FailureFamily } from "../../../src/assessment/challenge/failure-families.js";
-import { distinctMisses } from "../../../src/assessment/challenge/placements.js";
 import { FamilySearch, familiesToTry } from "../../../src/assessment/challenge/search.js";
 import type { FailureTrials, OwnRunBaseline, TrialResult } from "../../../src/assessment/challenge/trials.js";
 import { witnessFile } from "../../../src/assessment/challenge/witness.js";
+import { distinctMisses } from "../../../src/assessment/challenge/witnessed-risks.js";
 import { present } from "../../../src/base/assert.js";
 import type { SampledPlacement } from "../../../src/placement/sampling/samples.js";
 import { causeRow, failureModel, type Partly, partly, SERVICE, seconds } from "../../hand-made.js";

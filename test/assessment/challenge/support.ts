@@ -68,14 +68,15 @@ export async function openedOf(spec: object, eachFailure: boolean) {
   return { opened, version: await compileWithFailures(opened) };
 }
 
-/** By default, it challenges only the loss of the first centre, and looks for no fix. */
+/** By default, it challenges only the loss of the first centre. */
 export async function challengeOf(spec: object, options: Partial<ChallengeOptions> = {}, eachFailure = true) {
   const { opened, version } = await openedOf(spec, eachFailure);
   const defaults = {
     workers: 0,
-    skipsFixes: true,
+    depth: "full",
+    purpose: "comparison",
     isWanted: ({ name }: FailureModel) => name === "centre a lost",
-  };
+  } as const;
   return present(
     await challengePlacements(opened, version, { ...defaults, ...options }),
     "nothing interrupts it",

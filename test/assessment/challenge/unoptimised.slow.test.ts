@@ -17,7 +17,9 @@ async function bothChallengesOf(spec: object) {
   );
   const options = { workers: 0, isWanted: isCentreLoss, known: (index: number) => runs[index] };
   const challenge = (unoptimised: boolean) =>
-    countWork(() => challengePlacements(opened, version, { ...options, unoptimised }));
+    countWork(() =>
+      challengePlacements(opened, version, { ...options, depth: "full", purpose: "comparison", unoptimised }),
+    );
   return [await challenge(false), await challenge(true)] as const;
 }
 

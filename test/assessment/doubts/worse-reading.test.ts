@@ -9,7 +9,7 @@ it("repeats a witness only if the reading has the pods that it places", async ()
   const failures = [{ name: "a", kind: "power", scope: { centre: "a" }, at: "20s" }];
   const spec = specOf(app("web", 1), { warmUp: "10s", horizon: "30s", failures }, {}, { a: 1, b: 1 });
   const { opened, version } = await openedOf(spec, false);
-  const reading = new WorseReading(opened, version, { workers: 0 });
+  const reading = new WorseReading(opened, version, { workers: 0, depth: "full", purpose: "verdict" });
   const failure = present(version.compiled.model.failures[0], "the scenario has a failure");
   const witnessed = (name: string) => {
     const placement = [{ of: `deployment/default/${name}`, nodes: ["a-w-0"] }];

@@ -1,0 +1,44 @@
+/**
+ * Selects the trials of a search that are added to the scenario's results as chosen runs.
+ *
+ * A new cluster could have had any of its sampled placements, so a trial on one is as real as an own run, and can be the worst
+ * run. A trial is chosen if it misses an objective, or if one of its measures is clearly worse than in each own run. A trial
+ * after a history is never chosen.
+ *
+ * For example, the own runs have one pod of `web` in centre a, and a trial has both there. Its RTO is minutes longer, so it is
+ * chosen even if `web` has no objective.
+ */
+
+import { groupedBy } from "../../base/units/lists.js";
+import { effectsBetween } from "../fixes/effects.js";
+import type { PlacementSearch } from "./placements.js";
+import type { ChosenRun } from "./risks.js";
+import type { PlacementTrial } from "./search.js";
+import { type FailureTrials, placementFields } from "./trials.js";
+import { failureFields } from "./witness.js";
+
+/** The search must have been made for the use `everything`. This step simulates nothing. */
+export async function worseRuns({ files, byStartTime }: PlacementSearch): Promise<ChosenRun[]> {
+  const chosen: ChosenRun[] = [];
+  for (const { simulated, trials } of byStartTime)
+    for (const trial of simulated) {
+      if (trial.placement.history !== "new" || !(await isWorseThanOwnRuns(trial, trials))) continue;
+      const tested = trial.results.verdicts.filter(({ untested }) => !untested);
+      const fields = {
+        ...placementFields(files, trial.placement),
+        ...failureFields(trial, files, trials.original.objectives, tested, trials.atUs),
+      };
+      chosen.push({ failure: trial.failure.own.name, run: trial.run, fields });
+    }
+  return chosen;
+}
+
+async function isWorseThanOwnRuns(trial: PlacementTrial, trials: FailureTrials): Promise<boolean> {
+  if (trial.misses.length > 0) return true;
+  const { results: ownRuns } = await trials.baseline(trial.failure.own);
+  const worseEffects = ownRuns
+    .flatMap((ownRun) => effectsBetween(ownRun, trial.results).worse)
+    .filter(({ failure }) => failure !== null);
+  const byMeasure = groupedBy(worseEffects, ({ measure, of }) => `${measure} ${of}`);
+  return [...byMeasure.values()].some((effects) => effects.length >= ownRuns.length);
+}
