@@ -16,13 +16,9 @@
 
 import { assert } from "../base/assert.js";
 import type { CompactRun } from "../base/metrics/replication.js";
+import type { AssessedScenario, AssessOptions } from "./assessed-scenario.js";
 import { Assessment } from "./assessment.js";
-import {
-  type AssessedScenario,
-  type AssessOptions,
-  type ChallengeRecord,
-  challengeScenario,
-} from "./challenge/challenge.js";
+import { type ChallengeRecord, challengeScenario } from "./challenge/challenge.js";
 import type { ChallengeDepth, Depth } from "./depth.js";
 import { ownRunsOf, type RunnableScenario } from "./own-runs.js";
 

@@ -21,7 +21,7 @@ import { evaluateObjectives, isUntested, type Verdict } from "../experiments/run
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { withChosenRuns } from "../experiments/statistics/summary.js";
 import type { ChallengeRecord } from "./challenge/challenge.js";
-import { numberedRuns } from "./challenge/risks.js";
+import { numberedRuns } from "./challenge/chosen-runs.js";
 import type { Purpose } from "./depth.js";
 import { certaintyOf, type ObjectiveCertainty } from "./judgement/certainty.js";
 import { type Judgement, type PolicyOutcome, withReasons } from "./judgement/judge.js";

@@ -17,7 +17,8 @@ import { factsUnder, type TrialFacts, trialFactsOf } from "../outages/trial-fact
 import type { RecoveryTable } from "../outages/types.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
-import { type ChallengeOmission, findingsUnder, type PlacementFindings } from "./challenge/risks.js";
+import { findingsUnder } from "./challenge/risk-reasons.js";
+import type { ChallengeOmission, PlacementFindings } from "./challenge/risks.js";
 import type { TriedPolicy } from "./choice/loss-trials.js";
 import type { PolicyNeed } from "./choice/policies/policy-needs.js";
 import { recoveryTable, worstTable } from "./judgement/recovery-table.js";

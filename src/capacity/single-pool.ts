@@ -4,7 +4,7 @@
  */
 
 import { join } from "node:path";
-import { canChallenge, lacksFixedTimes } from "../assessment/challenge/challenge.js";
+import { canChallenge, lacksFixedTimes } from "../assessment/challenge/scope.js";
 import { choose } from "../assessment/choice/choose.js";
 import type { FailureSummaryRow, Undecided } from "../assessment/judgement/certainty.js";
 import { fails, type Judgement, withReasons } from "../assessment/judgement/judge.js";

@@ -1,6 +1,6 @@
 /** Ranks the causes of failed requests over a set of runs, and puts them into words. */
 
-import { isChosen } from "../assessment/challenge/risks.js";
+import { isChosen } from "../assessment/challenge/chosen-runs.js";
 import { present } from "../base/assert.js";
 import type { CauseFacts, CpuShortage } from "../base/metrics/cause-facts.js";
 import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";

@@ -4,7 +4,7 @@
  * the cause, and the number of affected runs if not all were affected.
  */
 
-import { isChosen } from "../assessment/challenge/risks.js";
+import { isChosen } from "../assessment/challenge/chosen-runs.js";
 import type { ScenarioResults } from "../assessment/scenario-results.js";
 import { ownerOf } from "../base/metrics/bad-states.js";
 import {

@@ -4,7 +4,7 @@
  * replica count (`capacity`).
  */
 
-import { isChosen } from "../assessment/challenge/risks.js";
+import { isChosen } from "../assessment/challenge/chosen-runs.js";
 import type { ScenarioResults } from "../assessment/scenario-results.js";
 import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../base/metrics/replication.js";

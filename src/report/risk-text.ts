@@ -1,12 +1,7 @@
 /** Puts the risks of placements into words. */
 
-import type {
-  ReportedFindings,
-  ReportedRisk,
-  RiskFix,
-  RiskPlacement,
-  WitnessFile,
-} from "../assessment/challenge/risks.js";
+import type { ReportedFindings, ReportedRisk } from "../assessment/challenge/reported-risks.js";
+import type { RiskFix, RiskPlacement, WitnessFile } from "../assessment/challenge/risks.js";
 import { unreachable } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { counted } from "../base/text-table.js";

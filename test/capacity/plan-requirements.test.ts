@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { canChallenge, lacksFixedTimes } from "../../src/assessment/challenge/challenge.js";
+import { canChallenge, lacksFixedTimes } from "../../src/assessment/challenge/scope.js";
 import {
   type Excused,
   plannedRequirements,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { ReportedRisk } from "../../src/assessment/challenge/risks.js";
+import type { ReportedRisk } from "../../src/assessment/challenge/reported-risks.js";
 import { fixesLoss, riskClause, riskGroups } from "../../src/report/risk-text.js";
 import { DB, type Partly, partly, WEB } from "../hand-made.js";
 

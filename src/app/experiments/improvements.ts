@@ -1,6 +1,7 @@
 /** Runs the search of `seatrial run --try-fixes` after the scenario's own runs, and describes what it has found. */
 
-import type { AssessedScenario, ChallengeRecord } from "../../assessment/challenge/challenge.js";
+import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import {
   bestFirst,
   comparedAs,

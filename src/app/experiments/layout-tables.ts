@@ -3,7 +3,7 @@
  * across centres and sites.
  */
 
-import { isChosen } from "../../assessment/challenge/risks.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";

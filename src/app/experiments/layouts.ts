@@ -5,14 +5,12 @@
  */
 
 import { basename } from "node:path";
-import { type ChallengeRecord, needsAssessment } from "../../assessment/challenge/challenge.js";
-import {
-  type ChallengeOmission,
-  findingsUnder,
-  numberedRuns,
-  openMisses,
-  reportedFindings,
-} from "../../assessment/challenge/risks.js";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
+import { numberedRuns } from "../../assessment/challenge/chosen-runs.js";
+import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
+import { findingsUnder, openMisses } from "../../assessment/challenge/risk-reasons.js";
+import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
+import { needsAssessment } from "../../assessment/challenge/scope.js";
 import { asCandidate, joinedEvidence } from "../../assessment/choice/candidates.js";
 import { choose, chooseFrom } from "../../assessment/choice/choose.js";
 import { assessLayout, contendingLayouts } from "../../assessment/choice/layouts/assess-layouts.js";

@@ -1,7 +1,7 @@
 /** Runs the search of `seatrial run --margins` after the scenario's own runs. */
 
-import type { AssessedScenario } from "../../assessment/challenge/challenge.js";
-import { type ChosenRun, numberedRuns } from "../../assessment/challenge/risks.js";
+import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
+import { type ChosenRun, numberedRuns } from "../../assessment/challenge/chosen-runs.js";
 import { challengedScenario, type WorseInput } from "../../assessment/margins/challenge.js";
 import { type MarginSample, samplesOf } from "../../assessment/margins/groups.js";
 import { findMargins, type SimulateChallenge } from "../../assessment/margins/search.js";

@@ -3,8 +3,8 @@
  * for a single variant of a Study.
  */
 
-import { needsAssessment } from "../../assessment/challenge/challenge.js";
 import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
+import { needsAssessment } from "../../assessment/challenge/scope.js";
 import { isWitness } from "../../assessment/challenge/witness-scenario.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
 import {

@@ -3,7 +3,8 @@
  * each policy.
  */
 
-import { type ChallengeOmission, reportedFindings } from "../../assessment/challenge/risks.js";
+import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
+import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import {
   assessVariants,
   type ChallengedVariant,

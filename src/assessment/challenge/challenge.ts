@@ -9,37 +9,16 @@
 import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import type { RunOutcome } from "../../experiments/runner/runs.js";
 import type { LossKind } from "../../outages/loss-kinds.js";
-import { trialFactsOf } from "../../outages/trial-facts.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
+import type { AssessedScenario, AssessOptions } from "../assessed-scenario.js";
 import type { TriedPolicy } from "../choice/loss-trials.js";
-import type { ChallengeDepth, Purpose } from "../depth.js";
+import type { ChallengeDepth } from "../depth.js";
 import { doubtsAbout } from "../doubts/table.js";
-import { coversAny } from "../judgement/coverage.js";
-import { requirementsOf } from "../judgement/requirements.js";
-import { failureFamilies } from "./failure-families.js";
-import { firstFailureUs, turnsOf } from "./failure-runs.js";
-import type { ChallengeOptions } from "./placements.js";
+import type { ChosenRun } from "./chosen-runs.js";
 import { policyErrorOf } from "./policy-errors.js";
-import type { ChallengeOmission, ChosenRun, PlacementFindings } from "./risks.js";
-import { stepFamilies } from "./step-families.js";
+import type { ChallengeOmission, PlacementFindings } from "./risks.js";
+import { canChallenge, coverageOf, lacksFixedTimes } from "./scope.js";
 import { type WitnessBases, witnessBases } from "./witness-scenario.js";
-
-/** What is assessed: the files, compiled with their failures, under one of their policies. */
-export interface AssessedScenario extends Version {
-  readonly opened: OpenedScenario<ExperimentInputOptions>;
-  readonly purpose: Purpose;
-  /** The default is the first. */
-  readonly policy?: string;
-  /** The scenario's own runs that this process has. They save time, and change no result. */
-  readonly outcomes?: readonly RunOutcome<CompactRun>[];
-}
 
 /** It is plain data, which a shard stores. */
 export interface ChallengeRecord {
@@ -50,9 +29,6 @@ export interface ChallengeRecord {
   /** Set if some of the challenge was not possible. */
   readonly omission?: ChallengeOmission;
 }
-
-export type AssessOptions = FollowUpOptions &
-  Pick<ChallengeOptions, "isWanted" | "unoptimised" | "onSampling">;
 
 /** Returns undefined if it was interrupted. An error of ours is thrown, because no verdict may rest on it. */
 export async function challengeScenario(
@@ -130,44 +106,6 @@ export async function assessUnderOtherLosses(
   } catch (error) {
     return { policy: candidate, trials: [], error: policyErrorOf(error, policy) };
   }
-}
-
-/** Whether a placement or a doubt can change the answer. With `--each-failure`, the worst figures are an answer even without objectives. */
-export function needsAssessment(version: Version, isEachFailure = false, spec?: ScenarioSpec): boolean {
-  const { failures, actors, requirements } = version.compiled.model;
-  const isRequired = version.objectives.length > 0 || requirements !== undefined;
-  const hasDoubtfulSteps = (): boolean =>
-    actors.length > 0 && spec !== undefined && doubtsAbout(spec, version.compiled.model).length > 0;
-  return (
-    (isRequired || isEachFailure) && (failures.length > 0 || canChallenge(version) || hasDoubtfulSteps())
-  );
-}
-
-/** Whether a placement can decide the harm of a failure or a step that has a fixed time. */
-export function canChallenge(version: Version): boolean {
-  const { model } = version.compiled;
-  const fixed = turnsOf(model).filter((one) => firstFailureUs(one, model) !== undefined);
-  return failureFamilies(fixed, model, false).length + stepFamilies(version).length > 0;
-}
-
-/** On a chosen placement, a run with random failures would not show whether the placement or the failures caused a miss. */
-export function lacksFixedTimes(version: Version): boolean {
-  const { model } = version.compiled;
-  const random = turnsOf(model).filter((one) => firstFailureUs(one, model) === undefined);
-  return random.length > 0 && failureFamilies(random.filter(coverageOf(version)), model, false).length > 0;
-}
-
-/** No placement can change the label under a failure that nothing covers. */
-export function coverageOf({ compiled: { model }, objectives }: Version): (failure: FailureModel) => boolean {
-  const requirements = requirementsOf(objectives, trialFactsOf(model));
-  const hasTurns = turnsOf(model).length > 1;
-  const shared = model.failures.filter(({ separateRuns }) => !separateRuns);
-  return (failure) =>
-    !(hasTurns && failure.separateRuns) ||
-    coversAny(
-      [failure, ...shared].map((one) => classifyFailure(one, model.topology)),
-      requirements,
-    );
 }
 
 function underPolicy({ opened, compiled, objectives, outcomes = [], policy: name }: AssessedScenario) {

@@ -10,6 +10,11 @@ export function turnsOf({ failures }: Model): FailureModel[] {
   return separate.length > 0 ? separate : failures.slice(0, 1);
 }
 
+/** A scenario without failures still has one kind of run, whose only outages are those of steps. */
+export function turnCountOf(model: Model): number {
+  return Math.max(1, turnsOf(model).length);
+}
+
 /** `turn` replaces the model's failure of that name. */
 export function failuresWith(turn: FailureModel, { failures }: Model): FailureModel[] {
   return failures.flatMap((one) => (one.name === turn.name ? turn : one.separateRuns ? [] : one));

@@ -10,10 +10,11 @@ import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import { reaches } from "../depth.js";
 import type { FailureFamily } from "./failure-families.js";
+import { isOnEveryRun } from "./misses.js";
 import type { ChallengeOptions } from "./placements.js";
 import { screenedSamples } from "./screened-samples.js";
 import { FamilySearch, familiesToTry, inTurns, type PlacementTrial, runSearch } from "./search.js";
-import { areOwnRunsJudged, type FailureTrials, isOnEveryRun, type TrialUse } from "./trials.js";
+import { areOwnRunsJudged, type FailureTrials, type TrialUse } from "./trials.js";
 
 export interface PassResults {
   readonly sampleCount: number;

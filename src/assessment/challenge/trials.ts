@@ -6,7 +6,7 @@ import type { CompactRun, PodRow } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
+import type { RunOptions, ScenarioModel } from "../../cluster/model/model.js";
 import { compileWith, type Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
@@ -24,7 +24,8 @@ import { isMissed } from "../judgement/judge.js";
 import { versionResults } from "../version-results.js";
 import { resultOfTrial } from "./errors.js";
 import type { AimedFailure } from "./failure-families.js";
-import { failuresWith, turnsOf } from "./failure-runs.js";
+import { failuresWith, turnCountOf, turnsOf } from "./failure-runs.js";
+import { isOnEveryRun, missesIn } from "./misses.js";
 import type { SubjectMiss } from "./risks.js";
 
 export interface TrialOptions extends RunnerOptions {
@@ -339,15 +340,6 @@ export function placementFields(
   return { workload: { placement: [...others, ...placement] } };
 }
 
-/** A scenario whose only outages are those of steps has one kind of run. */
-export function turnCountOf(model: Model): number {
-  return Math.max(1, turnsOf(model).length);
-}
-
-export function isOnEveryRun(objective: Objective | undefined): boolean {
-  return objective === undefined || objective.runsFraction === 1;
-}
-
 /** `source` is the model that has `failure`. A derived scenario can name its failures differently. */
 function withFailure(
   { compiled, objectives }: Version,
@@ -370,13 +362,6 @@ function resultsOf(version: Version, run: CompactRun): VersionResults {
     [heldRun({ variant: 0, policyIndex: 0, replication: 0 }, { ...run, replication: 0 })],
     false,
   );
-}
-
-export function missesIn({ verdicts, unmet = [] }: VersionResults, failure: string): SubjectMiss[] {
-  return [
-    ...verdicts.flatMap(({ met, of, objective }) => (met ? [] : { failure, of, objective })),
-    ...unmet.slice(0, 1).map(() => ({ failure, of: "cluster" })),
-  ];
 }
 
 function keyOf({ of, objective }: RequiredBound, objectives: readonly Objective[]): string {

@@ -11,8 +11,8 @@
 
 import { groupedBy } from "../../base/units/lists.js";
 import { effectsBetween } from "../fixes/effects.js";
+import type { ChosenRun } from "./chosen-runs.js";
 import type { PlacementSearch } from "./placements.js";
-import type { ChosenRun } from "./risks.js";
 import type { PlacementTrial } from "./search.js";
 import { type FailureTrials, placementFields } from "./trials.js";
 import { failureFields } from "./witness.js";

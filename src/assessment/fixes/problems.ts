@@ -3,7 +3,7 @@ import { operationKey } from "../../base/operations.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
-import { isChosen } from "../challenge/risks.js";
+import { isChosen } from "../challenge/chosen-runs.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
 import { fails } from "../judgement/judge.js";
 import { REASONS, type Reason } from "../judgement/reasons.js";

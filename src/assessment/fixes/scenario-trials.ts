@@ -12,7 +12,8 @@ import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/f
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import { challengeAlone } from "../assess.js";
-import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../challenge/challenge.js";
+import type { AssessedScenario, AssessOptions } from "../assessed-scenario.js";
+import type { ChallengeRecord } from "../challenge/challenge.js";
 import { unlessStopped } from "../challenge/errors.js";
 import { FailureTrials } from "../challenge/trials.js";
 import { harmKindOf } from "../judgement/harm-kind.js";

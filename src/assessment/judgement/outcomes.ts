@@ -6,7 +6,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { dataLosses } from "../../outages/data-losses.js";
 import { type MeasuredFailure, worstCourse } from "../../outages/types.js";
-import { challengedReasons } from "../challenge/risks.js";
+import { challengedReasons } from "../challenge/risk-reasons.js";
 import { failureFactsByName, failuresIn } from "./coverage.js";
 import { harmsIn } from "./harms.js";
 import {

@@ -37,7 +37,8 @@ import {
   worstCourse,
 } from "../../outages/types.js";
 import { downtimePerYear, yearlyAvailability } from "../../outages/yearly.js";
-import { openMisses, type PlacementFindings } from "../challenge/risks.js";
+import { openMisses } from "../challenge/risk-reasons.js";
+import type { PlacementFindings } from "../challenge/risks.js";
 import { failureFactsByName, failuresIn, isCovered } from "./coverage.js";
 import { harmsIn } from "./harms.js";
 import { isMissed, isTested, type ObjectiveMeasurement, type PolicyOutcome, reasonsFor } from "./judge.js";

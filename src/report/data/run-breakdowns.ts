@@ -3,7 +3,7 @@
  * over runs is not shown, because it can describe a recovery that no run had.
  */
 
-import { isChosen } from "../../assessment/challenge/risks.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import type { FailureRow, Replication } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";

@@ -1,6 +1,6 @@
 /** The tables below the first screen of the report, with every value formatted. */
 
-import { isChosen } from "../../assessment/challenge/risks.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import {
   areObjectivesAssumed,
   type EvaluatedObjective,

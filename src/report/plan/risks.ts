@@ -1,6 +1,6 @@
 /** What a plan says about the placements that its nodes can get. */
 
-import { reportedFindings } from "../../assessment/challenge/risks.js";
+import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { listText, nameText } from "../../base/words.js";
 import { decidingMisses, type PlanRisks } from "../../capacity/risks.js";
 

@@ -3,7 +3,8 @@
  * failure, the same Service or store, and its worst run.
  */
 
-import { isChosen, type ReportedRisk, reportedFindings } from "../../assessment/challenge/risks.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.js";
+import { type ReportedRisk, reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { capacityRemedy } from "../../assessment/fixes/harms-to-remedy.js";
 import { harmKindOf } from "../../assessment/judgement/harm-kind.js";
 import { fails, type Judgement, statusOf } from "../../assessment/judgement/judge.js";

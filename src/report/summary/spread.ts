@@ -1,6 +1,6 @@
 /** Finds the median and the worst of a metric's values, and formats them. */
 
-import { isChosen } from "../../assessment/challenge/risks.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import type { MetricSummary, ScenarioResults } from "../../assessment/scenario-results.js";
 import { METRICS, type Metric } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";

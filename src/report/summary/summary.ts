@@ -1,6 +1,7 @@
 /** Builds the {@link Summary} of a scenario's results. */
 
-import { isChosen, reportedFindings } from "../../assessment/challenge/risks.js";
+import { isChosen } from "../../assessment/challenge/chosen-runs.js";
+import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { plannedComparison } from "../../assessment/choice/policies/planned-results.js";
 import { isChoiceUnreliable } from "../../assessment/choice/policies/policy-reliability.js";
 import { fails, isMissed, REQUEST_METRICS } from "../../assessment/judgement/judge.js";

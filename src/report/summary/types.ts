@@ -3,7 +3,8 @@
  * all render this one object. Numbers are in the unit of their metric.
  */
 
-import type { ReportedFindings, WitnessFile } from "../../assessment/challenge/risks.js";
+import type { ReportedFindings } from "../../assessment/challenge/reported-risks.js";
+import type { WitnessFile } from "../../assessment/challenge/risks.js";
 import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
 import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import type { Judgement, VerdictStatus } from "../../assessment/judgement/judge.js";

@@ -1,6 +1,7 @@
 /** Shows the risks of placements, each with its fix and the command that repeats it. */
 
-import type { ReportedRisk, WitnessFile } from "../../assessment/challenge/risks.js";
+import type { ReportedRisk } from "../../assessment/challenge/reported-risks.js";
+import type { WitnessFile } from "../../assessment/challenge/risks.js";
 import type { Judgement } from "../../assessment/judgement/judge.js";
 import { withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";

@@ -6,13 +6,9 @@ import type { RunOutcome } from "../../../experiments/runner/runs.js";
 import { type LossKind, lossKindsOf } from "../../../outages/loss-kinds.js";
 import type { Survival } from "../../../outages/survivals.js";
 import { assess } from "../../assess.js";
-import {
-  type AssessedScenario,
-  type AssessOptions,
-  assessUnderOtherLosses,
-  type ChallengeRecord,
-  coverageOf,
-} from "../../challenge/challenge.js";
+import type { AssessedScenario, AssessOptions } from "../../assessed-scenario.js";
+import { assessUnderOtherLosses, type ChallengeRecord } from "../../challenge/challenge.js";
+import { coverageOf } from "../../challenge/scope.js";
 import { fails } from "../../judgement/judge.js";
 import { judgePolicy } from "../../judgement/judge-scenario.js";
 import type { ScenarioResults } from "../../scenario-results.js";

@@ -7,7 +7,7 @@ import {
 } from "../../../experiments/statistics/clearly-better.js";
 import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
 import { recoveryTimeOf } from "../../../outages/recovery-time.js";
-import { isChosen } from "../../challenge/risks.js";
+import { isChosen } from "../../challenge/chosen-runs.js";
 import { brokenRulesIn } from "../../judgement/isolation.js";
 import { isMissed } from "../../judgement/judge.js";
 import { factsOf } from "../../judgement/judge-scenario.js";

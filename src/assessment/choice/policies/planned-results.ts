@@ -7,7 +7,7 @@ import { policyRankings } from "../../../experiments/results/rankings.js";
 import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
 import { isOf } from "../../../experiments/statistics/study-summary.js";
 import { summarise } from "../../../experiments/statistics/summary.js";
-import { isChosen } from "../../challenge/risks.js";
+import { isChosen } from "../../challenge/chosen-runs.js";
 import type { ScenarioResults } from "../../scenario-results.js";
 
 /** Returns undefined if no policy has a planned cluster. */

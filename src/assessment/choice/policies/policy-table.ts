@@ -5,7 +5,7 @@ import { contestOf } from "../../../experiments/results/rankings.js";
 import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
 import { rankAll } from "../../../experiments/statistics/ranking.js";
 import { isOf } from "../../../experiments/statistics/study-summary.js";
-import { type ReportedRisk, reportedFindings } from "../../challenge/risks.js";
+import { type ReportedRisk, reportedFindings } from "../../challenge/reported-risks.js";
 import { brokenRulesIn } from "../../judgement/isolation.js";
 import { judgePolicy, requirementsIn } from "../../judgement/judge-scenario.js";
 import { type JudgedResult, REASONS } from "../../judgement/reasons.js";

@@ -16,7 +16,7 @@ import type { Shard } from "../../../experiments/runner/runs.js";
 import type { MeasuredRun } from "../../../experiments/statistics/summary.js";
 import { trialFactsOf } from "../../../outages/trial-facts.js";
 import { type AssessedScenario, type ChallengeRecord, challengeAlone } from "../../assess.js";
-import { numberedRuns } from "../../challenge/risks.js";
+import { numberedRuns } from "../../challenge/chosen-runs.js";
 import { asCandidate, joinedEvidence } from "../candidates.js";
 import { choose } from "../choose.js";
 import { hasBounds, type JudgedHead, outcomeJsonOf } from "./study-judgement.js";

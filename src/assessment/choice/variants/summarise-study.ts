@@ -24,7 +24,8 @@ import {
   type VariantRun,
 } from "../../../experiments/statistics/study-summary.js";
 import { summarise } from "../../../experiments/statistics/summary.js";
-import { challengedReasons, type PlacementFindings } from "../../challenge/risks.js";
+import { challengedReasons } from "../../challenge/risk-reasons.js";
+import type { PlacementFindings } from "../../challenge/risks.js";
 import { fails, type Judgement, ofCandidate, withReasons } from "../../judgement/judge.js";
 import { RUN_ERROR } from "../../judgement/judge-scenario.js";
 import type { ChallengedVariant, VariantPolicy } from "./assess-variants.js";

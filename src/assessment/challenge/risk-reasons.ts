@@ -1,0 +1,75 @@
+/**
+ * Says what the findings of a challenge add to the judgement of a scenario.
+ *
+ * A risk counts only where the runs have not missed the same objective anyway. For example, a chosen run has `web` recover in
+ * six minutes. The verdict on "the worst run recovers within three minutes" includes that run and is a miss, so the risk adds
+ * nothing to it. The verdict on "the mean is below four minutes" is still met, and gets the reason `atRisk`.
+ *
+ * In this file, `failure` is undefined unless the scenario's failures take turns, and then stands for all of them.
+ */
+
+import { isDeepEqual } from "../../base/units/plain-data.js";
+import { withTriedDoubts } from "../doubts/findings.js";
+import type { ObjectiveMeasurement } from "../judgement/judge.js";
+import type { Reason } from "../judgement/reasons.js";
+import { type PlacementFindings, placementOf, type Risk, type SubjectMiss } from "./risks.js";
+
+/** Returns what counts against one policy under one failure. `reasonsOfRuns` are those that its runs have given. */
+export function challengedReasons(
+  reasonsOfRuns: readonly Reason[],
+  findings: PlacementFindings | undefined,
+  policy: string,
+  failure: string | undefined,
+  verdicts: readonly ObjectiveMeasurement[],
+): Reason[] {
+  if (findings === undefined) return [...reasonsOfRuns];
+  const atRisk = findings.risks
+    .filter((risk) => risk.policy === policy)
+    .flatMap((risk) => openMisses(risk, failure, verdicts).map((miss) => atRiskReason(risk, miss)));
+  const untried = findings.untried
+    .filter((suspect) => suspect.policy === policy && isUnder(suspect, failure))
+    .map(({ of }): Reason => ({ kind: "untriedPlacement", of }));
+  return [...withTriedDoubts(reasonsOfRuns, findings, policy, failure), ...atRisk, ...untried];
+}
+
+/** Returns the misses of a risk that `verdicts` do not have already. */
+export function openMisses(
+  { misses, policy }: Risk,
+  failure: string | undefined,
+  verdicts: readonly ObjectiveMeasurement[],
+): SubjectMiss[] {
+  const isInVerdicts = (miss: SubjectMiss): boolean =>
+    verdicts.some(
+      (verdict) =>
+        !verdict.met &&
+        verdict.policy === policy &&
+        verdict.of === miss.of &&
+        isUnder(miss, verdict.failure) &&
+        isDeepEqual(verdict.objective, miss.objective),
+    );
+  return misses.filter((miss) => isUnder(miss, failure) && !isInVerdicts(miss));
+}
+
+/** Keeps what concerns one of the failures that take turns. */
+export function findingsUnder(findings: PlacementFindings, failure: string): PlacementFindings {
+  const { risks, untried, settled = [], open = [], deciding = [] } = findings;
+  return {
+    ...findings,
+    risks: risks.map((risk) => ({ ...risk, misses: risk.misses.filter((miss) => isUnder(miss, failure)) })),
+    untried: untried.filter((suspect) => isUnder(suspect, failure)),
+    // It does not matter here whether a doubt is still open under other failures.
+    settled: settled
+      .filter(({ failures }) => failures.includes(failure))
+      .map(({ isPartial: _isPartial, ...doubt }) => doubt),
+    open: open.filter((doubt) => isUnder(doubt, failure)),
+    deciding: deciding.filter(({ miss }) => isUnder(miss, failure)),
+  };
+}
+
+function atRiskReason(risk: Risk, { objective }: SubjectMiss): Reason {
+  return { kind: "atRisk", of: risk.of, placement: placementOf(risk), ...(objective && { objective }) };
+}
+
+function isUnder(finding: { readonly failure: string }, failure: string | null | undefined): boolean {
+  return finding.failure === (failure ?? finding.failure);
+}

@@ -1,0 +1,62 @@
+/**
+ * Decides, without simulating anything, whether a scenario needs a challenge and under which of its failures.
+ *
+ * A placement can decide the harm only of a failure that takes some of the nodes at a fixed time. For example, the loss of a
+ * centre at `3m` is challenged. The crash of a scheduler is not, because it takes no node. Nodes that fail at random times
+ * are not either, and the answer says so.
+ */
+
+import type { FailureModel } from "../../cluster/model/failures.js";
+import type { Version } from "../../experiments/input/derived-scenario.js";
+import { trialFactsOf } from "../../outages/trial-facts.js";
+import { classifyFailure } from "../../scenario/failure-classes.js";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
+import { doubtsAbout } from "../doubts/table.js";
+import { coversAny } from "../judgement/coverage.js";
+import { requirementsOf } from "../judgement/requirements.js";
+import { failureFamilies } from "./failure-families.js";
+import { firstFailureUs, turnsOf } from "./failure-runs.js";
+import { stepFamilies } from "./step-families.js";
+
+/** Whether a placement or a doubt can change the answer. With `--each-failure`, the worst values are an answer even without objectives. */
+export function needsAssessment(version: Version, isEachFailure = false, spec?: ScenarioSpec): boolean {
+  const { model } = version.compiled;
+  const requiresAnything = version.objectives.length > 0 || model.requirements !== undefined;
+  if (!requiresAnything && !isEachFailure) return false;
+  if (model.failures.length > 0 || canChallenge(version)) return true;
+  // Without a failure, only the steps of a runbook can cause an outage.
+  return model.actors.length > 0 && spec !== undefined && doubtsAbout(spec, model).length > 0;
+}
+
+/** Whether a placement can decide the harm of a failure or a step that has a fixed time. */
+export function canChallenge(version: Version): boolean {
+  const { model } = version.compiled;
+  const atFixedTimes = turnsOf(model).filter((turn) => firstFailureUs(turn, model) !== undefined);
+  return failureFamilies(atFixedTimes, model, false).length > 0 || stepFamilies(version).length > 0;
+}
+
+/**
+ * Whether a failure would be challenged, were it not for its random times. On a chosen placement, such a run would not show
+ * whether the placement or the times caused a miss.
+ */
+export function lacksFixedTimes(version: Version): boolean {
+  const { model } = version.compiled;
+  const atRandomTimes = turnsOf(model).filter((turn) => firstFailureUs(turn, model) === undefined);
+  if (atRandomTimes.length === 0) return false;
+  return failureFamilies(atRandomTimes.filter(coverageOf(version)), model, false).length > 0;
+}
+
+/**
+ * Returns a test of whether an objective or a requirement covers the runs of a failure. No placement can change the label
+ * under one that nothing covers. A scenario with a single kind of run always counts as covered.
+ */
+export function coverageOf({ compiled: { model }, objectives }: Version): (turn: FailureModel) => boolean {
+  const requirements = requirementsOf(objectives, trialFactsOf(model));
+  const hasSeveralTurns = turnsOf(model).length > 1;
+  const inEveryRun = model.failures.filter(({ separateRuns }) => !separateRuns);
+  return (turn) => {
+    if (!hasSeveralTurns || !turn.separateRuns) return true;
+    const classes = [turn, ...inEveryRun].map((failure) => classifyFailure(failure, model.topology));
+    return coversAny(classes, requirements);
+  };
+}
