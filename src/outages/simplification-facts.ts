@@ -30,7 +30,7 @@ export interface SimplificationFacts {
   readonly etcdWorkloads?: readonly { readonly of: string; readonly replicas: number }[];
   readonly dependencies?: Model["hiddenDependencies"];
   readonly slowdowns: readonly Slowing[];
-  readonly links: readonly Delay[];
+  readonly links: readonly LinkDelay[];
   /** For each Service with traffic: where its users are, and when they give up. */
   readonly users: readonly {
     readonly of: string;
@@ -76,11 +76,11 @@ export interface StoreFacts {
 /** A failure that makes links slow or lossy. */
 interface Slowing extends Slowdown {
   readonly name: string;
-  readonly links: readonly Delay[];
+  readonly links: readonly LinkDelay[];
 }
 
 /** One direction of a link, or the network within a centre. */
-interface Delay {
+export interface LinkDelay {
   readonly from: number;
   readonly to: number;
   readonly oneWayUs: Micros;
@@ -213,10 +213,10 @@ function declaredStore({ of, source, isCache }: DataModel): StoreFacts[] {
 function slowingOf(
   { topology }: Model,
   { name, slow, targets }: FailureModel,
-  all: readonly Delay[],
+  all: readonly LinkDelay[],
 ): Slowing[] {
   if (slow === undefined) return [];
-  const isSlowed = ({ from, to }: Delay): boolean =>
+  const isSlowed = ({ from, to }: LinkDelay): boolean =>
     targets.some((target) =>
       target.kind === "link"
         ? target.from === from && target.to === to

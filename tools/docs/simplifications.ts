@@ -10,7 +10,7 @@ export function doubtsReference(): string {
     ["Name", "Simplification", "Worse reading", "What decides it"],
     SIMPLIFICATION_NAMES.flatMap((name) => {
       const doubt = DOUBTS[name];
-      return doubt ? [[code(name), SIMPLIFICATIONS[name].limit, doubt.reading, remedyText(name)]] : [];
+      return doubt ? [[code(name), SIMPLIFICATIONS[name].description, doubt.reading, remedyText(name)]] : [];
     }),
   );
 }
@@ -19,8 +19,8 @@ export function simplificationsReference(): string {
   return markdownTable(
     ["Name", "Simplification", "A run relied on it if", "What settles it"],
     SIMPLIFICATION_NAMES.filter((name) => DOUBTS[name] === undefined && name !== "wrongPort").map((name) => {
-      const { limit, when } = SIMPLIFICATIONS[name];
-      return [code(name), limit, when, remedyText(name)];
+      const { description, when } = SIMPLIFICATIONS[name];
+      return [code(name), description, when, remedyText(name)];
     }),
   );
 }

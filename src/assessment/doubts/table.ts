@@ -18,7 +18,7 @@ import {
 import { durationUs, fullReference } from "../../scenario/scalars.js";
 import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { CONNECTS_IN_TIME, respondsInTime } from "../simplifications/delays.js";
-import { useOf } from "../simplifications/store-settings.js";
+import { useOfSetting } from "../simplifications/store-settings.js";
 import { dependencyReading } from "./dependency-readings.js";
 
 export interface DoubtReading {
@@ -96,7 +96,7 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     find: ({ model }) =>
       (model.storeRisks ?? []).flatMap((risk) => {
         if (risk.worse === undefined) return [];
-        const { of, text: use, metrics } = useOf(risk);
+        const { of, text: use, metrics } = useOfSetting(risk);
         const users = risk.harms === "data" ? "writes to" : "requests to";
         const worse = `${users} ${nameText(risk.of)} depend on ${risk.setting}, with which ${risk.effect}`;
         return {

@@ -16,7 +16,7 @@ import { type OutageRun, recoveryTimeOf, settledAtUs } from "../../outages/recov
 import type { LastingOutage } from "../../outages/survivals.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import type { MeasuredFailure, RecoveryTime } from "../../outages/types.js";
-import { failuresOf } from "../simplifications/row.js";
+import { failuresOf } from "../simplifications/run-queries.js";
 import { followsLateRandomFailure } from "./untested-failures.js";
 
 interface HarmDetails extends Record<LastingOutage["kind"], unknown> {

@@ -11,7 +11,7 @@ import type { OutageRun } from "../../outages/recovery-time.js";
 import type { SimplificationFacts } from "../../outages/simplification-facts.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import { CAPACITY_MIN, isUnlimited } from "../simplifications/busy-limit.js";
-import { dependentsOf } from "../simplifications/row.js";
+import { dependentsOf } from "../simplifications/run-queries.js";
 import { NO_FACTS } from "../simplifications/table.js";
 import type { Reason } from "./reasons.js";
 import { mayStayPending } from "./required-recovery.js";

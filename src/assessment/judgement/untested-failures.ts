@@ -5,7 +5,7 @@ import type { FailureRow, InjectedFailure } from "../../base/metrics/replication
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
-import { failuresOf } from "../simplifications/row.js";
+import { failuresOf } from "../simplifications/run-queries.js";
 import type { Reason } from "./reasons.js";
 
 export function absentFailures(runs: readonly OutageRun[], facts: TrialFacts): Reason[] {

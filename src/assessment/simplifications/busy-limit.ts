@@ -1,46 +1,82 @@
-/** Estimates how busy the pods of a workload without a load model may be, for its recovery to hold. */
-import { outageStartUs } from "../../base/metrics/replication.js";
+/**
+ * Estimates how busy the pods of a workload without a load model may be, for its recovery to hold.
+ *
+ * Without a load model, a Service has recovered as soon as one pod serves. In reality, the surviving pods must also carry the
+ * load of the lost ones. The model does not know that load, so the answer states the highest at which it is still true.
+ *
+ * For example, a workload has recovered with 2 of its 3 pods. They are saturated if the three were 2/3 busy, so the answer
+ * holds if they were "less than 66 % busy". If the traffic peaks at twice its usual rate, the limit is 33 %.
+ */
+import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import { dependentsOf, lostPodsAt } from "./row.js";
+import { lostPodsAt, servicesNeeding } from "./run-queries.js";
 
-/** With less of its capacity and no load model, a Service's recovery is in doubt. With more, its load is an assumption. */
+/**
+ * A Service without a load model that recovers with less than this fraction of its capacity gets a WARN. Otherwise the limit
+ * on its load is only an assumption.
+ */
 export const CAPACITY_MIN = 0.5;
 
 /**
- * Has the workloads that served with only a fraction of their pods when they had recovered, and at least `afterUs` after
- * a failure. Replacements that come later do not help to end the outage.
+ * Returns the smallest fraction of its pods with which each workload had to serve. It has only the workloads without a load
+ * model that lacked some of their pods, but not all.
+ *
+ * The pods are counted when the workload had recovered from a failure, but no sooner than `afterUs` after its outage began.
+ * Replacements that come later do not help to end the outage.
  */
 export function servingFractions(
   run: OutageRun,
   facts: SimplificationFacts,
   afterUs: Micros = 0,
 ): Map<string, number> {
-  const losses = groupedBy(run.failures, ({ workload, lostClusters }) => !lostClusters && workload);
+  const rowsByWorkload = lossesWithinClusters(run);
   const fractions = new Map<string, number>();
   for (const { of, countBefore } of run.facts?.workloadPods ?? []) {
     if (!isUnlimited(of, facts)) continue;
-    const rows = losses.get(of) ?? [];
-    const missing = rows
+    const rows = rowsByWorkload.get(of) ?? [];
+    const mostMissing = rows
       .map((row) => lostPodsAt(rows, outageStartUs(row) + Math.max(afterUs, row.rtoUs ?? 0)))
-      .reduce((most, count) => (count < countBefore ? Math.max(most, count) : most), 0);
-    if (missing > 0) fractions.set(of, 1 - missing / countBefore);
+      .filter((missing) => missing < countBefore)
+      .reduce((most, missing) => Math.max(most, missing), 0);
+    if (mostMissing > 0) fractions.set(of, 1 - mostMissing / countBefore);
   }
   return fractions;
 }
 
-export function isUnlimited(of: string, { withLoad, stores }: SimplificationFacts): boolean {
-  return !withLoad.includes(of) && !stores.some(({ workloads }) => workloads.includes(of));
+/** Returns the rows of each workload, without those of failures that stopped a whole cluster and left another. */
+export function lossesWithinClusters({ failures }: OutageRun): Map<string, FailureRow[]> {
+  const rows = failures.filter(({ lostClusters }) => !lostClusters);
+  return groupedBy(rows, ({ workload }) => workload);
 }
 
-/** The `busy` at which the fraction `kept` of the pods is saturated at the peak. It is Infinity without requests. */
-export function busyLimit(of: string, kept: number, run: OutageRun, facts: SimplificationFacts): number {
-  const services = dependentsOf([of], run, facts).filter((one) => run.backends?.[one]);
-  return kept / Math.max(0, ...services.map((one) => facts.peakFactors?.[one] ?? 1));
+/** Whether the workload has no load model and is no data store, so that one of its pods serves any load. */
+export function isUnlimited(workload: string, { withLoad, stores }: SimplificationFacts): boolean {
+  return !withLoad.includes(workload) && !stores.some(({ workloads }) => workloads.includes(workload));
 }
 
+/**
+ * Returns the value of `workload.load[].busy` at which `keptFraction` of the pods are saturated at the peak of the traffic.
+ * It is Infinity if no request needs the workload.
+ */
+export function busyLimit(
+  workload: string,
+  keptFraction: number,
+  run: OutageRun,
+  facts: SimplificationFacts,
+): number {
+  const peakFactors = servicesNeeding(workload, run, facts).map(
+    (service) => facts.peakFactors?.[service] ?? 1,
+  );
+  return keptFraction / Math.max(0, ...peakFactors);
+}
+
+/** Without this allowance, 100 × 0.29 would be rounded down to 28. */
+const ROUNDING_ERROR = 1e-9;
+
+/** Rounds down, so that the text never allows more than the limit does. */
 export function busyText(limit: number): string {
-  return `less than ${Math.floor(100 * limit + 1e-9)} % busy`;
+  return `less than ${Math.floor(100 * limit + ROUNDING_ERROR)} % busy`;
 }

@@ -1,153 +1,170 @@
-/** The simplifications that leave out a dependency which the manifests show (scenario/evidence). */
+/**
+ * The simplifications that leave out a dependency which the manifests show.
+ *
+ * scenario/evidence finds each such dependency when the scenario is compiled, and records who needs what. All rows of this
+ * file then make the same test: did the run lose what is needed, at a time when it was needed?
+ *
+ * For example, `web` pulls its image from a registry that runs in the cluster, and one failure takes the registry's only pod
+ * and one of the three pods of `web`. Only new pods need the registry, and the two survivors serve the requests. The run has
+ * therefore relied on `lostAddOn` for the metric `fullCapacity`, but not for its RTO.
+ */
 import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
-import type { FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
+import type { FailureRow } from "../../base/metrics/replication.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import type { HiddenDependency, Needed } from "../../cluster/model/dependencies.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { SimplificationFacts } from "../../outages/simplification-facts.js";
-import { waitsForPods } from "./capacity.js";
+import { REQUESTS, type Simplification, type SimplificationUse } from "./row.js";
 import {
+  type FailurePeriod,
   hasTerminatedPods,
   lostPodsAt,
-  REQUESTS,
-  type Simplification,
-  type SimplificationUse,
-} from "./row.js";
+  podLossesOf,
+  waitsForPods,
+} from "./run-queries.js";
 
 export const singleNode: Simplification = {
-  limit:
+  description:
     "An address keeps working without the node that it names: the API endpoint of kube-proxy or Cilium, an NFS server, a registry, an egress gateway, CoreDNS's upstream, or a Service's external address.",
   when: "That node was lost.",
-  ...reporting("singleNode"),
+  ...fromHiddenDependencies("singleNode"),
 };
 
 export const singleZone: Simplification = {
-  limit: "eksctl's single NAT gateway and an AWS load balancer with one subnet survive their zone.",
+  description: "eksctl's single NAT gateway and an AWS load balancer with one subnet survive their zone.",
   when: "That zone was lost, or any zone if the input does not name it.",
-  ...reporting("singleZone"),
+  ...fromHiddenDependencies("singleZone"),
 };
 
 export const lostAddOn: Simplification = {
-  limit:
+  description:
     "Pods need no registry, Vault, egress proxy, CSI controller, AWS Load Balancer Controller or NFS server that runs in the cluster, and no ingress controller that only may serve their route.",
   when: "It lost its pods while requests or a recovery needed it.",
-  ...reporting("lostAddOn"),
+  ...fromHiddenDependencies("lostAddOn"),
 };
 
 export const unlistedCall: Simplification = {
-  limit: "Without `workload.calls`, no request needs another Service.",
+  description: "Without `workload.calls`, no request needs another Service.",
   when: "A Service that `init` would list as called lost its pods.",
   remedy: { field: "workload.calls", text: "list the calls, or write `[]`" },
-  ...reporting("unlistedCall"),
+  ...fromHiddenDependencies("unlistedCall"),
 };
 
 export const hungConnections: Simplification = {
-  limit:
+  description:
     "By default, each call opens a new connection. A gRPC or HTTP/2 client keeps one, even to a lost pod.",
   when: "A called Service with only such ports, and without a mesh, lost a pod with its node.",
   remedy: {
     field: "workload.calls[].keepAliveFraction",
     text: "write 1, with the clients' keep-alive timeout as `deadConnectionTimeout`",
   },
-  ...reporting("hungConnections"),
+  ...fromHiddenDependencies("hungConnections"),
 };
 
 export const cachedAddress: Simplification = {
-  limit:
+  description:
     "Callers look up a headless Service again, even nginx without a `resolver` and a JVM that caches for ever.",
   when: "Its pods were all replaced, or one was lost with its node.",
-  ...reporting("cachedAddress"),
+  ...fromHiddenDependencies("cachedAddress"),
 };
 
 export const wrongPort: Simplification = {
-  limit: "A Service reaches its pods whatever its ports are.",
+  description: "A Service reaches its pods whatever its ports are.",
   when: "No container declares any of its named target ports.",
-  ...reporting("wrongPort"),
+  ...fromHiddenDependencies("wrongPort"),
 };
 
 export const earlyProxy: Simplification = {
-  limit: "A proxy container, such as cloud-sql-proxy, works until its pod's longest preStop hook ends.",
+  description: "A proxy container, such as cloud-sql-proxy, works until its pod's longest preStop hook ends.",
   when: "A drain or a rollout stopped a pod whose proxy stops sooner.",
-  ...reporting("earlyProxy"),
+  ...fromHiddenDependencies("earlyProxy"),
   metrics: ["availability", "requestsLost"],
 };
 
-type FailurePeriod = Pick<InjectedFailure, "atUs" | "endedUs">;
-
-function reporting(name: SimplificationName): Pick<Simplification, "metrics" | "find"> {
+/** Completes the row that reports the hidden dependencies with this name. */
+function fromHiddenDependencies(name: SimplificationName): Pick<Simplification, "metrics" | "find"> {
   return {
     metrics: REQUESTS,
     find: (run, facts) =>
       (facts.dependencies ?? [])
-        .filter((one) => one.name === name)
-        .flatMap((one) => lossesOf(one.needs, run, facts).flatMap((loss) => usesDuring(loss, one, run))),
+        .filter((dependency) => dependency.name === name)
+        .flatMap((dependency) =>
+          periodsWithout(dependency.needs, run, facts).flatMap((period) =>
+            usesDuring(period, dependency, run),
+          ),
+        ),
   };
 }
 
+/** Returns the uses that follow if the dependency is broken in this period. */
 function usesDuring(
-  { atUs, endedUs }: FailurePeriod,
-  dependency: HiddenDependency,
+  { atUs: brokenUs, endedUs: restoredUs }: FailurePeriod,
+  { users, isForStart, text }: HiddenDependency,
   run: OutageRun,
 ): SimplificationUse[] {
-  const { users, isForStart, text } = dependency;
   if (!isForStart) return users.map((of) => ({ of, text }));
+  // Only new pods need it, so it matters to the recoveries whose replacements were scheduled before it was back.
   const rows = run.failures
     .filter(({ workload }) => users.includes("cluster") || users.includes(workload))
-    .filter((row) => row.atUs + (row.stages.scheduled ?? 0) < (endedUs ?? Infinity));
+    .filter(({ atUs, stages }) => atUs + (stages.scheduled ?? 0) < (restoredUs ?? Infinity));
   return rows.flatMap((row) => {
     // The surviving pods can work off a backlog before any replacement exists.
-    const neededPod = row.users?.some(({ stage }) => stage === "podsReady");
-    const startUs = row.atUs + (neededPod ? 0 : (row.stages.scheduled ?? Infinity));
-    return waitsForPods([row], Math.max(atUs, startUs), text);
+    const requestsNeededNewPod = row.users?.some(({ stage }) => stage === "podsReady");
+    const neededFromUs = row.atUs + (requestsNeededNewPod ? 0 : (row.stages.scheduled ?? Infinity));
+    return waitsForPods([row], Math.max(brokenUs, neededFromUs), text);
   });
 }
 
-function lossesOf(needs: Needed, run: OutageRun, facts: SimplificationFacts): readonly FailurePeriod[] {
+const WHOLE_RUN: FailurePeriod = { atUs: 0, endedUs: null };
+
+/** Returns the periods in which the run lacked what a dependency needs. */
+function periodsWithout(needs: Needed, run: OutageRun, facts: SimplificationFacts): readonly FailurePeriod[] {
   switch (needs.kind) {
     case "absent":
-      return [{ atUs: 0, endedUs: null }];
+      return [WHOLE_RUN];
     case "noTermination":
-      return hasTerminatedPods(run, needs.workload) ? [{ atUs: 0, endedUs: null }] : [];
+      return hasTerminatedPods(run, needs.workload) ? [WHOLE_RUN] : [];
     case "node":
       return (run.facts?.nodeLosses ?? []).filter(({ name }) => name === needs.name);
     case "centre":
-      // Another cluster has its own gateways and load balancers.
-      if (run.facts?.usedStandby || run.failures.every(({ lostClusters }) => lostClusters)) return [];
-      return (run.facts?.centreLosses ?? []).filter(({ centres, down, seenFrom }) =>
-        centres.some(
-          (one) =>
-            !down.includes(seenFrom) &&
-            (needs.centre === undefined ? down.includes(one) : one === needs.centre),
-        ),
-      );
+      return periodsWithoutCentre(needs.centre, run);
     case "somePod":
-      return totalLosses(needs.workloads, run, facts);
+      return periodsWithoutWorkloads(needs.workloads, run, facts);
     case "everyPod":
-      return rowsWithLosses(needs.workloads, run).filter(
+      return podLossesOf(run, needs.workloads).filter(
         ({ kind, lostClusters }) => !lostClusters && (kind === "power" || kind === "isolate"),
       );
   }
 }
 
-/** A replicated store is taken to stop with the majority of its pods. */
-function totalLosses(
+/**
+ * Returns the periods in which a working centre could not reach the needed one. If the input does not say which one that is,
+ * any centre that is down counts.
+ */
+function periodsWithoutCentre(needed: number | undefined, run: OutageRun): FailurePeriod[] {
+  // Another cluster has its own gateways and load balancers.
+  if (run.facts?.usedStandby || run.failures.every(({ lostClusters }) => lostClusters)) return [];
+  return (run.facts?.centreLosses ?? []).filter(({ centres: unreachable, down, seenFrom }) => {
+    if (down.includes(seenFrom)) return false;
+    return unreachable.some((centre) => (needed === undefined ? down.includes(centre) : centre === needed));
+  });
+}
+
+/** Returns the periods in which none of the workloads served. A store is taken to stop with the majority of its pods. */
+function periodsWithoutWorkloads(
   workloads: readonly string[],
   run: OutageRun,
   { stores }: SimplificationFacts,
 ): FailurePeriod[] {
-  const rows = rowsWithLosses(workloads, run);
-  const isLost = (of: string, { atUs, kind }: FailureRow): boolean => {
-    const count = run.facts?.workloadPods?.find((one) => one.of === of)?.countBefore ?? Infinity;
+  const isStoppedBy = ({ atUs, kind }: FailureRow, workload: string): boolean => {
+    const podCount = run.facts?.workloadPods?.find(({ of }) => of === workload)?.countBefore ?? Infinity;
     // A drain can evict the replicas one after the other.
-    if (count > 1 && hasRecordedTrait(kind, "isMaintenance")) return false;
-    const lost = lostPodsAt(rowsWithLosses([of], run), atUs);
-    return stores.some((one) => one.workloads.includes(of)) ? 2 * lost > count : lost >= count;
+    if (podCount > 1 && hasRecordedTrait(kind, "isMaintenance")) return false;
+    const lostCount = lostPodsAt(podLossesOf(run, [workload]), atUs);
+    const isStore = stores.some((store) => store.workloads.includes(workload));
+    return isStore ? 2 * lostCount > podCount : lostCount >= podCount;
   };
-  return rows
-    .filter((row) => workloads.every((of) => isLost(of, row)))
+  return podLossesOf(run, workloads)
+    .filter((row) => workloads.every((workload) => isStoppedBy(row, workload)))
     .map(({ atUs, capacity }) => ({ atUs, endedUs: atUs + (capacity?.fullUs ?? Infinity) }));
-}
-
-function rowsWithLosses(workloads: readonly string[], { failures }: OutageRun): FailureRow[] {
-  return failures.filter(({ workload, capacity }) => capacity?.lostPods && workloads.includes(workload));
 }

@@ -1,25 +1,30 @@
-/** The form of a row of the table, and the questions that several rows ask about a run. */
+/** The form of a row of the table of simplifications (table.ts), and the groups of metrics that the rows name. */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import {
-  type DataPod,
-  type FailureRow,
-  type InjectedFailure,
-  isOfStep,
-} from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { SimplificationFacts } from "../../outages/simplification-facts.js";
 import type { MeasuredFailure } from "../../outages/types.js";
 
+/** A known difference from reality that can make a result too good. The manual's tables are generated from its texts. */
 export interface Simplification {
-  /** For the manual: what the model does, what a run must show, and how to use `field`. */
-  readonly limit: string;
+  /** For the manual: what the model does. */
+  readonly description: string;
+  /** For the manual: what `find` tests. It continues "A run relied on it if". */
   readonly when: string;
-  readonly remedy?: { readonly field: string; readonly text: string; readonly page?: string };
-  /** The metrics that it can flatter. */
+  /** How the user can state the truth instead. Without a remedy, the user can only accept the simplification. */
+  readonly remedy?: {
+    /** The path of a field below `spec`. */
+    readonly field: string;
+    /** What to do in that field, in the imperative and without a full stop. */
+    readonly text: string;
+    /** A link from docs/reference to the page that explains the field. */
+    readonly page?: string;
+  };
+  /** The metrics that it can make too good. */
   readonly metrics: readonly string[];
+  /**
+   * Returns the ways in which the run relied on it, which are usually none. The list may have duplicates. `measured` is
+   * the outcome of the run's failure, and is undefined if nothing failed.
+   */
   find(
     run: OutageRun,
     facts: SimplificationFacts,
@@ -27,113 +32,28 @@ export interface Simplification {
   ): SimplificationUse[];
 }
 
-/** One use that a run made of a simplification. */
+/** One way in which a run relied on a simplification. */
 export interface SimplificationUse {
-  /** A workload or a store also stands for its callers, and `cluster` for every subject. */
+  /** The subject that relied on it. A workload or a store also stands for its callers, and `cluster` for every subject. */
   readonly of: string;
-  /** Continues "This assumes that", without a full stop. */
+  /** Continues "This assumes that", without a full stop. It also identifies the use (see use-key.ts). */
   readonly text: string;
-  /** The upper limit that `text` states. The lowest is reported first. */
+  /** How busy the pods may be, as a fraction, if `text` states that. The lowest limit is reported first. */
   readonly limit?: number;
   /** Set if it is an assumption, and no reason for a WARN. */
   readonly isMinor?: true;
   /** Set if the row's remedy does not settle this use. */
   readonly lacksRemedy?: true;
-  /** The highest value without the simplification, if it is known. An objective that allows it is not in doubt. */
+  /** The highest value that the metric can have in reality, if that is known. An objective that allows it is met anyway. */
   readonly worstSeconds?: number;
-  /** These two narrow down what it can flatter. */
+  /** The metrics that this use can make too good. The default is those of the row. */
   readonly metrics?: readonly string[];
+  /** The subjects whose metrics it can make too good. The default is `of` and everything that depends on it. */
   readonly subjects?: readonly string[];
 }
 
 export const REQUESTS = ["availability", "requestsLost", "rto"];
 export const RESPONSE_TIMES = ["responseTime", "responseTimeP95", "responseTimeP99", "responseTimeMax"];
 export const LOST_WRITES = ["rpo", "writesLost", "writesStranded"];
+/** The metrics that get worse when a store stops serving. */
 export const SERVING = [...REQUESTS, "writesStopped"];
-
-/** Returns the workloads, the rest of their applications, their direct and indirect callers, and the Services of all. */
-export function dependentsOf(
-  roots: readonly string[],
-  { backends = {} }: OutageRun,
-  { stores, calls }: SimplificationFacts,
-): string[] {
-  const found = new Set([
-    ...roots,
-    ...stores.flatMap(({ workloads }) => (workloads.some((one) => roots.includes(one)) ? workloads : [])),
-  ]);
-  // The loop also visits the entries that it adds.
-  for (const workload of found)
-    for (const { from, to } of calls) if (to.includes(workload)) for (const one of from) found.add(one);
-  const services = Object.keys(backends).filter((service) =>
-    backends[service]?.some((one) => found.has(one)),
-  );
-  return [...found, ...services];
-}
-
-export function failuresOf({ failures, unfelt = [] }: OutageRun): InjectedFailure[] {
-  const injected = [...failures.filter((row) => !isOfStep(row)), ...unfelt];
-  return [...new Map(injected.map((one) => [one.failure, one])).values()];
-}
-
-/** Returns the links of each `slow` failure. The factors of overlapping failures multiply. */
-export function slowLinks(run: OutageRun, { slowdowns }: SimplificationFacts) {
-  if (slowdowns.length === 0) return [];
-  const all = failuresOf(run).flatMap((one) =>
-    slowdowns.filter(({ name }) => name === failureNameOf(one.failure)).map((slow) => ({ ...one, ...slow })),
-  );
-  return all.flatMap(({ atUs, endedUs, links, loss }) =>
-    links.map(({ from, to, oneWayUs: usualUs }) => {
-      const oneWayUs = all
-        .filter(
-          (one) => isActive(one, atUs) && one.links.some((link) => link.from === from && link.to === to),
-        )
-        .reduce((us, { latency }) => us * latency, usualUs);
-      return { atUs, endedUs, from, to, loss, oneWayUs };
-    }),
-  );
-}
-
-export function isActive({ atUs, endedUs }: Pick<InjectedFailure, "atUs" | "endedUs">, us: Micros): boolean {
-  return atUs <= us && us < (endedUs ?? Infinity);
-}
-
-export function holdsAt(rows: readonly ConditionRow[], us: Micros): boolean {
-  return rows.some(({ fromUs, untilUs }) => fromUs <= us && us < (untilUs ?? Infinity));
-}
-
-/** Returns the pods with data that existed at some time in the period, and had been Ready by then. */
-export function podsDuring({ facts }: OutageRun, fromUs: Micros, untilUs: Micros | null): DataPod[] {
-  return (facts?.dataPods ?? []).filter(
-    ({ readyUs, endedUs }) => readyUs <= (untilUs ?? Infinity) && (endedUs ?? Infinity) >= fromUs,
-  );
-}
-
-/** Returns how many pods these failures had taken that were not all back at this time. */
-export function lostPodsAt(rows: readonly FailureRow[], us: Micros): number {
-  return rows
-    .filter(({ atUs, capacity }) => atUs <= us && us < atUs + (capacity?.fullUs ?? Infinity))
-    .reduce((sum, { capacity }) => sum + (capacity?.lostPods ?? 0), 0);
-}
-
-export function metricOf({ metrics }: OutageRun, metric: string, of: string): number | undefined {
-  return metrics.find((one) => one.metric === metric && one.of === of)?.value;
-}
-
-export function conditionsOf(
-  { conditions = [] }: OutageRun,
-  of: string,
-  name: ConditionRow["condition"],
-): ConditionRow[] {
-  return conditions.filter((row) => row.of === of && row.condition === name);
-}
-
-/** Whether a rollout, an upgrade or a drain stopped pods of the workload. */
-export function hasTerminatedPods(run: OutageRun, of: string): boolean {
-  return (
-    conditionsOf(run, of, "rollOut").length > 0 ||
-    run.conditions?.some(({ condition }) => condition === "upgrade") ||
-    run.failures.some(
-      ({ kind, workload, capacity }) => kind === "drain" && workload === of && capacity?.lostPods,
-    )
-  );
-}

@@ -1,26 +1,14 @@
-/** The simplifications of where data is: in volumes, in declared copies and in partitions. */
-import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
+/** The simplifications of where data is: in volumes, in declared copies, or in a store that no profile recognises. */
+import type { CentreLoss } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
-import { topicsOf } from "../../cluster/applications/rules/model.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
-import type { StoreFacts } from "../../outages/simplification-facts.js";
-import {
-  conditionsOf,
-  dependentsOf,
-  holdsAt,
-  isActive,
-  LOST_WRITES,
-  lostPodsAt,
-  metricOf,
-  podsDuring,
-  REQUESTS,
-  SERVING,
-  type Simplification,
-  type SimplificationUse,
-} from "./row.js";
+import type { SimplificationFacts } from "../../outages/simplification-facts.js";
+import { LOST_WRITES, REQUESTS, SERVING, type Simplification, type SimplificationUse } from "./row.js";
+import { conditionsOf, dependentsOf, holdsAt, lostPodsAt, podLossesOf, podsDuring } from "./run-queries.js";
 
 export const survivingVolume: Simplification = {
-  limit:
+  description:
     "A volume without a topology works everywhere, unless the replicas of its StorageClass have places. Those of Portworx and Longhorn are then on the workers that fail last.",
   when: "A pod used it while a centre that had used it was down or cut off. For a [class that spans zones](kubernetes-support.md#storage-classes), that centre's whole site was lost. Or the lost workers could have held enough replicas to stop it. Or a pod was replaced while it wrote to a Longhorn replica that was cut off.",
   remedy: { field: "storage", text: "give the centres of its replicas" },
@@ -28,33 +16,77 @@ export const survivingVolume: Simplification = {
   find: (run) => [...unplacedVolumes(run), ...exposedVolumes(run), ...divergedVolumes(run)],
 };
 
-function exposedVolumes(run: OutageRun): SimplificationUse[] {
-  return (run.facts?.exposedVolumes ?? []).flatMap(({ of: storage, workloads }) => {
-    const text = `the lost nodes did not hold the replicas that a volume of ${nameText(storage)} needs`;
-    return [...workloads, storage].map((of) => ({ of, text, lacksRemedy: true }));
-  });
-}
+export const emptyVolume: Simplification = {
+  description:
+    "A pod whose claim was deleted serves from its empty volume, unless its application has a primary or one leader.",
+  when: "Such a pod became Ready.",
+  metrics: REQUESTS,
+  find: (run, { stores }) => {
+    // The model handles the empty volume of a store with a leader, and a cache needs no data.
+    const isExempt = (workload: string): boolean =>
+      stores.some(
+        ({ hasLeader, isCache, workloads }) => (hasLeader || isCache) && workloads.includes(workload),
+      );
+    return podsDuring(run, 0, null)
+      .filter(({ claims }) => claims.some(({ volume }) => volume === "replaced"))
+      .filter(({ workload }) => !isExempt(workload))
+      .map(({ workload: of }) => ({ of, text: `${nameText(of)} can serve from a new, empty volume` }));
+  },
+};
 
-function divergedVolumes(run: OutageRun): SimplificationUse[] {
-  return (run.facts?.divergedVolumes ?? []).flatMap(({ of: storage, workloads }) => {
-    const text = `nothing was written to a volume of ${nameText(storage)} while its pod was cut off with a replica`;
-    return [...workloads, storage].map((of) => ({ of, text, metrics: LOST_WRITES, lacksRemedy: true }));
-  });
-}
+export const unpromotedCopy: Simplification = {
+  description:
+    "For a new pod, or one in another cluster, one of the `copies` replaces its primary without a promotion.",
+  when: "It did so while the primary was cut off, or while it was lost and no runbook ended the outage.",
+  remedy: { field: "applications.rules", text: "give the store a serving rule instead of `copies`" },
+  metrics: [...SERVING, ...LOST_WRITES],
+  find: (run, facts) =>
+    (run.facts?.unpromotedCopies ?? []).flatMap(({ of, standInUs, rivalUs, standbyUs }) => {
+      const servedBesidePrimary =
+        rivalUs !== undefined || (standbyUs !== undefined && run.facts?.usedStandby);
+      if (servedBesidePrimary)
+        return { of, text: `a copy of ${nameText(of)} accepts writes while it is cut off from its primary` };
+      if (standInUs === undefined || isOutageEndedByRunbook(of, standInUs, run, facts)) return [];
+      const text = `a copy of ${nameText(of)} takes over from its lost primary without a promotion`;
+      return { of, text, metrics: SERVING };
+    }),
+};
 
+export const primaryWithoutPods: Simplification = {
+  description: "The primary of a store with `copies` is available whenever its centre has power.",
+  when: "Failures took all its pods, but not that centre.",
+  remedy: { field: "applications.rules", text: "give the store a serving rule instead of `copies`" },
+  metrics: [...LOST_WRITES, "writesStopped"],
+  find: (run, { stores }) =>
+    stores
+      .filter(({ of, centres }) => centres !== undefined && keptDataWithoutPods(of, run))
+      .map(({ of }) => ({
+        of,
+        subjects: [of],
+        text: `${nameText(of)} keeps its data and accepts writes while its pods are down`,
+      })),
+};
+
+export const undetectedStore: Simplification = {
+  description:
+    "Any pod of a replicated store serves if no profile recognises its setup, and it has no rule or `copies`.",
+  when: "A failure took or cut off pods of a StatefulSet with several replicas that runs a product with a profile.",
+  remedy: { field: "applications.rules", text: "name its profile, or write `serves: any`" },
+  metrics: REQUESTS,
+  find: (run, { undetected }) =>
+    undetected
+      .filter((of) => isSplit(of, run) || podLossesOf(run, [of]).length > 0)
+      .map((of) => ({ of, text: `any pod of ${nameText(of)} serves without the others` })),
+};
+
+/** Finds the pods that used a volume without node affinity while the place in which it may be was lost. */
 function unplacedVolumes(run: OutageRun): SimplificationUse[] {
-  return (run.facts?.centreLosses ?? []).flatMap(({ seenFrom, atUs, endedUs, centres, withSite, places }) => {
-    const lostIn = { anywhere: centres, multiZone: withSite, replaced: [] as number[] };
-    const lost = new Set(
-      podsDuring(run, 0, atUs).flatMap(({ centre, claims }) =>
-        claims.flatMap(({ key, volume }) => (lostIn[volume].includes(centre) ? key : [])),
-      ),
-    );
+  return (run.facts?.centreLosses ?? []).flatMap((loss) => {
+    const { seenFrom, atUs, endedUs, places } = loss;
+    const lostClaims = claimsLostWith(loss, run);
     return podsDuring(run, atUs, endedUs)
-      .filter(
-        ({ centre, claims }) =>
-          centre === seenFrom && claims.some(({ key, volume }) => volume !== "replaced" && lost.has(key)),
-      )
+      .filter(({ centre }) => centre === seenFrom)
+      .filter(({ claims }) => claims.some(({ key, volume }) => volume !== "replaced" && lostClaims.has(key)))
       .map(({ workload: of }) => ({
         of,
         text: `the volume of ${nameText(of)}, which has no nodeAffinity, survives the loss of ${listText(places)}`,
@@ -62,169 +94,66 @@ function unplacedVolumes(run: OutageRun): SimplificationUse[] {
   });
 }
 
-export const emptyVolume: Simplification = {
-  limit:
-    "A pod whose claim was deleted serves from its empty volume, unless its application has a primary or one leader.",
-  when: "Such a pod became Ready.",
-  metrics: REQUESTS,
-  find: (run, { stores }) =>
-    podsDuring(run, 0, null)
-      .filter(({ claims }) => claims.some(({ volume }) => volume === "replaced"))
-      .filter(
-        ({ workload }) =>
-          !stores.some((one) => (one.hasLeader || one.isCache) && one.workloads.includes(workload)),
-      )
-      .map(({ workload: of }) => ({ of, text: `${nameText(of)} can serve from a new, empty volume` })),
-};
-
-export const unpromotedCopy: Simplification = {
-  limit:
-    "For a new pod, or one in another cluster, one of the `copies` replaces its primary without a promotion.",
-  when: "It did so while the primary was cut off, or while it was lost and no runbook ended the outage.",
-  remedy: { field: "applications.rules", text: "give the store a serving rule instead of `copies`" },
-  metrics: [...SERVING, ...LOST_WRITES],
-  find: (run, facts) =>
-    (run.facts?.unpromotedCopies ?? []).flatMap(({ of, standInUs, rivalUs, standbyUs }) => {
-      if (rivalUs !== undefined || (standbyUs !== undefined && run.facts?.usedStandby))
-        return { of, text: `a copy of ${nameText(of)} accepts writes while it is cut off from its primary` };
-      if (standInUs === undefined) return [];
-      const callers = dependentsOf([of], run, facts);
-      const isByRunbook = run.outages?.some(
-        ({ of: service, fromUs, untilUs }) =>
-          callers.includes(service) &&
-          fromUs < standInUs &&
-          standInUs <= untilUs &&
-          run.facts?.endedByRunbooks?.some((one) => one.of === service && one.untilUs === untilUs),
-      );
-      const text = `a copy of ${nameText(of)} takes over from its lost primary without a promotion`;
-      return isByRunbook ? [] : { of, text, metrics: SERVING };
-    }),
-};
-
-export const primaryWithoutPods: Simplification = {
-  limit: "The primary of a store with `copies` is available whenever its centre has power.",
-  when: "Failures took all its pods, but not that centre.",
-  remedy: { field: "applications.rules", text: "give the store a serving rule instead of `copies`" },
-  metrics: [...LOST_WRITES, "writesStopped"],
-  find: (run, { stores }) =>
-    stores.flatMap(({ of, centres }) => {
-      if (centres === undefined) return [];
-      const rows = run.failures.filter((row) => row.workload === of && row.capacity?.lostPods);
-      const tookAll = (us: number): boolean =>
-        lostPodsAt(rows, us) >=
-        Math.max(1, podsDuring(run, us, us).filter((pod) => pod.workload === of).length);
-      if (!rows.some(({ atUs }) => tookAll(atUs) && !holdsAt(conditionsOf(run, of, "dataLost"), atUs)))
-        return [];
-      return {
-        of,
-        subjects: [of],
-        text: `${nameText(of)} keeps its data and accepts writes while its pods are down`,
-      };
-    }),
-};
-
-export const undetectedStore: Simplification = {
-  limit:
-    "Any pod of a replicated store serves if no profile recognises its setup, and it has no rule or `copies`.",
-  when: "A failure took or cut off pods of a StatefulSet with several replicas that runs a product with a profile.",
-  remedy: { field: "applications.rules", text: "name its profile, or write `serves: any`" },
-  metrics: REQUESTS,
-  find: (run, { undetected }) =>
-    undetected.flatMap((of) => {
-      const isSplit = run.facts?.centreLosses?.some(({ atUs, endedUs, seenFrom, centres }) => {
-        const own = podsDuring(run, atUs, endedUs).flatMap((pod) => (pod.workload === of ? pod.centre : []));
-        return own.includes(seenFrom) && own.some((one) => centres.includes(one));
-      });
-      const lostPods = run.failures.some((row) => row.workload === of && row.capacity?.lostPods);
-      return isSplit || lostPods ? { of, text: `any pod of ${nameText(of)} serves without the others` } : [];
-    }),
-};
-
-/** With their usual number of replicas, each partition of these is only sure to survive the loss of one member. */
-const PARTITIONED = ["kafka", "kafka-zookeeper", "cassandra", "cockroachdb", "elasticsearch", "ingesters"];
-
-export const lostPartitions: Simplification = {
-  limit:
-    "The partitions of Cassandra, CockroachDB, Elasticsearch and ingesters always keep enough replicas. Kafka's have assumed settings where none are stated, and are placed as in KRaft mode. Its `writesStopped` is their mean.",
-  when: "The application kept its quorum without two or more of the members that hold its data. For Kafka: an assumed setting or uneven racks under ZooKeeper could decide, or only some partitions stopped.",
-  metrics: [...SERVING, ...LOST_WRITES],
-  find: (run, { stores }) => [
-    ...stores.flatMap((store) => survivingPartitions(run, store)),
-    ...averagedStops(run),
-  ],
-};
-
-function averagedStops(run: OutageRun): SimplificationUse[] {
-  return (run.facts?.partlyStopped ?? [])
-    .filter((of) => metricOf(run, "writesStopped", of))
-    .map((of) => ({
-      of,
-      metrics: ["writesStopped"],
-      text: `the mean over the partitions of ${nameText(of)} counts, although some stopped for longer`,
-    }));
+/**
+ * Returns the keys of the claims whose real volumes could be lost. A volume is taken to be in a centre that has used it, or
+ * in that centre's site if its class spans zones. A claim that a runbook has replaced has a new volume.
+ */
+function claimsLostWith({ atUs, centres, withSite }: CentreLoss, run: OutageRun): Set<string> {
+  const fatalCentres = { anywhere: centres, multiZone: withSite, replaced: [] as number[] };
+  const lostClaims = podsDuring(run, 0, atUs).flatMap(({ centre, claims }) =>
+    claims.filter(({ volume }) => fatalCentres[volume].includes(centre)),
+  );
+  return new Set(lostClaims.map(({ key }) => key));
 }
 
-function survivingPartitions(run: OutageRun, store: StoreFacts): SimplificationUse[] {
-  const { of, profile = "", holders = [] } = store;
-  if (!PARTITIONED.includes(profile)) return [];
-  const gaps = conditionsOf(run, of, "noQuorum");
-  return memberLosses(run, holders).flatMap(({ us, lost, zones }) => {
-    const text = holdsAt(gaps, us) ? undefined : assumptionOn(store, lost, zones);
-    return text === undefined ? [] : { of, text };
+/** Finds the StorageClasses that served although the lost nodes could have held the replicas that a volume needs. */
+function exposedVolumes(run: OutageRun): SimplificationUse[] {
+  return (run.facts?.exposedVolumes ?? []).flatMap(({ of: storageClass, workloads }) => {
+    const text = `the lost nodes did not hold the replicas that a volume of ${nameText(storageClass)} needs`;
+    return [...workloads, storageClass].map((of) => ({ of, text, lacksRemedy: true }));
   });
 }
 
-/** Returns, for the start of each failure, how many pods of these workloads were lost, and the centres of all. */
-export function memberLosses(run: OutageRun, holders: readonly string[]) {
-  const rows = run.failures.filter(
-    ({ workload, kind, lostClusters }) =>
-      holders.includes(workload) && hasRecordedTrait(kind, "disruptsPods") && !lostClusters,
-  );
-  const losses = run.facts?.centreLosses ?? [];
-  const zonesAt = (us: number): number[] =>
-    podsDuring(run, us, us).flatMap((pod) => (holders.includes(pod.workload) ? pod.centre : []));
-  const lostAt = (us: number): number => {
-    const zones = zonesAt(us);
-    const taken = lostPodsAt(rows, us);
-    const counts = losses
-      .filter((one) => isActive(one, us))
-      .flatMap(({ seenFrom, centres, down }) => {
-        const lost = zones.filter((one) => centres.includes(one));
-        // The smaller side of a partition does not serve, and each of several clusters has its own members.
-        if (2 * lost.length > zones.length || !zones.includes(seenFrom) || down.includes(seenFrom)) return [];
-        const stopped = Math.min(taken, lost.filter((one) => down.includes(one)).length);
-        return (run.clusters ? stopped : lost.length) + taken - stopped;
-      });
-    return counts.length === 0 ? taken : Math.max(...counts);
-  };
-  const timesUs = [...new Set([...rows, ...losses].map(({ atUs }) => atUs))];
-  return timesUs.map((us) => ({ us, lost: lostAt(us), zones: zonesAt(us) }));
+/** Finds those in which a pod was removed while it wrote only to replicas that were cut off from the others. */
+function divergedVolumes(run: OutageRun): SimplificationUse[] {
+  return (run.facts?.divergedVolumes ?? []).flatMap(({ of: storageClass, workloads }) => {
+    const text = `nothing was written to a volume of ${nameText(storageClass)} while its pod was cut off with a replica`;
+    return [...workloads, storageClass].map((of) => ({ of, text, metrics: LOST_WRITES, lacksRemedy: true }));
+  });
 }
 
-/** Returns what the outcome of losing this many members rests on. `zones` has the centre of each member. */
-function assumptionOn(
-  { of, profile, partitions }: StoreFacts,
-  lost: number,
-  zones: readonly number[],
-): string | undefined {
-  const name = nameText(of);
-  if (partitions === undefined)
-    return lost > 1 ? `every partition of ${name} survives the loss of several pods` : undefined;
-  const { factor, rackLabel, assumed } = partitions;
-  if (assumed.includes("default.replication.factor") && lost > 0)
-    return `the topics of ${name} have ${factor} replicas (state default.replication.factor)`;
-  if (assumed.includes("min.insync.replicas") && lost > 1)
-    return `the topics of ${name} accept writes with one replica (state min.insync.replicas)`;
-  const exposed = topicsOf(partitions).filter(
-    (one) => lost > one.factor - one.minInSync && one.factor < zones.length,
-  );
-  if (rackLabel === undefined || exposed.length === 0) return undefined;
-  if (assumed.includes("rackLabel")) return `the racks of ${name} are its zones (state rackLabel)`;
-  // AdminUtils takes turns between brokers and not between racks, so a larger rack gets more replicas.
-  const sizes = [...new Set(zones)].map((zone) => zones.filter((one) => one === zone).length);
-  const isUneven =
-    profile === "kafka-zookeeper" &&
-    exposed.some((one) => one.factor !== sizes.length) &&
-    new Set(sizes).size > 1;
-  return isUneven ? `${name} spreads replicas evenly over racks of different sizes` : undefined;
+/** Whether a Service that needs the store was down at `us`, and a runbook ended that outage. The runbook stands for the promotion. */
+function isOutageEndedByRunbook(
+  store: string,
+  us: Micros,
+  run: OutageRun,
+  facts: SimplificationFacts,
+): boolean {
+  const dependents = dependentsOf([store], run, facts);
+  const endedByRunbooks = run.facts?.endedByRunbooks ?? [];
+  return (run.outages ?? [])
+    .filter(({ of, fromUs, untilUs }) => dependents.includes(of) && fromUs < us && us <= untilUs)
+    .some((outage) =>
+      endedByRunbooks.some(({ of, untilUs }) => of === outage.of && untilUs === outage.untilUs),
+    );
+}
+
+/** Whether failures took all pods of the store, and the model did not count its primary as lost. */
+function keptDataWithoutPods(store: string, run: OutageRun): boolean {
+  const losses = podLossesOf(run, [store]);
+  return losses.some(({ atUs }) => {
+    const podCount = podsDuring(run, atUs, atUs).filter(({ workload }) => workload === store).length;
+    const hasLostAllPods = lostPodsAt(losses, atUs) >= Math.max(1, podCount);
+    return hasLostAllPods && !holdsAt(conditionsOf(run, store, "dataLost"), atUs);
+  });
+}
+
+/** Whether a centre with pods of the workload could not reach another one with such pods. */
+function isSplit(workload: string, run: OutageRun): boolean {
+  return (run.facts?.centreLosses ?? []).some(({ atUs, endedUs, seenFrom, centres: unreachable }) => {
+    const podCentres = podsDuring(run, atUs, endedUs)
+      .filter((pod) => pod.workload === workload)
+      .map(({ centre }) => centre);
+    return podCentres.includes(seenFrom) && podCentres.some((centre) => unreachable.includes(centre));
+  });
 }

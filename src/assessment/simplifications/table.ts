@@ -1,6 +1,20 @@
 /**
- * The simplifications of the model that can turn a miss into a pass. Each row tests whether a run relied on it, and
- * not whether the scenario has the feature. docs/reference/simplifications.md is generated from the rows.
+ * The table of simplifications, and the search for those on which a run relied.
+ *
+ * The model leaves things out, and some of them can turn a miss into a pass. A warning about each would be on every answer,
+ * and would say nothing. Each row (row.ts) therefore tests whether a run relied on its simplification, and not whether the
+ * scenario has the feature. It also names the metrics and subjects that it can make too good.
+ *
+ * For example, `web` has the address of `db` in its environment, but the scenario lists no calls.
+ * - If `db` has three pods and loses one, the row `unlistedCall` finds nothing.
+ * - If `db` loses its only pod, the row finds a use, and {@link reliancesIn} returns a {@link Reliance} for the RTO, the
+ *   availability and the lost requests of `web` and its Service.
+ *
+ * A reliance becomes the reason `simplification`, which gives a WARN if an objective is about one of its metrics and subjects
+ * (../judgement). For some rows, this one included, the challenge can simulate the worse case and remove the reason (../doubts).
+ *
+ * To add a row, add its name to base/simplification-names.ts, and a case to the tests' simplification-cases.ts.
+ * docs/reference/simplifications.md is generated from the rows.
  */
 
 import { present } from "../../base/assert.js";
@@ -16,7 +30,6 @@ import {
   launchedNodes,
   lostAutoscaler,
   standbyCentre,
-  unlimitedPods,
 } from "./capacity.js";
 import { clientHop, holdTimer, killedRequests, lossyCommits, proxyTimeout, slowRequests } from "./delays.js";
 import {
@@ -34,20 +47,23 @@ import {
   globalFailover,
   keptLog,
   laggingReplica,
+  lockStore,
   undocumentedStep,
   unfencedCluster,
 } from "./failovers.js";
-import { lockStore } from "./lock-store.js";
-import { dependentsOf, type Simplification } from "./row.js";
+import { lostPartitions } from "./partitions.js";
+import type { Simplification, SimplificationUse } from "./row.js";
+import { dependentsOf } from "./run-queries.js";
 import {
   emptyVolume,
-  lostPartitions,
   primaryWithoutPods,
   survivingVolume,
   undetectedStore,
   unpromotedCopy,
 } from "./storage.js";
 import { storeSetting } from "./store-settings.js";
+import { unlimitedPods } from "./unlimited-pods.js";
+import { useKey } from "./use-key.js";
 
 export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification>> = {
   survivingVolume,
@@ -86,27 +102,32 @@ export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification
   formerControlPlane,
 };
 
-/** A simplification on which a run relied. */
+/**
+ * A simplification on which the runs of one failure relied. It merges the equal uses of all those runs. Shards store it and
+ * `--json` prints it, so its keys are a released format.
+ */
 export interface Reliance {
   /** The key of the table's row. */
   readonly name: string;
+  /** The subject of the first use. */
   readonly of: string;
-  /** The metrics that it can flatter. */
+  /** The metrics that it can make too good. */
   readonly metrics: readonly string[];
-  /** The subjects whose metrics it can flatter. If it is absent, it can flatter those of any. */
+  /** The subjects whose metrics it can make too good. If it is absent, that is every subject. */
   readonly subjects?: readonly string[];
   /** Continues "This assumes that", without a full stop. */
   readonly text: string;
-  /** See `SimplificationUse.worstSeconds`. */
+  /** The highest value that the metric can have in reality. It is set only if every use knows one. */
   readonly worstSeconds?: number;
-  /** Set if it is an assumption, and no reason for a WARN. `limit` is then the upper limit that `text` states. */
+  /** Set if it is an assumption, and no reason for a WARN. */
   readonly isMinor?: true;
+  /** With `isMinor`: how busy the pods may be, as a fraction. */
   readonly limit?: number | undefined;
   /** The field below `spec` that settles it. */
   readonly field: string;
 }
 
-/** For the shards of older versions, only the rows that need nothing but the runs can fire. */
+/** Stands in for the facts that the shards of older versions lack. Only the rows that need nothing but a run then find a use. */
 export const NO_FACTS: SimplificationFacts = {
   accepted: [],
   stores: [],
@@ -120,47 +141,61 @@ export const NO_FACTS: SimplificationFacts = {
   latencyBounds: [],
 };
 
-/** `runs` are those of one policy under one failure. `measured` is undefined if nothing failed. */
+/**
+ * Returns what the runs relied on, in the order of `SIMPLIFICATION_NAMES`, apart from the rows that the scenario accepts.
+ * `runs` are those of one policy under one failure. `measured` is undefined if nothing failed.
+ */
 export function reliancesIn(
   runs: readonly OutageRun[],
   measured: MeasuredFailure | undefined,
   { simplifications: facts = NO_FACTS }: TrialFacts,
 ): Reliance[] {
   return SIMPLIFICATION_NAMES.filter((name) => !facts.accepted.includes(name)).flatMap((name) => {
-    const { find, metrics } = SIMPLIFICATIONS[name];
-    const uses = runs.flatMap((run) => find(run, facts, measured).map((use) => ({ metrics, ...use, run })));
-    uses.sort((a, b) => Math.min(1, a.limit ?? 1) - Math.min(1, b.limit ?? 1));
-    return Array.from(
-      groupedBy(uses, (use) => `${use.text} ${use.metrics} ${use.isMinor}`).values(),
-      (alike) => {
-        const { of, text, metrics, run, lacksRemedy, isMinor, limit } = present(
-          alike[0],
-          "a group is not empty",
-        );
-        const field = fieldOf(name, lacksRemedy);
-        const roots = alike.flatMap((use) => (use.subjects ? [] : use.of));
-        const subjects = new Set([
-          ...alike.flatMap((use) => use.subjects ?? []),
-          ...dependentsOf(roots, run, facts),
-        ]);
-        const worstSeconds = alike.reduce((most, use) => Math.max(most, use.worstSeconds ?? Infinity), 0);
-        return {
-          name,
-          of,
-          text,
-          metrics,
-          field,
-          ...(isMinor && { isMinor, limit }),
-          ...(worstSeconds < Infinity && { worstSeconds }),
-          ...(!subjects.has("cluster") && { subjects: [...subjects] }),
-        };
-      },
+    const row = SIMPLIFICATIONS[name];
+    const uses = runs.flatMap((run) =>
+      row.find(run, facts, measured).map((use): UseInRun => ({ metrics: row.metrics, ...use, run })),
     );
+    uses.sort(lowestLimitFirst);
+    const groups = groupedBy(uses, (use) => `${useKey(name, use.text)} ${use.metrics} ${use.isMinor}`);
+    return Array.from(groups.values(), (equalUses) => mergeUses(name, equalUses, facts));
   });
 }
 
-/** Returns the field below `spec` that settles a row. */
+/** Returns the field below `spec` that settles a row: that of its remedy, or else the entry that accepts it. */
 export function fieldOf(name: SimplificationName, lacksRemedy = false): string {
   const { remedy } = SIMPLIFICATIONS[name];
   return remedy && !lacksRemedy ? remedy.field : `assumptions[].accepts: ${name}`;
+}
+
+interface UseInRun extends SimplificationUse {
+  readonly metrics: readonly string[];
+  readonly run: OutageRun;
+}
+
+/** A limit of 1 or more restricts nothing, so such uses keep their order, like those without a limit. */
+function lowestLimitFirst(a: SimplificationUse, b: SimplificationUse): number {
+  return Math.min(1, a.limit ?? 1) - Math.min(1, b.limit ?? 1);
+}
+
+/** The uses have the same sentence and metrics, but can differ in their subjects and come from different runs. */
+function mergeUses(
+  name: SimplificationName,
+  uses: readonly UseInRun[],
+  facts: SimplificationFacts,
+): Reliance {
+  const { of, text, metrics, run, lacksRemedy, isMinor, limit } = present(uses[0], "a group is not empty");
+  const namedSubjects = uses.flatMap((use) => use.subjects ?? []);
+  const roots = uses.filter((use) => use.subjects === undefined).map((use) => use.of);
+  const subjects = new Set([...namedSubjects, ...dependentsOf(roots, run, facts)]);
+  const worstSeconds = uses.reduce((worst, use) => Math.max(worst, use.worstSeconds ?? Infinity), 0);
+  return {
+    name,
+    of,
+    text,
+    metrics,
+    field: fieldOf(name, lacksRemedy),
+    ...(isMinor && { isMinor, limit }),
+    ...(worstSeconds < Infinity && { worstSeconds }),
+    ...(!subjects.has("cluster") && { subjects: [...subjects] }),
+  };
 }

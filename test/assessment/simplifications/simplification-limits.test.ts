@@ -11,9 +11,9 @@ import {
   proxyTimeout,
   slowRequests,
 } from "../../../src/assessment/simplifications/delays.js";
+import { lostPartitions } from "../../../src/assessment/simplifications/partitions.js";
 import type { Simplification } from "../../../src/assessment/simplifications/row.js";
 import {
-  lostPartitions,
   primaryWithoutPods,
   undetectedStore,
   unpromotedCopy,
