@@ -1,9 +1,4 @@
-import {
-  abandonedClustersIn,
-  isOutage,
-  type JudgedHarm,
-  lostClustersIn,
-} from "../assessment/judgement/harms.js";
+import { isOutage, type JudgedHarm } from "../assessment/judgement/harms.js";
 import { fails, type Judgement, judge, type PolicyOutcome } from "../assessment/judgement/judge.js";
 import { unmodelledReasons } from "../assessment/judgement/judge-scenario.js";
 import { outcomesOf } from "../assessment/judgement/outcomes.js";
@@ -18,6 +13,7 @@ import { groupedBy, sortTexts } from "../base/units/lists.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { scaleTargetOf } from "../kube/rules/workload-kinds.js";
+import { abandonedClustersIn, lostClustersIn } from "../outages/lost-clusters.js";
 import type { LastingOutage } from "../outages/survivals.js";
 import { type RequiredRecovery, trialFactsOf } from "../outages/trial-facts.js";
 import type { PodLayout } from "../placement/sampling/placer.js";

@@ -1,4 +1,10 @@
-/** The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds. */
+/**
+ * The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds, and
+ * its keys are part of the JSON output.
+ *
+ * This folder measures a {@link MeasuredRow} and a {@link MeasuredFailure}. assessment/judgement adds their results, which
+ * makes them a {@link RecoveryRow} and a {@link FailureOutcome}.
+ */
 
 import type { FailureKindName } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
@@ -7,7 +13,7 @@ import type { OutageEnd } from "../base/metrics/outage-ends.js";
 import type { BusyWorkload, Certainty } from "../base/metrics/replication.js";
 import type { CarriedLoad, RecoveryTimeline } from "./timeline-types.js";
 
-/** A value of the worst run. */
+/** A value that was measured in the worst run, with the number of that run. */
 export interface Measured {
   readonly value: number;
   /** True if the run ended first, so that `value` is a lower bound. For lost data, no copy was left. */
@@ -17,7 +23,7 @@ export interface Measured {
   readonly isUpperBound?: true;
   /** Set for a loss that a runbook can still raise, by restoring or promoting the store. */
   readonly isOpen?: true;
-  /** For a value of etcd, if there are several clusters: those that it is about. */
+  /** The clusters that a value of etcd is about. It is set only if the scenario has several. */
   readonly clusters?: readonly string[];
 }
 
@@ -43,7 +49,7 @@ export function courseOfEnd(end: OutageEnd): RecoveryCourse | undefined {
 export interface RecoveryTime extends Measured {
   readonly end: OutageEnd;
   readonly course: RecoveryCourse;
-  /** Set if a step of a runbook caused the outage: its name in failures.csv. */
+  /** If a step of a runbook caused the outage, this is its name in failures.csv. */
   readonly step?: string;
 }
 
@@ -75,7 +81,7 @@ export interface CapacityLeft extends Pick<PodShortfall, "missingPods" | "pendin
 }
 
 /** What one data store lost. The values are null if it accepted no write, or if the simulation cannot tell. */
-export interface StoreOutcome extends Pick<RecoveryRow, "rpo" | "lostWrites" | "isCache"> {
+export interface StoreOutcome extends Pick<MeasuredRow, "rpo" | "lostWrites" | "isCache"> {
   readonly store: string;
   /** The result of the objectives on its data under this failure. It is absent if none applies. */
   readonly objective?: "met" | "missed";
@@ -87,11 +93,15 @@ export interface StoreOutcome extends Pick<RecoveryRow, "rpo" | "lostWrites" | "
   readonly strandedWrites?: Measured;
 }
 
-/** It is `unknown` if an outage outlasted the run, and nothing shows that it could not end by itself. */
+/**
+ * Whether someone has to repair the failure or intervene. It is `unknown` if an outage outlasted the run, and nothing shows
+ * that it could not end by itself.
+ */
 export type ManualAction = "no" | "unknown" | "yes";
 
 /**
- * - `missed`: an objective was missed
+ * The result of a row or of a failure:
+ * - `missed`: an objective or a requirement was missed
  * - `warn`: none was missed, but writes were lost without an objective, a Service or etcd did not recover by itself,
  *   nothing was tested, or a single run missed a bound on the mean
  * - `met`: the objectives that apply were met
@@ -112,7 +122,7 @@ export interface YearlyDowntime {
 export interface ServiceYear {
   readonly of: string;
   readonly downtime: YearlyDowntime;
-  /** From 0 to 1. */
+  /** It is a fraction from 0 to 1. */
   readonly availability: number;
   /** The failure that causes the most downtime, and its fraction of the total. It is null without downtime. */
   readonly dominant: { readonly failure: string; readonly fraction: number } | null;
@@ -134,7 +144,7 @@ export interface YearlyAvailability {
 }
 
 /** One Service under one failure. A data store that is behind no Service with traffic has a row of its own. */
-export interface RecoveryRow {
+export interface MeasuredRow {
   /** `service/NAMESPACE/NAME`, a workload, `etcd`, or `cluster` if the scenario has none of these. */
   readonly of: string;
   /** It is null without traffic, and if `wasDown` is set. */
@@ -144,7 +154,7 @@ export interface RecoveryRow {
    * in one that did not. It is null if `rto` is.
    */
   readonly failing: number | null;
-  /** The same at the worst moment of any run. It is absent without traffic. */
+  /** The fraction that fails at the worst moment of any run. It is absent without traffic. */
   readonly peakFailing?: number | undefined;
   /** Whether it was already down before the failure in some run, which therefore tested nothing. */
   readonly wasDown: boolean;
@@ -158,6 +168,12 @@ export interface RecoveryRow {
   /** It is null if the rate of writes is unknown. */
   readonly lostWrites: Measured | null;
   readonly manualAction: ManualAction;
+  /** It is undefined without traffic, and for a failure without rates. */
+  readonly downtimePerYear?: YearlyDowntime;
+}
+
+/** A measured row with its result. */
+export interface RecoveryRow extends MeasuredRow {
   readonly result: RecoveryResult;
   /** Set if there are objectives or requirements, but none for this failure. Its result is then `none`. */
   readonly isUncovered?: true;
@@ -173,37 +189,48 @@ export interface RecoveryRow {
   readonly missed: readonly string[];
   /** The metrics that have an objective under this failure. */
   readonly bounded: readonly string[];
-  /** It is undefined without traffic, and for a failure without rates. */
-  readonly downtimePerYear?: YearlyDowntime;
 }
 
-/** One failure. Its RTO is the worst of its rows, its RPO is that of the first store, and its result also covers objectives that belong to no row. */
-export interface FailureOutcome extends RecoveryRow {
-  /** The name of the failure. Failures that share their runs share one outcome, with their names joined. */
+/** What a failure did as a whole, and not to one Service or store. */
+export interface FailureEffects {
+  /** The time without an etcd quorum, in the worst cluster that is not lost as a whole. It is null if etcd is not simulated. */
+  readonly noQuorum: Measured | null;
+  readonly manualAction: ManualAction;
+  /** The worst course of the Services and the quorums. */
+  readonly course: RecoveryCourse;
+  /** The horizon that the failure needs to settle. It is set only if the run ended before that, with an open RTO or RPO. */
+  readonly settlingHorizon?: number;
+  readonly quorums: readonly QuorumOutcome[];
+  readonly capacity: CapacityLeft;
+}
+
+export interface MeasuredFailure extends FailureEffects, Pick<MeasuredRow, "didNotOccur"> {
+  /** The name of the failure. Failures that share their runs are measured together, with their names joined. */
   readonly failure: string;
+  /** A store that misses an objective comes first, then those that have one, and caches last. */
+  readonly stores: readonly StoreOutcome[];
+  /** Set for the loss of a centre or site in a scenario with traffic. */
+  readonly carriedLoad?: CarriedLoad;
+  /** Set if the scenario has a runbook. */
+  readonly timeline?: RecoveryTimeline;
+  readonly rows: readonly MeasuredRow[];
+}
+
+/**
+ * A measured failure with its result, which also covers objectives that belong to no row. Its RTO is the worst of its rows,
+ * and its RPO is that of the first store.
+ */
+export interface FailureOutcome extends RecoveryRow, MeasuredFailure {
   /** It is absent if several failures share the outcome. */
   readonly kind?: FailureKindName;
   /** What fails, if the outcome is that of one failure of such a class. */
   readonly class?: FailureClass;
   /** The number of equivalent nodes or racks for which the failure stands, if there are several. */
   readonly standsFor?: number;
+  /** The number of its runs. */
   readonly runs: number;
-  /** The time without an etcd quorum, in the worst cluster that is not lost as a whole. It is null if etcd is not simulated. */
-  readonly noQuorum: Measured | null;
-  /** The worst course of the Services and the quorums. */
-  readonly course: RecoveryCourse;
-  /** If the run ended first: the horizon at which the failure has settled, if that is later. */
-  readonly settlingHorizon?: number;
-  readonly quorums: readonly QuorumOutcome[];
-  /** One that misses an objective comes first, then those that have one, and caches last. */
-  readonly stores: readonly StoreOutcome[];
-  readonly capacity: CapacityLeft;
   /** Set if the scenario has a load model. */
   readonly busiest?: BusyWorkload;
-  /** Set for the loss of a centre or site in a scenario with traffic. */
-  readonly carriedLoad?: CarriedLoad;
-  /** Set if the scenario has a runbook. */
-  readonly timeline?: RecoveryTimeline;
   /** The worst comes first. */
   readonly rows: readonly RecoveryRow[];
 }
@@ -219,32 +246,10 @@ export interface RecoveryTable {
   readonly policy: string;
   /** The worst comes first. */
   readonly failures: readonly FailureOutcome[];
-  /** If the failures take turns: those without `separateRuns`, which are part of every row. */
+  /** The failures without `separateRuns`, which are part of every row. It is set only if the others take turns. */
   readonly sharedFailures?: readonly string[];
   /** Set if `--each-failure` has tried only a selection of the nodes or racks. */
   readonly selection?: readonly MachinesTried[];
   /** It is undefined unless a failure has rates and a Service has traffic. */
   readonly yearly?: YearlyAvailability;
-}
-
-type Judged = "result" | "isUndecided" | "missed" | "bounded";
-
-/** A row before it is judged. */
-export type MeasuredRow = Omit<RecoveryRow, Judged>;
-
-/** A failure before it is judged. */
-export interface MeasuredFailure
-  extends Pick<
-    FailureOutcome,
-    | "failure"
-    | "didNotOccur"
-    | "noQuorum"
-    | "course"
-    | "quorums"
-    | "stores"
-    | "capacity"
-    | "carriedLoad"
-    | "timeline"
-  > {
-  readonly rows: readonly MeasuredRow[];
 }

@@ -1,11 +1,12 @@
 /** Condenses a recovery table for the first screen, on which every kind of failure has a row. */
 
-import { decidingRow, importantStoreFirst, slowerRowFirst } from "../assessment/judgement/recovery-table.js";
+import { decidingRow, importantStoreFirst } from "../assessment/judgement/recovery-order.js";
 import { present } from "../base/assert.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import { isDown } from "../base/metrics/down.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
+import { slowerRowFirst } from "../outages/failure-effects.js";
 import type { FailureOutcome, StoreOutcome, YearlyDowntime } from "../outages/types.js";
 import { resultCell, rpoCell } from "./recovery-text.js";
 

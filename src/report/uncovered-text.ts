@@ -1,13 +1,13 @@
 /** Names the failures that no objective or requirement covers. They do not change the label, but must not be overlooked. */
 
 import type { Reason } from "../assessment/judgement/reasons.js";
-import { moreLossFirst, slowerRowFirst } from "../assessment/judgement/recovery-table.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import { counted } from "../base/text-table.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
 import { nameText } from "../base/words.js";
 import { hasLostData } from "../outages/data-losses.js";
+import { moreLossFirst, slowerRowFirst } from "../outages/failure-effects.js";
 import type { FailureOutcome, RecoveryTable } from "../outages/types.js";
 import { classNoun, failureCount } from "./failure-groups.js";
 import { rpoCell, rtoCell } from "./recovery-text.js";

@@ -19,6 +19,9 @@ import { type Requirements, requiresAnything } from "./requirements.js";
 /** A measured value beside the bound of its objective. */
 export type ObjectiveMeasurement = Omit<Verdict, "mean" | "detail">;
 
+/** An objective, with one of the subjects that it matches. */
+export type SubjectBound = Pick<ObjectiveMeasurement, "of" | "objective">;
+
 /** What the runs of one policy showed under one failure, or without any. It is plain data. */
 export interface PolicyOutcome {
   /** Failures that share their runs share an outcome, with their names joined. */

@@ -1,6 +1,6 @@
 /** The recovery table that opens a report, with every value formatted. */
 
-import { decidingRow } from "../../assessment/judgement/recovery-table.js";
+import { decidingRow } from "../../assessment/judgement/recovery-order.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { nameText, rangeText } from "../../base/words.js";
 import { hasLostData } from "../../outages/data-losses.js";

@@ -1,8 +1,8 @@
 /** Prints the recovery table. */
 
-import { moreLossFirst } from "../../assessment/judgement/recovery-table.js";
 import { tableBlocks } from "../../base/text-table.js";
 import { inClustersText, listText, nameText, rangeText } from "../../base/words.js";
+import { moreLossFirst } from "../../outages/failure-effects.js";
 import {
   type FailureOutcome,
   REQUIREMENTS,

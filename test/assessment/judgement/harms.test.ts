@@ -1,11 +1,12 @@
 /** Tests which harms hand-made runs have, and how a required recovery weighs them. */
 import { describe, expect, it } from "vitest";
-import { harmsIn, type JudgedHarm, lostClustersIn } from "../../../src/assessment/judgement/harms.js";
+import { harmsIn, type JudgedHarm } from "../../../src/assessment/judgement/harms.js";
 import type { PolicyOutcome } from "../../../src/assessment/judgement/judge.js";
 import {
   secondsUntilCapacity,
   unmetRequirements,
 } from "../../../src/assessment/judgement/required-recovery.js";
+import { lostClustersIn } from "../../../src/outages/lost-clusters.js";
 import type { OutageRun } from "../../../src/outages/recovery-time.js";
 import type { RequiredRecovery, TrialFacts } from "../../../src/outages/trial-facts.js";
 import type { MeasuredFailure } from "../../../src/outages/types.js";

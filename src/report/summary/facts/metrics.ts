@@ -1,7 +1,7 @@
 /** The facts that are metrics: those that the scenario asks for, and those that suit it. */
 
 import { isMissed, REQUEST_METRICS } from "../../../assessment/judgement/judge.js";
-import { importantStoreFirst } from "../../../assessment/judgement/recovery-table.js";
+import { importantStoreFirst } from "../../../assessment/judgement/recovery-order.js";
 import { areObjectivesAssumed, type EvaluatedObjective } from "../../../assessment/scenario-results.js";
 import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
