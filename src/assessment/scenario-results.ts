@@ -1,6 +1,6 @@
 /** The result tables of a scenario as plain data. The judgement, the choices and the reports all start from them. */
 
-import type { Assumption, OutageDefault } from "../base/assumption.js";
+import type { Assumption } from "../base/assumption.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
@@ -98,7 +98,6 @@ export interface ScenarioResults extends StoreTraits {
   readonly clairvoyantPolicies?: readonly string[];
   readonly trialFacts?: TrialFacts;
   readonly assumptions?: readonly Assumption[];
-  readonly outageDefaults?: readonly OutageDefault[];
   readonly unmodelled?: readonly UnmodelledRecord[];
   readonly settingLines?: ObjectLines | undefined;
   /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
@@ -135,7 +134,7 @@ export function scenarioResultsOf(
   result: CompactResult,
   verdicts: readonly Verdict[],
   question: string,
-  { model, policies, assumptions = [], outageDefaults = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
+  { model, policies, assumptions = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
   placements?: PlacementFindings,
   hasBusyMargin = false,
 ): ScenarioResults {
@@ -164,7 +163,6 @@ export function scenarioResultsOf(
     ...storeTraitsOf(model),
     trialFacts,
     assumptions,
-    outageDefaults,
     ...(unmodelled && { unmodelled }),
     ...(placements && { placements }),
     ...(model.onlyFailure && { onlyFailure: model.onlyFailure.name }),

@@ -1,16 +1,25 @@
-/** A value that the user did not give and that the result depends on. The summary lists each one. */
+/**
+ * An assumption is a value that Seatrial chose, because the user's input does not give it. It never changes a label, but every
+ * answer lists those on which it rests.
+ *
+ * Most are always listed. Kubernetes has so many timers, however, that listing each default would bury the few that matter.
+ * Such a default therefore has a `condition`, and is listed only if the runs show that it decided something. For example,
+ * "pods are evicted after 5m" is listed if a Service waited for an eviction, and not if its other replicas kept serving.
+ * report/summary/assumptions.ts evaluates the conditions. Code that has no runs lists only the {@link unconditional} ones.
+ */
+
 export interface Assumption {
   /** A short phrase without a full stop, such as "10 req/s per Service". */
   readonly text: string;
-  /** The file in which the user can change it. */
+  /** The file in which the user can change it. It is empty if the command does not track that, as in a plan. */
   readonly file: string;
   /** Set if `file` is a scenario that the user's extends: its path from there, because both can have the same name. */
   readonly shownFile?: string;
   /** Counted from 1. */
   readonly line?: number;
   /**
-   * The `field` of an entry of `spec.assumptions`, or the field that replaces a default. It is shown if there is no line.
-   * `objectives` means that the user did not choose the objectives.
+   * The `field` of an entry of `spec.assumptions`, or the field or option that replaces a default. It is shown if there is
+   * no line. `objectives` means that the user did not choose the objectives.
    */
   readonly field?: string;
   /** Set if it decides the headline. The summary lists such assumptions first. */
@@ -21,15 +30,13 @@ export interface Assumption {
   readonly decidesWith?: readonly string[];
   /** Set for a value that the user has yet to replace. The summary counts those beside the verdict. */
   readonly isPlaceholder?: true;
+  /** Set for a default that is listed only if it decided the length of an outage or a loss of data. */
+  readonly condition?: AssumptionCondition;
 }
 
-/** The folder is left out, so that a report does not depend on where it was made. */
-export function shownFileOf({ file, shownFile }: Assumption): string {
-  return shownFile ?? file.replace(/^.*[/\\]/, "");
-}
-
-/** A default that the user did not change. It becomes an assumption if it decided the length of an outage or a loss of data. */
-export interface OutageDefault extends Required<Pick<Assumption, "text" | "file" | "field">> {
+/** What must have happened in a run for a default to be listed. */
+export interface AssumptionCondition {
+  /** The part of an outage that the default can decide. */
   readonly decides:
     | "entryFailover"
     | "dnsTtl"
@@ -51,6 +58,16 @@ export interface OutageDefault extends Required<Pick<Assumption, "text" | "file"
   readonly namesWorkloads?: true;
   /** The failures whose outage it does not decide. */
   readonly exceptFailures?: readonly string[];
+}
+
+/** Returns the assumptions that are listed whatever happens in the runs. */
+export function unconditional(assumptions: readonly Assumption[] = []): Assumption[] {
+  return assumptions.filter(({ condition }) => condition === undefined);
+}
+
+/** The folder is left out, so that a report does not depend on where it was made. */
+export function shownFileOf({ file, shownFile }: Assumption): string {
+  return shownFile ?? file.replace(/^.*[/\\]/, "");
 }
 
 /** Says how many values of a generated study the user has yet to replace, if there are any. */

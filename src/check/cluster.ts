@@ -1,6 +1,6 @@
 /** Reads and compiles the whole input once, to learn what the trials must know about it. */
 
-import type { Assumption } from "../base/assumption.js";
+import { type Assumption, unconditional } from "../base/assumption.js";
 import type { Unchecked } from "../base/check/result.js";
 import type { Problem } from "../base/problem.js";
 import { isMapping, valueAt } from "../base/units/plain-data.js";
@@ -200,7 +200,7 @@ function compileWhole(
       )
       .concat(nodePoolOmissions(facts)),
     // The key assumptions without a field describe the applications.
-    assumptions: (compiled.assumptions ?? []).map(({ line: _, ...one }) => ({
+    assumptions: unconditional(compiled.assumptions).map(({ line: _, ...one }) => ({
       ...one,
       ...(one.isKey && { field: one.field ?? "applications" }),
       file,

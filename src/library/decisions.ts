@@ -3,6 +3,7 @@ import * as drill from "../app/experiments/drill.js";
 import * as designs from "../app/experiments/plan-design.js";
 import type { DesignExecution } from "../capacity/designs/plan-designs.js";
 import type { PlanOptions } from "../capacity/plan-options.js";
+import { releasedComparison } from "./assumption-lists.js";
 
 export async function planDesign(
   file: string,
@@ -21,6 +22,7 @@ export function writeDrillSheet(file: string, options: DrillOptions = {}) {
   return drill.writeSheet(file, { ...DRILL_DEFAULTS, ...options });
 }
 
-export function compareDrill(file: string, options: DrillOptions) {
-  return drill.compareDrill(file, { ...DRILL_DEFAULTS, ...options });
+export async function compareDrill(file: string, options: DrillOptions) {
+  const compared = await drill.compareDrill(file, { ...DRILL_DEFAULTS, ...options });
+  return { ...compared, comparison: releasedComparison(compared.comparison) };
 }

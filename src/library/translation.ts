@@ -44,6 +44,14 @@ export function returning<Args extends unknown[], Result, N extends Names>(
   return (...args) => withFormerNames(call(...args), names);
 }
 
+/** Wraps a function whose result differs from the released one in more than names. */
+export function andThen<Args extends unknown[], Result, Released>(
+  call: (...args: Args) => Result,
+  translate: (result: Result) => Released,
+): (...args: Args) => Released {
+  return (...args) => translate(call(...args));
+}
+
 export function withFormerNames<T, N extends Names>(data: T, names: N): Former<T, N> {
   return renamed(data, names) as Former<T, N>;
 }

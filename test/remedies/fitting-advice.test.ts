@@ -157,8 +157,11 @@ describe("the default lag of replication", () => {
   ])("with %s and a loss of %ds is listed as %j", (rule, seconds, fields) => {
     const db =
       "{ apiVersion: apps/v1, kind: StatefulSet, metadata: { name: db, namespace: shop }, spec: { replicas: 3, serviceName: db, selector: { matchLabels: { app: db } }, template: { metadata: { labels: { app: db } }, spec: { containers: [{ name: c, image: db }] } } } }";
-    const { outageDefaults = [] } = scenarioOf([db], `applications: { rules: [{ of: ${DB}, ${rule} }] }`);
-    const { assumptions } = summaryOf(inputOf([losing(seconds)], [], { outageDefaults }));
+    const { assumptions: recorded = [] } = scenarioOf(
+      [db],
+      `applications: { rules: [{ of: ${DB}, ${rule} }] }`,
+    );
+    const { assumptions } = summaryOf(inputOf([losing(seconds)], [], { assumptions: recorded }));
     expect(
       assumptions.flatMap(({ text, field }) => (text === "replication lags by 1s for shop/db" ? field : [])),
     ).toEqual(fields);

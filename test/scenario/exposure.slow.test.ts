@@ -1,5 +1,6 @@
 /** Tests what the manifests say about the path from clients to a Service: routes, policies and cloud load balancers. */
 import { describe, expect, it } from "vitest";
+import { unconditional } from "../../src/base/assumption.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
@@ -35,7 +36,9 @@ spec:
   return {
     model: compiled?.model,
     rates: Object.fromEntries(rates),
-    assumptions: (compiled?.assumptions ?? []).map(({ text }) => text).join("\n"),
+    assumptions: unconditional(compiled?.assumptions)
+      .map(({ text }) => text)
+      .join("\n"),
     messages: problems.list().map(formatProblem).join("\n"),
   };
 }

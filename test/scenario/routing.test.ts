@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { unconditional } from "../../src/base/assumption.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { edited } from "./support.js";
@@ -22,7 +23,7 @@ describe("topology.routing", () => {
     expect(compiled?.model.topology.routing).toMatchObject({
       [timer]: { intervalUs: interval * SECOND, timeoutUs: timeout * SECOND },
     });
-    const texts = (compiled?.assumptions ?? [])
+    const texts = unconditional(compiled?.assumptions)
       .filter(({ field }) => field?.startsWith("topology.routing"))
       .map(({ text }) => text);
     expect(texts).toEqual(assumed.map((time) => expect.stringContaining(time)));

@@ -14,6 +14,7 @@ import type { Margins } from "../../assessment/margins/types.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { commandLine } from "../../base/command-line.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
+import { withOneList, withTwoLists } from "../../base/released-assumptions.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { ExperimentKind } from "../../experiments/execution/kind.js";
@@ -184,7 +185,16 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   ],
   describeFailure: ({ scenario, repeat, nodes }, run) =>
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
+  storedSetup: {
+    write: (setup) => withTranslatedAssumptions(setup, withTwoLists),
+    read: (stored) => withTranslatedAssumptions(stored, withOneList),
+  },
 };
+
+function withTranslatedAssumptions(setup: Setup, translate: typeof withOneList): Setup {
+  const { scenario, planned } = setup;
+  return { ...setup, scenario: translate(scenario), ...(planned && { planned: planned.map(translate) }) };
+}
 
 export function ownResult(
   { scenario, repeat, nodes, costs }: Setup,

@@ -26,6 +26,7 @@ import {
 } from "../../assessment/choice/variants/summarise-study.js";
 import { combined, withReasons } from "../../assessment/judgement/judge.js";
 import { inputReasons, interruptionReasons } from "../../assessment/judgement/judge-scenario.js";
+import { unconditional } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
 import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
@@ -354,7 +355,7 @@ function caveatsOf({
   warnings,
   unmodelled,
 }: OpenedStudy): Pick<StudyHead, "caveats"> {
-  const { assumptions = [] } = compiledVariant(0);
+  const assumptions = unconditional(compiledVariant(0).assumptions);
   const ignoresObjectives =
     !(plan.objectives ?? plan.eachFailure) && (study.base.scenario.spec.objectives ?? []).length > 0;
   if (assumptions.length + warnings.length === 0 && !ignoresObjectives) return {};

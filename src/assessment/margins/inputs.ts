@@ -1,6 +1,6 @@
 /** The table of the inputs that have a margin: when each takes part in an outage, and how to make it worse. */
 
-import type { OutageDefault } from "../../base/assumption.js";
+import type { AssumptionCondition } from "../../base/assumption.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CAPACITY_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
@@ -39,7 +39,7 @@ export interface MarginInputRow extends InputValue {
   inSpec?(spec: ScenarioSpec, value: number): ScenarioSpec;
 }
 
-export interface MarginSources extends Pick<ScenarioModel, "model" | "outageDefaults"> {
+export interface MarginSources extends Pick<ScenarioModel, "model" | "assumptions"> {
   readonly spec: ScenarioSpec;
   /** One for each run that the objective covers. */
   readonly outages: readonly MarginOutage[];
@@ -451,9 +451,13 @@ function writtenStore({ spec }: MarginSources, of: string) {
   );
 }
 
-function isDefault({ outageDefaults = [] }: MarginSources, what: OutageDefault["decides"], of = ""): boolean {
-  return outageDefaults.some(
-    ({ decides, workloads }) => decides === what && (workloads?.includes(of) ?? true),
+function isDefault(
+  { assumptions = [] }: MarginSources,
+  what: AssumptionCondition["decides"],
+  of = "",
+): boolean {
+  return assumptions.some(
+    ({ condition }) => condition?.decides === what && (condition.workloads?.includes(of) ?? true),
   );
 }
 

@@ -1,7 +1,7 @@
 /** Reads from the user's scenario what all designs share: the centres, the pools, the stores and the times for people. */
 
 import { present } from "../../base/assert.js";
-import type { Assumption } from "../../base/assumption.js";
+import { type Assumption, unconditional } from "../../base/assumption.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { mean } from "../../engine/variates.js";
@@ -92,7 +92,7 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Desig
     prices,
     currency: spec.topology?.currency ?? "",
     priceDoubts: list?.doubts ?? [],
-    assumptions: compiled.assumptions,
+    assumptions: unconditional(compiled.assumptions),
     controlPlanePrice,
     hasEtcd: controlPlane.etcd.members.length > 0,
     stores,

@@ -4,7 +4,7 @@
  * defaults and their sources are in scenario/defaults.ts.
  */
 
-import type { Assumption, OutageDefault } from "../../base/assumption.js";
+import type { Assumption } from "../../base/assumption.js";
 import type { ProviderFault } from "../../base/failures/fault-injector.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { LatencyBound } from "../../base/metrics/state-facts.js";
@@ -256,10 +256,8 @@ export interface ScenarioModel {
   readonly failureVariants?: number;
   /** The number that the user asked for, if `replications` was rounded up for failures with `separateRuns`. */
   readonly wantedReplications?: number;
-  /** What the scenario and its compilation assumed. The simulation does not read it. */
+  /** What the scenario and its compilation assumed, including the defaults with a condition. The simulation does not read it. */
   readonly assumptions?: readonly Assumption[];
-  /** The defaults that can decide an outage. The simulation does not read it. */
-  readonly outageDefaults?: readonly OutageDefault[];
   /** What the compilation had to leave out. The simulation does not read it. */
   readonly unmodelled?: readonly UnmodelledRecord[];
   /** The metrics that the summary starts with, the primary one first. */

@@ -221,9 +221,10 @@ export function finishExperiment<Details, Setup, Result>(
   const isReadBack = kind.tables !== undefined || head.shard !== undefined;
   if ((isReadBack && runs.skipped > 0) || (head.shard !== undefined && isFollowUpStopped)) return unwritten;
   if (kind.tables === undefined && head.shard !== undefined) {
+    const stored = kind.storedSetup?.write(setup) ?? setup;
     return {
       ...unwritten,
-      ...writeCollectingErrors(folder.path, () => writeShard(folder, head, setup, ended, failed)),
+      ...writeCollectingErrors(folder.path, () => writeShard(folder, head, stored, ended, failed)),
     };
   }
   const { write: writeInto, ...evaluation } = kind.evaluate(setup, outcomes, head);

@@ -105,6 +105,11 @@ export interface ExperimentKind<Details = unknown, Setup = unknown, Result = unk
   /** The names of the files that the results can have, except the manifest. They are claimed before the runs start. */
   files(setup: Setup, head: ExperimentHead): readonly string[];
   describeFailure(setup: Setup, run: FailedRun, head: ExperimentHead): RunError;
+  /** Present if a shard stores the setup in another form than the code uses. */
+  readonly storedSetup?: {
+    write(setup: Setup): Setup;
+    read(stored: Setup): Setup;
+  };
   /**
    * Present if the result tables of this kind of experiment contain all the data of every run, as those of a
    * study do. Shards are then merged by reading their tables back. While such an experiment runs, its results

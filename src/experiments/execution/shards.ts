@@ -77,5 +77,5 @@ export function readFinishedRuns<Details, Setup, Result>(
   if (first === undefined) return undefined;
   const { setup, runCount } = first.value as FirstRecord<Setup>;
   const runs = records.map(({ value }) => runOf(value as RunRecord<Result>));
-  return runs.length === runCount ? { setup, runs } : undefined;
+  return runs.length === runCount ? { setup: kind.storedSetup?.read(setup) ?? setup, runs } : undefined;
 }

@@ -1,7 +1,7 @@
 /** Writes a first scenario for the user's manifests into a folder. */
 
 import { join } from "node:path";
-import type { Assumption } from "../../base/assumption.js";
+import { type Assumption, unconditional } from "../../base/assumption.js";
 import { generateScenario } from "../../scenario/init/generate.js";
 import { SCENARIO_FILE } from "../../scenario/init/starter.js";
 import { parseSites } from "../../scenario/init/study/sites.js";
@@ -75,6 +75,6 @@ export async function initScenario(
     zones: starter.facts.zones.length,
     objects: source.objects.length,
     services: compiled.model.traffic.length,
-    assumptions: compiled.assumptions ?? [],
+    assumptions: unconditional(compiled.assumptions),
   };
 }

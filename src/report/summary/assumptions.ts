@@ -1,7 +1,17 @@
-/** Adds the defaults that decided the outages and the losses of data to the assumptions of a summary. */
+/**
+ * Chooses the assumptions of a summary, and marks those on which its result rests.
+ *
+ * The compiler records every default that could decide an outage, each with a condition (base/assumption.ts). Most decide
+ * nothing in a given scenario. This module looks at the slowest recovery of the most harmed Service, and keeps the defaults
+ * behind its stages, the longest stage first. It also keeps those behind a loss of data.
+ *
+ * For example, a Service with one replica loses its node. It waits for the node to become NotReady, 5 minutes for the
+ * eviction, and a few seconds for the new pod. The summary lists the three defaults, beginning with that of the eviction. If
+ * the RTO is missed, that one also gets `decidesResult`, and is stated beside the verdict.
+ */
 
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
-import type { Assumption, OutageDefault } from "../../base/assumption.js";
+import { type Assumption, type AssumptionCondition, unconditional } from "../../base/assumption.js";
 import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { listText, nameText } from "../../base/words.js";
@@ -11,7 +21,8 @@ import type { RankedCause } from "../causes.js";
 import { isHarmed, isUnrecovered } from "./services.js";
 import { type PolicyHarm, slowestRecovery } from "./worst-run.js";
 
-type Decided = OutageDefault["decides"];
+type Decided = AssumptionCondition["decides"];
+type Conditional = Assumption & { readonly condition: AssumptionCondition };
 
 /** The results under one failure, or under all if they share their runs. */
 interface Outage extends PolicyHarm {
@@ -20,7 +31,7 @@ interface Outage extends PolicyHarm {
   readonly recovery: RecoveryTable | null;
 }
 
-const BY_STAGE: Partial<Record<OutageStage, Decided>> = {
+const DECIDED_IN_STAGE: Partial<Record<OutageStage, Decided>> = {
   clients: "entryFailover",
   name: "dnsTtl",
   noticed: "nodeDetection",
@@ -31,69 +42,81 @@ const BY_STAGE: Partial<Record<OutageStage, Decided>> = {
   serving: "podStart",
 };
 
-/** The worst outage comes first in `outages`, and so do its defaults in the result. */
+/** The worst outage comes first in `outages`, and so do its defaults in the result. No result has a condition. */
 export function assumptionsOf(
-  { assumptions = [], outageDefaults = [], runs }: ScenarioResults,
+  { assumptions = [], runs }: ScenarioResults,
   outages: readonly Outage[],
 ): Assumption[] {
-  const uses = outages.map((outage) => ({ outage, defaults: decidingDefaults(outage, outageDefaults) }));
-  const decisive = new Set(uses.flatMap(({ outage, defaults }) => decisiveDefault(outage, defaults) ?? []));
-  const used = Array.from(new Set(uses.flatMap(({ defaults }) => defaults)), (one): Assumption => {
-    const { file, field, workloads = [], namesWorkloads } = one;
-    const involved = new Set(
-      uses.flatMap(({ outage, defaults }) => (defaults.includes(one) ? involvedIn(outage) : [])),
-    );
-    const names = workloads.filter((workload) => involved.has(workload)).map(nameText);
-    const text = namesWorkloads ? `${one.text} for ${listText(names)}` : one.text;
-    return { text, file, field, isKey: true, ...(decisive.has(one) && { decidesResult: true }) };
-  });
-  const hadFailure = outages.some(({ recovery }) => recovery !== null);
-  const blamed = new Set(
-    outages.slice(0, 1).flatMap(({ causes }) => causes.slice(0, 1).flatMap(({ objects }) => objects)),
-  );
-  const own = assumptions.map(
-    ({ decidesWith, ...one }): Assumption =>
-      decidesWith?.some((of) => blamed.has(of)) ? { ...one, decidesResult: true } : one,
-  );
+  const defaults = assumptions.filter((assumption): assumption is Conditional => "condition" in assumption);
   return [
-    ...lagAssumptions(outages, outageDefaults),
-    ...used,
-    ...(hadFailure ? own : own.map(({ decidesResult: _, ...one }) => one)),
-    ...layoutAssumptions(runs, outageDefaults),
+    ...lagAssumptions(defaults, outages),
+    ...recoveryAssumptions(defaults, outages),
+    ...withDecidingMarks(unconditional(assumptions), outages),
+    ...layoutAssumptions(defaults, runs),
   ];
 }
 
-/** How a store spreads its data decides the result once it has lost a pod. */
-function layoutAssumptions(runs: ScenarioResults["runs"], all: readonly OutageDefault[]): Assumption[] {
-  return all
-    .filter(
-      ({ decides, workloads = [] }) =>
-        decides === "storeLayout" &&
-        runs.some(({ failures }) =>
-          failures.some((row) => row.capacity?.lostPods && workloads.includes(row.workload)),
-        ),
-    )
-    .map(({ text, file, field }) => ({ text, file, field, isKey: true, decidesResult: true }));
-}
-
 /** A lag decides a loss if it is at least half of it. A longer loss has another cause, such as a second primary. */
-function lagAssumptions(outages: readonly Outage[], all: readonly OutageDefault[]): Assumption[] {
+function lagAssumptions(defaults: readonly Conditional[], outages: readonly Outage[]): Assumption[] {
   const stores = [...new Set(outages.map(({ recovery }) => recovery))]
     .flatMap((table) => table?.failures ?? [])
     .flatMap((outcome) => outcome.stores)
     .filter(({ isCache, objective }) => !isCache || objective !== undefined);
-  return all.flatMap(({ text, file, field, lagSeconds, workloads = [] }): Assumption[] => {
+  return defaults.flatMap((assumption) => {
+    const { lagSeconds, workloads = [] } = assumption.condition;
     if (lagSeconds === undefined) return [];
-    const lagging = workloads.filter((of) =>
+    const lagging = workloads.filter((workload) =>
       stores.some(
         ({ store, rpo }) =>
-          store === of && rpo?.censored === false && rpo.value > 0 && rpo.value <= 2 * lagSeconds,
+          store === workload && rpo?.censored === false && rpo.value > 0 && rpo.value <= 2 * lagSeconds,
       ),
     );
-    return lagging.length === 0
-      ? []
-      : [{ text: `${text} for ${listText(lagging.map(nameText))}`, file, field, isKey: true }];
+    return lagging.length === 0 ? [] : listed(assumption, lagging);
   });
+}
+
+/** Each default is listed once, even if it decided the outages of several failures. */
+function recoveryAssumptions(defaults: readonly Conditional[], outages: readonly Outage[]): Assumption[] {
+  const decided = outages.map((outage) => ({ outage, deciding: decidingDefaults(outage, defaults) }));
+  const decisive = new Set(decided.map(({ outage, deciding }) => decisiveDefault(outage, deciding)));
+  return Array.from(new Set(decided.flatMap(({ deciding }) => deciding)), (assumption) => {
+    const involved = new Set(
+      decided.flatMap(({ outage, deciding }) => (deciding.includes(assumption) ? involvedIn(outage) : [])),
+    );
+    const affected = assumption.condition.workloads?.filter((workload) => involved.has(workload));
+    return { ...listed(assumption, affected), ...(decisive.has(assumption) && { decidesResult: true }) };
+  });
+}
+
+/** A fact decides the result if the main cause of the worst outage names its workload. Without a failure, nothing does. */
+function withDecidingMarks(assumptions: readonly Assumption[], outages: readonly Outage[]): Assumption[] {
+  const hadFailure = outages.some(({ recovery }) => recovery !== null);
+  const blamed = new Set(outages[0]?.causes[0]?.objects);
+  return assumptions.map(({ decidesWith = [], ...assumption }) => {
+    if (!hadFailure) {
+      const { decidesResult: _, ...unmarked } = assumption;
+      return unmarked;
+    }
+    const isBlamed = decidesWith.some((workload) => blamed.has(workload));
+    return isBlamed ? { ...assumption, decidesResult: true } : assumption;
+  });
+}
+
+/** How a store spreads its data decides the result once it has lost a pod. */
+function layoutAssumptions(defaults: readonly Conditional[], runs: ScenarioResults["runs"]): Assumption[] {
+  const hasLostPod = (workloads: readonly string[] = []): boolean =>
+    runs.some(({ failures }) =>
+      failures.some(({ capacity, workload }) => capacity?.lostPods && workloads.includes(workload)),
+    );
+  return defaults
+    .filter(({ condition }) => condition.decides === "storeLayout" && hasLostPod(condition.workloads))
+    .map((assumption) => ({ ...listed(assumption), decidesResult: true }));
+}
+
+/** Returns the default as the summary lists it, once its condition has been met for the `affected` workloads. */
+function listed({ text, file, field, condition }: Conditional, affected: readonly string[] = []): Assumption {
+  const scope = condition.namesWorkloads ? ` for ${listText(affected.map(nameText))}` : "";
+  return { text: `${text}${scope}`, file, ...(field !== undefined && { field }), isKey: true };
 }
 
 /**
@@ -102,45 +125,42 @@ function lagAssumptions(outages: readonly Outage[], all: readonly OutageDefault[
  */
 function decisiveDefault(
   { input, recovery }: Outage,
-  defaults: readonly OutageDefault[],
-): OutageDefault | undefined {
+  deciding: readonly Conditional[],
+): Conditional | undefined {
   const outcome = recovery?.failures.find(({ failure }) => failure === (input.failure ?? failure));
   if (outcome === undefined) return undefined;
-  if (outcome.missed.includes("rto") || outcome.rto?.course === "untilRepair") return defaults[0];
-  return outcome.bounded.includes("rto") ? defaults.find(({ decides }) => decides === "podStart") : undefined;
+  if (outcome.missed.includes("rto") || outcome.rto?.course === "untilRepair") return deciding[0];
+  if (!outcome.bounded.includes("rto")) return undefined;
+  return deciding.find(({ condition }) => condition.decides === "podStart");
 }
 
-/** Returns the defaults behind the stages of the most harmed Service's slowest recovery, the longest stage first. */
-function decidingDefaults(outage: Outage, all: readonly OutageDefault[]): OutageDefault[] {
-  const { results, services } = outage;
-  const [service] = services;
+/** Returns the defaults behind the most harmed Service's slowest recovery: those of the network, then those of its stages. */
+function decidingDefaults(outage: Outage, defaults: readonly Conditional[]): Conditional[] {
+  const [service] = outage.services;
   if (service === undefined || !isHarmed(service)) return [];
-  const { stages, row } = slowestRecovery(results, service);
-  const kind = row && row.kind !== "step" && kindOfRecorded(row.kind);
-  const outlasted = isUnrecovered(service) || stages.some(({ stage }) => stage === "repaired");
-  const isCutOff = outlasted && ownCauses(outage).some((cause) => cause.kind === "partition");
-  const decided: (Decided | undefined)[] = [
-    kind === "linkDown" ? "rerouting" : undefined,
-    kind === "slow" ? "lossyLink" : undefined,
-    kind === "isolate" && isCutOff ? "isolatedEntry" : undefined,
-    ...(isUnrecovered(service) ? [] : stages)
-      .toSorted((a, b) => b.seconds - a.seconds)
-      .map(({ stage }) => BY_STAGE[stage]),
+  const { stages, row } = slowestRecovery(outage.results, service);
+  const failureKind = row && row.kind !== "step" && kindOfRecorded(row.kind);
+  const lastedUntilRepair = isUnrecovered(service) || stages.some(({ stage }) => stage === "repaired");
+  const wasCutOff = lastedUntilRepair && causesOfMostHarmed(outage).some(({ kind }) => kind === "partition");
+  const longestStagesFirst = isUnrecovered(service) ? [] : stages.toSorted((a, b) => b.seconds - a.seconds);
+  const decidedParts: (Decided | undefined)[] = [
+    failureKind === "linkDown" ? "rerouting" : undefined,
+    failureKind === "slow" ? "lossyLink" : undefined,
+    failureKind === "isolate" && wasCutOff ? "isolatedEntry" : undefined,
+    ...longestStagesFirst.map(({ stage }) => DECIDED_IN_STAGE[stage]),
   ];
+
   const involved = involvedIn(outage);
   const failure = failureNameOf(row?.failure ?? "");
-  return decided.flatMap((what) =>
-    all.filter(
-      ({ decides, workloads, exceptFailures = [] }) =>
-        decides === what &&
-        !exceptFailures.includes(failure) &&
-        (workloads?.some((one) => involved.includes(one)) ?? true),
-    ),
+  const applicable = defaults.filter(
+    ({ condition: { workloads, exceptFailures = [] } }) =>
+      !exceptFailures.includes(failure) &&
+      (workloads === undefined || workloads.some((workload) => involved.includes(workload))),
   );
+  return decidedParts.flatMap((part) => applicable.filter(({ condition }) => condition.decides === part));
 }
 
-/** Returns the causes that matter for the most harmed Service. */
-function ownCauses({ services: [service], causes }: Outage): RankedCause[] {
+function causesOfMostHarmed({ services: [service], causes }: Outage): RankedCause[] {
   return causes.filter(
     (cause) => service !== undefined && cause.matters && cause.services.includes(service.of),
   );
@@ -148,5 +168,6 @@ function ownCauses({ services: [service], causes }: Outage): RankedCause[] {
 
 /** Returns the workloads of the most harmed Service, and the objects that caused its outage. */
 function involvedIn(outage: Outage): string[] {
-  return [...(outage.services[0]?.workloads ?? []), ...ownCauses(outage).flatMap(({ objects }) => objects)];
+  const blamed = causesOfMostHarmed(outage).flatMap(({ objects }) => objects);
+  return [...(outage.services[0]?.workloads ?? []), ...blamed];
 }

@@ -29,7 +29,8 @@ export function stateAssumptions(
     ...states.map((one) => (one.kind === "simplification" ? (one.limit ?? 1) : 1)),
   );
   const waiting = new Set(states.flatMap(({ kind, of }) => (kind === "simplification" ? [] : nameText(of))));
-  const file = input.outageDefaults?.[0]?.file ?? "";
+  // A default with a condition names the scenario's own file, whereas other assumptions can name one that it extends.
+  const file = input.assumptions?.find(({ condition }) => condition !== undefined)?.file ?? "";
   const pods = input.trialFacts?.simplifications?.withLoad.length ? "pods without a load model" : "pods";
   const hasLimit =
     limit < 1 && !input.trialFacts?.simplifications?.hasBusyMargin && !reliesOn(judgement, "unlimitedPods");

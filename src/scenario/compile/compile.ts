@@ -47,7 +47,7 @@ import { replicationsFor } from "./failures.js";
 import { withMachineTypes } from "./machines.js";
 import { resolveObjectives } from "./objective-failures.js";
 import { compileObjects, type ObjectContext } from "./objects.js";
-import { outageDefaults } from "./outage-defaults.js";
+import { conditionalAssumptions } from "./outage-defaults.js";
 import {
   compilePolicies,
   DEFAULT_POLICY,
@@ -269,8 +269,10 @@ function compileOnce(
     replications,
     ...(wanted !== replications && { wantedReplications: wanted }),
     options: overrides.options ?? {},
-    assumptions: withShownFiles(problems.assumptions(), document),
-    outageDefaults: outageDefaults(parsed, model),
+    assumptions: [
+      ...withShownFiles(problems.assumptions(), document),
+      ...conditionalAssumptions(parsed, model),
+    ],
     ...(unmodelled.length > 0 && { unmodelled }),
     declaredMetrics: declaredMetricsOf(spec).map(({ name }) => name),
   };

@@ -1,10 +1,19 @@
-/** Lists the defaults that can decide how long an outage lasts or how much data it loses, and that the scenario leaves as they are. */
+/**
+ * Lists the defaults that can decide how long an outage lasts or how much data it loses.
+ *
+ * Which of them matter is known only after the runs. The compiler therefore records each default that the scenario leaves as
+ * it is, with the condition under which the summary lists it (report/summary/assumptions.ts).
+ *
+ * For example, a scenario without `nodeMonitorGracePeriod` gets an assumption about when nodes become NotReady, with the
+ * condition `nodeDetection`. It is listed if the most harmed Service had to wait for that. A scenario that sets the field gets
+ * none, even if it sets the default value, because the user has then chosen it.
+ */
 
-import type { OutageDefault } from "../../base/assumption.js";
+import type { Assumption } from "../../base/assumption.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { SECOND } from "../../base/units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -23,116 +32,167 @@ import {
 } from "../defaults.js";
 import { durationUs, fullReference } from "../scalars.js";
 import type { ScenarioFile } from "../scenario.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
 
-export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model: Model): OutageDefault[] {
-  const { kubelet, network } = spec;
-  const controlPlanes = [spec, ...(spec.clusters ?? [])].map(({ controlPlane }) => controlPlane);
+/** All of them can be changed in the scenario's file, which is added last. */
+type Default = Required<Pick<Assumption, "text" | "field" | "condition">>;
+
+export function conditionalAssumptions(
+  { file, scenario: { spec } }: ScenarioFile,
+  model: Model,
+): Assumption[] {
+  return [
+    ...entryTimeDefaults(spec, model),
+    ...isolatedClientDefaults(spec, model),
+    ...nodeDetectionDefault(spec, model),
+    ...evictionDefault(spec, model),
+    ...podStartDefault(spec, model),
+    ...reconnectionDefault(spec),
+    // Only a third centre can offer a detour.
+    ...(model.topology.centres.length > 2 ? routingDefaults(model) : []),
+    ...failoverDefaults(model),
+    ...layoutDefaults(model),
+    ...lagDefaults(spec, model),
+  ].map((assumption) => ({ ...assumption, file }));
+}
+
+/** How soon the users reach another centre. */
+function entryTimeDefaults({ network }: ScenarioSpec, model: Model): Default[] {
+  const defaults: Default[] = [];
+  if (network?.entryFailover === undefined && usesEntryFailover(model.network)) {
+    const failoverTime = durationText(durationUs(NETWORK_DEFAULTS.entryFailover));
+    defaults.push({
+      text: `users move to another ${termFor("centre", model.terms)} after ${failoverTime}`,
+      field: "network.entryFailover",
+      condition: { decides: "entryFailover" },
+    });
+  }
+  const dns = dnsEntryPointOf(model);
+  const statedTtl = network?.entryPoints?.find(({ name }) => name === dns?.name)?.ttl;
+  // The manifests can give a TTL too, so the compiled value must also be the default.
+  if (statedTtl === undefined && dns?.ttlUs === durationUs(ENTRY_POINT_DEFAULTS.ttl))
+    defaults.push({
+      text: `${dns.name} has a TTL of ${ENTRY_POINT_DEFAULTS.ttl}`,
+      field: "network.entryPoints[].ttl",
+      condition: { decides: "dnsTtl" },
+    });
+  return defaults;
+}
+
+/** Why clients keep using a centre that is cut off from the others. */
+function isolatedClientDefaults({ workload }: ScenarioSpec, model: Model): Default[] {
   const centre = termFor("centre", model.terms);
-  const seconds = API_SERVER_DEFAULTS.defaultUnreachableTolerationSeconds;
-  const tolerating = model.objects.filter((object) =>
-    podSpecOf(object)?.tolerations.some(
-      (one) => one.key === TAINT_UNREACHABLE && one.tolerationSeconds === seconds,
-    ),
-  );
-  const untimed = model.objects.filter(
-    (object) => podSpecOf(object) !== undefined && model.kubelet.timings?.has(subjectOf(object)) !== true,
-  );
+  const condition = { decides: "isolatedEntry" } as const;
+  // No entry point can move the clients that run in the cluster.
+  if (model.traffic.every(({ inCluster }) => inCluster)) {
+    const text = `the clients of Services that are not exposed run in every ${centre}, so some are isolated with it`;
+    return workload?.defaultTraffic === undefined ? [] : [{ text, field: "workload.traffic", condition }];
+  }
   const shiftsTraffic = model.actors.some(({ steps }) =>
     steps.some(({ kind }) => kind === "shiftTrafficFrom"),
   );
-  const dns = model.network.entryPoints?.find((one) => one.kind === "dns");
-  // No entry point can move the clients that run in the cluster.
-  const areClientsInside = model.traffic.every(({ inCluster }) => inCluster);
-  const canMoveUsers = !shiftsTraffic && !areClientsInside;
-  const lagging = (rule: "primary" | "majority"): string[] =>
-    (model.applications ?? []).flatMap(({ name, serves, hasDefaultLag }) =>
-      hasDefaultLag && serves === rule ? name : [],
-    );
-  const all: (Omit<OutageDefault, "file"> | false)[] = [
-    network?.entryFailover === undefined &&
-      usesEntryFailover(model.network) && {
-        decides: "entryFailover",
-        text: `users move to another ${centre} after ${durationText(durationUs(NETWORK_DEFAULTS.entryFailover))}`,
-        field: "network.entryFailover",
-      },
-    dns?.ttlUs === durationUs(ENTRY_POINT_DEFAULTS.ttl) &&
-      network?.entryPoints?.find(({ name }) => name === dns.name)?.ttl === undefined && {
-        decides: "dnsTtl",
-        text: `${dns.name} has a TTL of ${ENTRY_POINT_DEFAULTS.ttl}`,
-        field: "network.entryPoints[].ttl",
-      },
-    areClientsInside &&
-      spec.workload?.defaultTraffic !== undefined && {
-        decides: "isolatedEntry",
-        text: `the clients of Services that are not exposed run in every ${centre}, so some are isolated with it`,
-        field: "workload.traffic",
-      },
-    usesEntryFailover(model.network) &&
-      canMoveUsers && {
-        decides: "isolatedEntry",
-        text: `users stay in an isolated ${centre}`,
-        field: "network.entryPoints",
-      },
-    dns !== undefined &&
-      dns.checkedService === undefined &&
-      canMoveUsers && {
-        decides: "isolatedEntry",
-        text: `${dns.name} checks no Service, so users stay in an isolated ${centre}`,
-        field: "network.entryPoints[].check.service",
-      },
-    controlPlanes.every((one) => one?.controllerManager?.nodeMonitorGracePeriod === undefined) &&
-      model.controlPlane.controllerManager.nodeMonitorGracePeriodUs ===
-        durationUs(CONTROLLER_MANAGER_DEFAULTS.nodeMonitorGracePeriod) && {
-        decides: "nodeDetection",
-        text: `nodes are NotReady after ${CONTROLLER_MANAGER_DEFAULTS.nodeMonitorGracePeriod}`,
-        field: "controlPlane.controllerManager.nodeMonitorGracePeriod",
-      },
-    controlPlanes.every((one) => one?.apiServer?.defaultUnreachableTolerationSeconds === undefined) && {
-      decides: "eviction",
-      text: `pods are evicted after ${durationText(seconds * SECOND)}`,
-      field: "tolerationSeconds",
-      workloads: tolerating.map(subjectOf),
+  if (shiftsTraffic) return [];
+
+  const defaults: Default[] = [];
+  if (usesEntryFailover(model.network))
+    defaults.push({ text: `users stay in an isolated ${centre}`, field: "network.entryPoints", condition });
+  const dns = dnsEntryPointOf(model);
+  if (dns !== undefined && dns.checkedService === undefined)
+    defaults.push({
+      text: `${dns.name} checks no Service, so users stay in an isolated ${centre}`,
+      field: "network.entryPoints[].check.service",
+      condition,
+    });
+  return defaults;
+}
+
+function dnsEntryPointOf({ network }: Model) {
+  return network.entryPoints?.find((entryPoint) => entryPoint.kind === "dns");
+}
+
+function nodeDetectionDefault(spec: ScenarioSpec, { controlPlane }: Model): Default[] {
+  const { nodeMonitorGracePeriod } = CONTROLLER_MANAGER_DEFAULTS;
+  const isStated = controlPlanesOf(spec).some(
+    ({ controllerManager }) => controllerManager?.nodeMonitorGracePeriod !== undefined,
+  );
+  const isDefault =
+    controlPlane.controllerManager.nodeMonitorGracePeriodUs === durationUs(nodeMonitorGracePeriod);
+  if (isStated || !isDefault) return [];
+  return [
+    {
+      text: `nodes are NotReady after ${nodeMonitorGracePeriod}`,
+      field: "controlPlane.controllerManager.nodeMonitorGracePeriod",
+      condition: { decides: "nodeDetection" },
     },
-    (kubelet?.imagePull ?? kubelet?.readiness) === undefined && {
-      decides: "podStart",
+  ];
+}
+
+/** The API server adds a toleration with this time to each pod that has none of its own. */
+function evictionDefault(spec: ScenarioSpec, { objects }: Model): Default[] {
+  const isStated = controlPlanesOf(spec).some(
+    ({ apiServer }) => apiServer?.defaultUnreachableTolerationSeconds !== undefined,
+  );
+  if (isStated) return [];
+  const defaultSeconds = API_SERVER_DEFAULTS.defaultUnreachableTolerationSeconds;
+  const withDefaultToleration = objects.filter((object) =>
+    podSpecOf(object)?.tolerations.some(
+      ({ key, tolerationSeconds }) => key === TAINT_UNREACHABLE && tolerationSeconds === defaultSeconds,
+    ),
+  );
+  return [
+    {
+      text: `pods are evicted after ${durationText(defaultSeconds * SECOND)}`,
+      field: "tolerationSeconds",
+      condition: { decides: "eviction", workloads: withDefaultToleration.map(subjectOf) },
+    },
+  ];
+}
+
+function controlPlanesOf(spec: ScenarioSpec) {
+  return [spec, ...(spec.clusters ?? [])].flatMap(({ controlPlane }) => controlPlane ?? []);
+}
+
+function podStartDefault({ kubelet }: ScenarioSpec, model: Model): Default[] {
+  if ((kubelet?.imagePull ?? kubelet?.readiness) !== undefined) return [];
+  const { timings } = model.kubelet;
+  const withoutTimings = model.objects.filter(
+    (object) => podSpecOf(object) !== undefined && timings?.has(subjectOf(object)) !== true,
+  );
+  const othersHaveTimings = timings !== undefined && timings.size > 0;
+  return [
+    {
       text: "pods start in seconds",
       field: "workload.timings",
-      workloads: untimed.map(subjectOf),
-      ...((model.kubelet.timings?.size ?? 0) > 0 && { namesWorkloads: true }),
-    },
-    spec.topology?.routing?.protocol === "bgp" &&
-      spec.topology.routing.connectRetry === undefined && {
-        decides: "reconnection",
-        text: `BGP tries a repaired link again within ${durationText(durationUs(ROUTING_DEFAULTS.connectRetry))}`,
-        field: "topology.routing.connectRetry",
+      condition: {
+        decides: "podStart",
+        workloads: withoutTimings.map(subjectOf),
+        ...(othersHaveTimings && { namesWorkloads: true }),
       },
-    ...(model.topology.centres.length > 2 ? routingDefaults(model) : []),
-    ...(model.applications ?? []).map((application) => {
-      const failoverUs = meanFailoverUs(application);
-      return (
-        failoverUs !== undefined &&
-        application.hasDefaultDetection === true && {
-          decides: "failover" as const,
-          text: `${qualifiedName(application.name)} fails over in about ${durationText(failoverUs)}`,
-          field: "applications.rules[].detection",
-          workloads: application.members.map(({ workload }) => workload),
-        }
-      );
-    }),
-    ...layoutDefaults(model),
-    lagDefault("applications.rules[].replication.lag", lagging("primary")),
-    // Only an application with one primary accepts `replication`.
-    lagDefault("built in", lagging("majority")),
-    lagDefault(
-      "data[].copies[].lag",
-      (spec.data ?? []).flatMap(({ of, copies = [] }) =>
-        [copies].flat().some(({ mode, lag }) => mode === "async" && lag === undefined)
-          ? fullReference(of)
-          : [],
-      ),
-    ),
+    },
   ];
-  return all.filter((one) => one !== false).map((one) => ({ ...one, file }));
+}
+
+function reconnectionDefault({ topology }: ScenarioSpec): Default[] {
+  if (topology?.routing?.protocol !== "bgp" || topology.routing.connectRetry !== undefined) return [];
+  return [
+    {
+      text: `BGP tries a repaired link again within ${durationText(durationUs(ROUTING_DEFAULTS.connectRetry))}`,
+      field: "topology.routing.connectRetry",
+      condition: { decides: "reconnection" },
+    },
+  ];
+}
+
+function failoverDefaults({ applications = [] }: Model): Default[] {
+  return applications.flatMap((application): Default | [] => {
+    const failoverUs = meanFailoverUs(application);
+    if (failoverUs === undefined || application.hasDefaultDetection !== true) return [];
+    return {
+      text: `${qualifiedName(application.name)} fails over in about ${durationText(failoverUs)}`,
+      field: "applications.rules[].detection",
+      condition: { decides: "failover", workloads: application.members.map(({ workload }) => workload) },
+    };
+  });
 }
 
 /** What these profiles assume about settings that clients can choose at run time, outside the manifests. */
@@ -143,88 +203,130 @@ const LAYOUTS: ReadonlyMap<string | undefined, string> = new Map([
   ["elasticsearch", "has a replica of every shard"],
 ]);
 
-function layoutDefaults({ applications = [], storeRisks = [] }: Model): Omit<OutageDefault, "file">[] {
-  return applications.flatMap(({ name, profile, members, quorum }) => {
+function layoutDefaults({ applications = [], storeRisks = [] }: Model): Default[] {
+  return applications.flatMap(({ name, profile, members, quorum }): Default | [] => {
     const layout = quorum === undefined ? LAYOUTS.get(profile) : undefined;
-    if (layout === undefined || storeRisks.some(({ of, after }) => of === name && after === "podLoss"))
-      return [];
-    const workloads = members.map(({ workload }) => workload);
+    const hasKnownRisk = storeRisks.some(({ of, after }) => of === name && after === "podLoss");
+    if (layout === undefined || hasKnownRisk) return [];
     return {
-      decides: "storeLayout",
       text: `${qualifiedName(name)} ${layout}`,
       field: "applications.rules[].risks",
-      workloads,
+      condition: { decides: "storeLayout", workloads: members.map(({ workload }) => workload) },
     };
   });
 }
 
-function lagDefault(field: string, workloads: readonly string[]): Omit<OutageDefault, "file"> | false {
-  const { lag } = APPLICATION_DEFAULTS;
-  const [text, lagSeconds] = [`replication lags by ${lag}`, durationUs(lag) / SECOND];
-  return (
-    workloads.length > 0 && { decides: "dataLoss", text, field, lagSeconds, workloads, namesWorkloads: true }
+/** The lag has the same default everywhere, but there is one assumption for each field that can change it. */
+function lagDefaults({ data = [] }: ScenarioSpec, { applications = [] }: Model): Default[] {
+  const laggingApplications = (rule: "primary" | "majority"): string[] =>
+    applications.flatMap(({ name, serves, hasDefaultLag }) => (hasDefaultLag && serves === rule ? name : []));
+  const laggingCopies = data.flatMap(({ of, copies = [] }) =>
+    [copies].flat().some(({ mode, lag }) => mode === "async" && lag === undefined) ? fullReference(of) : [],
   );
+  return [
+    ...lagDefault("applications.rules[].replication.lag", laggingApplications("primary")),
+    // Only an application with one primary accepts `replication`.
+    ...lagDefault("built in", laggingApplications("majority")),
+    ...lagDefault("data[].copies[].lag", laggingCopies),
+  ];
 }
 
-function routingDefaults(model: Model): Omit<OutageDefault, "file">[] {
+function lagDefault(field: string, workloads: readonly string[]): Default[] {
+  if (workloads.length === 0) return [];
+  const { lag } = APPLICATION_DEFAULTS;
+  const lagSeconds = durationUs(lag) / SECOND;
+  return [
+    {
+      text: `replication lags by ${lag}`,
+      field,
+      condition: { decides: "dataLoss", lagSeconds, workloads, namesWorkloads: true },
+    },
+  ];
+}
+
+/** How the routers react to a link that fails. No routing helps a failure that leaves no detour, so that is excepted. */
+function routingDefaults(model: Model): Default[] {
   const { topology, failures, network, terms } = model;
-  const withoutDetour = failures.filter((one) => one.kind === "linkDown" && !hasDetour(one, model));
-  const namesOf = (some: readonly FailureModel[]): string[] => some.map(({ name }) => name);
+  const withoutDetour = failures.filter(
+    (failure) => failure.kind === "linkDown" && !hasDetour(failure, model),
+  );
   if (topology.routing === undefined) {
     if (network.container?.mode.convergence.kind === "mesh") return [];
-    const text = `nothing is rerouted through a third ${termFor("centre", terms)}`;
     return [
-      { decides: "rerouting", text, field: "topology.routing", exceptFailures: namesOf(withoutDetour) },
+      {
+        text: `nothing is rerouted through a third ${termFor("centre", terms)}`,
+        field: "topology.routing",
+        condition: { decides: "rerouting", exceptFailures: namesOf(withoutDetour) },
+      },
     ];
   }
-  const lossy = {
-    decides: "lossyLink",
-    text: "the routers keep using a slow or lossy link",
-    field: "topology.routing",
-    exceptFailures: namesOf(failures.filter((one) => linksOf(one).length === 0)),
-  } as const;
-  const always = [lossy, ...withoutTransit(model, withoutDetour)];
-  if (topology.routing.kind === "convergence") return always;
-  const noticed = failures.filter((one) => linksOf(one).some(({ losesCarrier }) => losesCarrier));
-  // A link that fails in one direction cannot be given a `carrier`.
-  const oneWay = failures.filter((one) => linksOf(one).length === 1);
-  const silent = {
-    decides: "rerouting",
-    text: "a link fails without losing its carrier",
-    field: "failures[].carrier",
-    exceptFailures: namesOf([...withoutDetour, ...noticed, ...oneWay]),
-  } as const;
-  return [silent, ...always];
+  const withoutLinks = failures.filter((failure) => linksOf(failure).length === 0);
+  return [
+    // A stated convergence time applies to every change of a link, with or without a carrier.
+    ...(topology.routing.kind === "convergence" ? [] : [carrierDefault(failures, withoutDetour)]),
+    {
+      text: "the routers keep using a slow or lossy link",
+      field: "topology.routing",
+      condition: { decides: "lossyLink", exceptFailures: namesOf(withoutLinks) },
+    },
+    ...transitDefault(model, withoutDetour),
+  ];
 }
 
-/** Names the centres with `transit: false` for those of the failures that only they could bypass. */
-function withoutTransit(model: Model, failures: readonly FailureModel[]): Omit<OutageDefault, "file">[] {
-  const { topology } = model;
+/** A router notices a lost carrier at once, and any other failure of a link only when a timer runs out. */
+function carrierDefault(failures: readonly FailureModel[], withoutDetour: readonly FailureModel[]): Default {
+  const withLostCarrier = failures.filter((failure) =>
+    linksOf(failure).some(({ losesCarrier }) => losesCarrier),
+  );
+  // A link that fails in one direction cannot be given a `carrier`.
+  const oneWay = failures.filter((failure) => linksOf(failure).length === 1);
+  return {
+    text: "a link fails without losing its carrier",
+    field: "failures[].carrier",
+    condition: {
+      decides: "rerouting",
+      exceptFailures: namesOf([...withoutDetour, ...withLostCarrier, ...oneWay]),
+    },
+  };
+}
+
+/** Names the centres with `transit: false`, for the failures that would have a detour through them. */
+function transitDefault(model: Model, withoutDetour: readonly FailureModel[]): Default[] {
+  const { topology, failures } = model;
   const centres = topology.centres.map(({ transit: _, ...centre }) => centre);
-  const affected = failures.filter((one) => hasDetour(one, { ...model, topology: { ...topology, centres } }));
+  const withTransit = { ...model, topology: { ...topology, centres } };
+  const affected = withoutDetour.filter((failure) => hasDetour(failure, withTransit));
   if (affected.length === 0) return [];
+  const unaffected = failures.filter((failure) => !affected.includes(failure));
   const names = topology.centres.flatMap(({ name, transit }) => (transit === false ? name : []));
   return [
     {
-      decides: "rerouting",
       text: `${listText(names)} will not carry a detour`,
       field: "topology.sites[].centres[].transit",
-      exceptFailures: model.failures.flatMap((one) => (affected.includes(one) ? [] : one.name)),
+      condition: { decides: "rerouting", exceptFailures: namesOf(unaffected) },
     },
   ];
 }
 
 /** Whether a link of the failure could be bypassed, given the links that go down at the same time. */
 function hasDetour(failure: FailureModel, { failures, topology }: Model): boolean {
-  const timesOf = ({ occurrence }: FailureModel) => (occurrence.kind === "at" ? occurrence.timesUs : []);
-  const isSimultaneous = (other: FailureModel): boolean =>
-    other.kind === "linkDown" &&
-    !(other.separateRuns && failure.separateRuns) &&
-    timesOf(other).some((atUs) => timesOf(failure).includes(atUs));
-  const failed = [failure, ...failures.filter(isSimultaneous)].flatMap(linksOf);
-  return linksOf(failure).some(({ from, to }) => hasRoute(topology, from, to, failed));
+  const isSimultaneous = (candidate: FailureModel): boolean =>
+    candidate.kind === "linkDown" &&
+    !(candidate.separateRuns && failure.separateRuns) &&
+    fixedTimesUs(candidate).some((atUs) => fixedTimesUs(failure).includes(atUs));
+  const failedLinks = [failure, ...failures.filter(isSimultaneous)].flatMap(linksOf);
+  return linksOf(failure).some(({ from, to }) => hasRoute(topology, from, to, failedLinks));
 }
 
+function fixedTimesUs({ occurrence }: FailureModel): readonly Micros[] {
+  return occurrence.kind === "at" ? occurrence.timesUs : [];
+}
+
+/** Each direction of a link is a target of its own. */
 function linksOf({ targets }: FailureModel) {
   return targets.filter((target) => target.kind === "link");
+}
+
+function namesOf(failures: readonly FailureModel[]): string[] {
+  return failures.map(({ name }) => name);
 }

@@ -65,11 +65,14 @@ function inputsIn({ model, spec = {}, run, ...fields }: Case) {
     network: { entryFailoverUs: fixed(30) },
     applications: [STORE],
   };
-  const outageDefaults = [{ decides: "nodeDetection" }, { decides: "podStart", workloads: [WEB] }] as const;
+  const assumptions = [
+    { condition: { decides: "nodeDetection" } },
+    { condition: { decides: "podStart", workloads: [WEB] } },
+  ] as const;
   return {
     outage,
     inputs: inputsOf(
-      partly({ model: modelWith({ ...usual, ...model }), spec, outageDefaults, outages: [outage] }),
+      partly({ model: modelWith({ ...usual, ...model }), spec, assumptions, outages: [outage] }),
     ),
   };
 }

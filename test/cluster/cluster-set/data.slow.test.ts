@@ -1,5 +1,6 @@
 /** Applications and stores that run in several clusters. */
 import { describe, expect, it } from "vitest";
+import { unconditional } from "../../../src/base/assumption.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { workloadOf } from "../../small-scenario.js";
 import {
@@ -29,7 +30,7 @@ const SIZED = { size: "60MB" };
 function assumptionsOf(data: DataCase, term: string): string[] {
   const text = JSON.stringify(twoClusters(specOf(data)));
   const { compiled } = loadScenario("scenario.yaml", { readFile: () => text, list: () => undefined });
-  const texts = (compiled?.assumptions ?? []).map(({ text }) => text);
+  const texts = unconditional(compiled?.assumptions).map(({ text }) => text);
   return texts.filter((text) => text.includes("default/db") && text.includes(term));
 }
 

@@ -105,7 +105,7 @@ describe("a run in which a centre is isolated until the routers have given up it
 
   it("names BGP's retry interval as an assumption", () => {
     const fields = (routing: object) =>
-      compiled(routing, [isolation]).outageDefaults?.map(({ field }) => field);
+      compiled(routing, [isolation]).assumptions?.flatMap(({ field, condition }) => (condition ? field : []));
     expect(fields({ protocol: "bgp" })).toContain("topology.routing.connectRetry");
     expect(fields({ protocol: "bgp", connectRetry: "5s" })).not.toContain("topology.routing.connectRetry");
   });
@@ -163,8 +163,8 @@ describe("the sentence about slower writes", () => {
 describe("the assumption about a failed link", () => {
   const assumed = (routing: object | undefined, ...failures: object[]) =>
     compiled(routing, failures)
-      .outageDefaults?.filter(({ decides }) => decides === "rerouting")
-      .map(({ field, exceptFailures }) => [field, exceptFailures]);
+      .assumptions?.filter(({ condition }) => condition?.decides === "rerouting")
+      .map(({ field, condition }) => [field, condition?.exceptFailures]);
 
   it("names topology.routing, except for failures that leave no detour", () => {
     expect(assumed(undefined, linkDown("ab", "3m"), linkDown("ac", "4m"))).toEqual([
@@ -177,13 +177,10 @@ describe("the assumption about a failed link", () => {
 
   it("names a centre that forbids the only detour", () => {
     const text = textOf({ convergence: "1s" }, [linkDown("ab", "3m"), linkDown("ac", "4m")]);
-    const { outageDefaults } = compiledOf(
-      text.replace('"name":"c",', '"name":"c","transit":false,'),
-      MANIFESTS,
-    );
-    expect(outageDefaults?.find(({ decides }) => decides === "rerouting")).toMatchObject({
+    const { assumptions } = compiledOf(text.replace('"name":"c",', '"name":"c","transit":false,'), MANIFESTS);
+    expect(assumptions?.find(({ condition }) => condition?.decides === "rerouting")).toMatchObject({
       text: expect.stringMatching(/^c\b/),
-      exceptFailures: ["cut-link-a-c"],
+      condition: { exceptFailures: ["cut-link-a-c"] },
     });
   });
 

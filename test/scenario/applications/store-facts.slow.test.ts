@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
+import { unconditional } from "../../../src/base/assumption.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
@@ -16,7 +17,8 @@ describe.each(Object.entries(STORE_FACTS))("The fact of %s", (_, {
   harms,
 }) => {
   const compiled = (more = {}) => company(2, objects, { ...spec, ...more });
-  const isListed = (more = {}) => compiled(more).assumptions?.some((one) => one.field === field) === true;
+  const isListed = (more = {}) =>
+    unconditional(compiled(more).assumptions).some((one) => one.field === field);
 
   it("does harm, unless the scenario denies it", () => {
     // A fact with steps of its own does its harm without a failure.

@@ -1,6 +1,7 @@
 /** What the manifests show about the path of a request is simulated, unless the scenario says something else. */
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
+import { unconditional } from "../../../src/base/assumption.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
@@ -20,7 +21,7 @@ const availabilityOf = (compiled: ScenarioModel, name: string) =>
   runOf(compiled).metrics.find(
     ({ metric, of }) => metric === "availability" && of === `service/default/${name}`,
   )?.value;
-const fieldsOf = ({ assumptions = [] }: ScenarioModel) => assumptions.map(({ field }) => field);
+const fieldsOf = ({ assumptions }: ScenarioModel) => unconditional(assumptions).map(({ field }) => field);
 
 describe("an ingress controller", () => {
   const controller = (name: string, image: string, args: string[] = []) =>

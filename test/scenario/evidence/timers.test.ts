@@ -7,9 +7,9 @@ function entry(fields: object, objects: object[]) {
   const {
     model,
     unmodelled = [],
-    outageDefaults = [],
+    assumptions = [],
   } = company(1, objects, { network: { entryPoints: [{ name: "door", ...fields }] } });
-  const isTtlAssumed = outageDefaults.some(({ decides }) => decides === "dnsTtl");
+  const isTtlAssumed = assumptions.some(({ condition }) => condition?.decides === "dnsTtl");
   return { ...model.network.entryPoints?.[0], warnings: unmodelled.map(({ text }) => text), isTtlAssumed };
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { unconditional } from "../../../src/base/assumption.js";
 import { init, load, service, workload } from "./fixtures.js";
 
 type Plain = Record<string, unknown>;
@@ -123,7 +124,9 @@ describe("the calls that init infers", () => {
 
 describe("what init says that it cannot know", () => {
   const assumed = (items: Plain[], about: RegExp): string[] =>
-    (load(init(items)).assumptions ?? []).map(({ text }) => text).filter((text) => about.test(text));
+    unconditional(load(init(items)).assumptions)
+      .map(({ text }) => text)
+      .filter((text) => about.test(text));
 
   it("names the internal Services that nothing is configured to call", () => {
     const [web = {}] = app("web", env("URL", "http://a"));
