@@ -8,7 +8,7 @@ import type { CountEvaluation, SinglePoolPlan } from "./single-pool.js";
  * Returns the objectives whose result more runs could reverse, as far as that would reverse the result of the count.
  * A count that clearly misses one objective is too small, whatever the others do.
  */
-export function doubtsAt(
+export function undecidedAt(
   { results }: SinglePoolPlan,
   evaluation: CountEvaluation,
 ): { verdict: Verdict; undecided: Undecided }[] {

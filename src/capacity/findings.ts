@@ -1,41 +1,21 @@
-import { isOutage, type JudgedHarm } from "../assessment/judgement/harms.js";
-import { fails, type Judgement, judge, type PolicyOutcome } from "../assessment/judgement/judge.js";
-import { unmodelledReasons } from "../assessment/judgement/judge-scenario.js";
-import { outcomesOf } from "../assessment/judgement/outcomes.js";
-import { failsRequirement } from "../assessment/judgement/required-recovery.js";
-import { requirementsOf } from "../assessment/judgement/requirements.js";
-import { assert, present } from "../base/assert.js";
-import { METRICS } from "../base/metrics/metric-table.js";
+/** Reads from the runs of one loss what the search needs: which pods lack a node, why, and where the others are. */
+
+import type { Assessment } from "../assessment/assessment.js";
+import { abandonedClustersIn, type JudgedHarm, lostClustersIn } from "../assessment/judgement/harms.js";
+import { judgeLoss } from "../assessment/plan/loss.js";
+import type { TriedLoss } from "../assessment/plan/trials.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
 import { parseNamespacedName } from "../base/metrics/subject.js";
-import { unmodelledIn } from "../base/released/problems.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
-import type { Model, ScenarioModel } from "../cluster/model/model.js";
-import type { Verdict } from "../experiments/runner/objectives.js";
+import type { Model } from "../cluster/model/model.js";
 import { scaleTargetOf } from "../kube/rules/workload-kinds.js";
-import { abandonedClustersIn, lostClustersIn } from "../outages/lost-clusters.js";
-import type { LastingOutage } from "../outages/survivals.js";
-import { type RequiredRecovery, trialFactsOf } from "../outages/trial-facts.js";
 import type { PodLayout } from "../placement/sampling/placer.js";
 import { harmText } from "../report/phrases/harms.js";
-import type { EvaluatedRuns } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
 import { objectivesText, webhookText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
-import { objectiveKey, type SetAside } from "./set-aside.js";
 
-/** A harm that today's nodes may have too. `key` identifies it in the runs of other nodes. */
-export type ExcusableHarm = { readonly key: string; readonly replication: number } & (
-  | LastingOutage
-  | ({ readonly kind: "objective"; readonly detail: string } & SetAside)
-);
-
-export interface LossFindings {
-  readonly replications: number;
-  /** The number of simulation events, as a measure of the time that the runs took. */
-  readonly steps: number;
-  /** The pods that must run and are Pending at the end, in the first run that has any. */
-  readonly left: readonly PodRow[];
+export interface LossFindings extends TriedLoss {
   /** The Deployments and ReplicaSets with lost pods for which no replacement was created. */
   readonly stranded: readonly (readonly [workload: string, pods: number])[];
   /** With several clusters: those that have such pods, or else those that are not lost. */
@@ -44,11 +24,8 @@ export interface LossFindings {
   readonly abandoned?: readonly string[];
   /** The run that has the Pending or the stranded pods. */
   readonly replication: number | undefined;
-  readonly harms: readonly ExcusableHarm[];
   /** Set if too little of the load fits, or too late. */
   readonly shortage?: JudgedHarm<"capacity" | "growth"> | undefined;
-  readonly outcomes: readonly PolicyOutcome[];
-  readonly recovery: RequiredRecovery | undefined;
   /** The results of the objectives that were met. */
   readonly detail: string;
   readonly binding: string | undefined;
@@ -62,47 +39,24 @@ export interface LossFindings {
   readonly replicas: ReadonlyMap<string, number>;
   /** Where the pods are at the end of each run without a loss. */
   readonly layouts: readonly PodLayout[];
-  /** The same for layouts that differ only in the names of pods and of the nodes of one pool and rack. */
-  readonly arrangement: string;
 }
 
-/** The model has the plan's requirements. */
 export function findingsOf(
-  { result, verdicts: all }: Pick<EvaluatedRuns, "result" | "verdicts">,
-  scenario: Pick<ScenarioModel, "model" | "unmodelled">,
+  assessment: Pick<Assessment<Replication>, "scenario" | "ownRuns" | "policy" | "verdicts">,
 ): LossFindings {
-  const { model } = scenario;
-  const [runs, facts] = [result.replications, trialFactsOf(model)];
-  const policy = present(result.header.policies[0], "a plan has a policy");
-  const verdicts = all.map(ofOneLoss);
-  const requirements = requirementsOf(
-    verdicts.map(({ objective }) => objective),
-    facts,
-  );
-  const outcomes = outcomesOf({ ...facts, runs, verdicts }, policy).map((one) => ({
-    ...one,
-    verdicts: [...one.verdicts, ...verdicts.filter(({ untested }) => untested)],
-    doubts: [...(one.doubts ?? []), ...unmodelledReasons(unmodelledIn(scenario))],
-  }));
-  assert(outcomes.length > 0, "the runs of the plan's policy have an outcome");
-  const unmet = outcomes.flatMap((one) => unmetHarms(judge(one, requirements)));
+  const { model } = assessment.scenario.compiled;
+  const { header, replications: runs } = assessment.ownRuns;
+  const judged = judgeLoss(assessment);
   const abandoned = [...new Set(runs.flatMap(abandonedClustersIn))];
-  const layouts = outcomes[0]?.failure === undefined ? runs.map(layoutOf) : [];
+  const layouts = judged.outcomes[0]?.failure === undefined ? runs.map(layoutOf) : [];
   return {
-    replications: result.header.replications,
+    ...judged,
+    replications: header.replications,
     steps: runs.reduce((sum, { steps }) => sum + steps, 0),
-    ...missingPods(unmet, runs, model),
+    ...missingPods(judged.unmet, runs, model),
     ...(abandoned.length > 0 && { abandoned }),
-    harms: [
-      ...missesIn(all),
-      ...unmet
-        .filter(isOutage)
-        .map(({ kind, of, replication = 0 }) => ({ kind, of, key: `${kind} ${of}`, replication })),
-    ],
-    shortage: unmet.find((harm) => harm.kind === "capacity" || harm.kind === "growth"),
-    outcomes,
-    recovery: facts.recovery,
-    detail: objectivesText(all.filter(({ met }) => met)),
+    shortage: judged.unmet.find((harm) => harm.kind === "capacity" || harm.kind === "growth"),
+    detail: objectivesText(assessment.verdicts.filter(({ met }) => met)),
     binding: bindingOfRuns(runs.map((run) => ({ pods: remainingPods(run) })))[0]?.text,
     overloaded: runs
       .flatMap(({ causes = [] }) => causes)
@@ -122,10 +76,6 @@ export function autoscaledReplicas(runs: readonly Replication[], model: Model): 
       .flatMap((one) => scaleTargetOf(one) ?? [])
       .map((of) => [of, Math.max(...runs.map((run) => mostIn(run, of)))]),
   );
-}
-
-export function unmetHarms({ reasons }: Judgement): JudgedHarm[] {
-  return reasons.filter(failsRequirement).map(({ harm }) => harm);
 }
 
 /** Looks up the pods behind the harms, which tell the search where to add nodes. */
@@ -177,32 +127,6 @@ export function missingPods(
 function remainingPods(run: Replication): PodRow[] {
   const lost = lostClustersIn(run);
   return run.pods.filter(({ cluster = "" }) => !lost.includes(cluster));
-}
-
-/** A loss that does not affect the subject of an objective such as a recovery time gives it no value. Another loss may. */
-function ofOneLoss(verdict: Verdict): Verdict {
-  const isUnaffected =
-    verdict.runs === 0 && METRICS.Scenario.find(verdict.objective.metric)?.onlyAfterFailure === true;
-  return isUnaffected ? { ...verdict, met: true } : verdict;
-}
-
-function missesIn(verdicts: readonly Verdict[]): ExcusableHarm[] {
-  const isMissed = (verdict: Verdict): boolean =>
-    fails(judge({ verdicts: [ofOneLoss(verdict)] }, { objectives: [verdict.objective] }));
-  return [...groupedBy(verdicts, ({ objective }) => objectiveKey(objective))].flatMap(([key, own]) => {
-    const metBy = own.flatMap(({ met, of, objective }) => (met && of !== objective.of ? of : []));
-    return own.filter(isMissed).map(({ objective, of, detail }): ExcusableHarm => {
-      return {
-        kind: "objective",
-        key: `${key} ${of}`,
-        replication: 0,
-        detail,
-        objective,
-        missedBy: [of],
-        metBy,
-      };
-    });
-  });
 }
 
 function layoutOf({ pods }: Replication): PodLayout {

@@ -4,21 +4,21 @@
  */
 
 import { join } from "node:path";
+import type { LossCase, LossTrials, TrialLoss, TriedNodes } from "../assessment/plan/trials.js";
 import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { groupedBy } from "../base/units/lists.js";
-import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { scenarioText } from "../experiments/input/scenario-file.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import { lossName, type NamedLoss } from "../outages/survivals.js";
+import { lossName } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import type { PinnedShortage } from "../placement/pools/shortage.js";
-import { simulateCounts } from "./adaptive-runs.js";
+import { assessCounts } from "./assess-counts.js";
 import { findingsOf, type LossFindings } from "./findings.js";
 import type { PlanFolder } from "./plan-folder.js";
 import type { PlanJournal } from "./plan-journal.js";
@@ -45,28 +45,6 @@ interface SimulatorInput extends SimulatorSetup {
   readonly podCount: number;
 }
 
-export interface TriedNodes {
-  readonly counts: Counts;
-  /** 0 is the scenario's own seed, and each other number stands for another. */
-  readonly seed: number;
-  /** If true, the workloads are today's, and not those that the plan is for. */
-  readonly isToday?: boolean;
-}
-
-export interface TrialLoss extends Pick<NamedLoss, "name" | "scope"> {
-  readonly failure: FailureModel;
-  readonly rounds: number;
-  /** The number of losses that are tried with the same nodes. */
-  readonly among?: number;
-  /** Set if only some of the losses of its scope are tried. */
-  readonly isSample?: boolean;
-}
-
-/** One candidate under one loss, or under none. */
-export interface LossCase extends TriedNodes {
-  readonly loss: TrialLoss | undefined;
-}
-
 interface Compiled extends ValidatedScenario {
   readonly opened: OpenedScenario<PlanOptions>;
 }
@@ -79,7 +57,7 @@ const MACHINE_SHARES = 3;
  */
 const [MACHINE_PODS_MAX, MACHINES_MIN] = [5_000, 3];
 
-export class LossSimulator {
+export class LossSimulator implements LossTrials<LossFindings> {
   readonly #input: SimulatorInput;
   readonly #losses = new Map<string, Promise<TrialLoss[]>>();
   readonly #scenarios = new Map<string, Promise<PlanPromise["opened"]>>();
@@ -98,7 +76,6 @@ export class LossSimulator {
     return this.#simulations;
   }
 
-  /** Lists the losses to try. One node or rack stands for those that are equivalent to it. */
   losses(candidate: TriedNodes): Promise<TrialLoss[]> {
     return cached(this.#losses, keyOf(candidate), async () => {
       const { cluster, podCount } = this.#input;
@@ -120,49 +97,46 @@ export class LossSimulator {
         return isMachine(loss) ? { ...loss, rounds: machineRounds } : loss;
       });
       const most = Math.max(MACHINES_MIN, Math.floor(MACHINE_PODS_MAX / Math.max(1, podCount)));
-      const tried = [...groupedBy(all, ({ scope }) => scope).values()].flatMap((own) =>
-        own
-          .filter((loss, index) => !isMachine(loss) || index % Math.ceil(own.length / most) === 0)
+      const tried = [...groupedBy(all, ({ scope }) => scope).values()].flatMap((ofScope) =>
+        ofScope
+          .filter((loss, index) => !isMachine(loss) || index % Math.ceil(ofScope.length / most) === 0)
           .map((loss) => ({
             ...loss,
-            isSample: isMachine(loss) && (own.length > most || loss.failure.sampleOf !== undefined),
+            isSample: isMachine(loss) && (ofScope.length > most || loss.failure.sampleOf !== undefined),
           })),
       );
       return tried.map((loss) => ({ ...loss, among: tried.length }));
     });
   }
 
-  findings(one: LossCase): Promise<LossFindings> {
-    return cached(this.#findings, `${keyOf(one)} ${one.loss?.failure.name}`, async () => {
-      const { loss, seed, isToday } = one;
+  findings(lossCase: LossCase): Promise<LossFindings> {
+    return cached(this.#findings, `${keyOf(lossCase)} ${lossCase.loss?.failure.name}`, async () => {
+      const { loss, seed, isToday } = lossCase;
       const { execution, folder, journal } = this.#input;
-      const { compiled, objectives, opened } = await this.#compile(one, loss !== undefined);
+      const { compiled, objectives, opened } = await this.#compile(lossCase, loss !== undefined);
       const model = loss ? { ...compiled.model, failures: [loss.failure] } : compiled.model;
       if (seed === 0 && isToday !== true) this.#simulations++;
       const label = `${loss ? `loss of ${loss.name}` : "no loss"}${isToday ? " today" : ""}`;
       const until = loss?.failure.targetByRound ? undefined : opened.options.until;
-      const runs = await simulateCounts(
-        {
-          ...compiled,
-          model,
-          ...(loss?.among && { failureVariants: loss.among }),
-          replications: loss?.rounds ?? compiled.replications,
-        },
-        objectives,
-        { execution, folder: folder.path, journal, label, until },
-      );
-      return findingsOf(runs, { ...compiled, model });
+      const underLoss = {
+        ...compiled,
+        model,
+        ...(loss?.among && { failureVariants: loss.among }),
+        replications: loss?.rounds ?? compiled.replications,
+      };
+      const batch = { execution, folder: folder.path, journal, label, until };
+      return findingsOf(await assessCounts({ compiled: underLoss, objectives }, batch));
     });
   }
 
   /** Writes the case to the results folder, and returns the command that repeats one of its runs. */
-  async save(one: LossCase, replication: number): Promise<string> {
-    const { opened, compiled } = await this.#compile(one, one.loss !== undefined);
+  async save(lossCase: LossCase, replication: number): Promise<string> {
+    const { opened, compiled } = await this.#compile(lossCase, lossCase.loss !== undefined);
     const { scenario } = opened.parsed;
     const { spec } = scenario;
     const policy = opened.policies[0]?.name ?? "default";
     const failures = (spec.failures ?? []).slice(0, 1).map(({ kind, at }) => {
-      const { targets, targetByRound } = present(one.loss, "only a loss has failures").failure;
+      const { targets, targetByRound } = present(lossCase.loss, "only a loss has failures").failure;
       const target = targetByRound?.get(policy)?.[replication] ?? targets[0];
       const { scope, of } = placeOf(compiled.model.topology, target);
       return { name: "loss", kind, scope: { [scope]: of }, at };
@@ -189,8 +163,7 @@ export class LossSimulator {
     const batch = { execution, folder: folder.path, journal, label: "one node fewer", until: undefined };
     this.#simulations++;
     const findings = findingsOf(
-      await simulateCounts({ ...compiled, replications: 1 }, objectives, batch),
-      compiled,
+      await assessCounts({ compiled: { ...compiled, replications: 1 }, objectives }, batch),
     );
     if (findings.left.length === 0) return undefined;
     return { findings, ...(!isSideQuestion && { replay: this.#write(opened, compiled.model.terms, 0) }) };

@@ -2,6 +2,7 @@
 
 import type { RiskPlacement } from "../assessment/challenge/risks.js";
 import type { Reason } from "../assessment/judgement/reasons.js";
+import type { SetAside } from "../assessment/plan/loss.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import type { ReplicaBottleneck } from "./bottlenecks.js";
@@ -21,7 +22,6 @@ import type { PlanAnswers } from "./questions.js";
 import type { Excess } from "./saving-changes.js";
 import type { ReplicasByWorkload } from "./scaling.js";
 import type { ChangedFiles, SecondPlan } from "./second-plan.js";
-import type { SetAside } from "./set-aside.js";
 import type { SizeAnswer } from "./sizes.js";
 import type { Autoscaled } from "./sizing.js";
 import type { Proof } from "./verifier.js";

@@ -1,6 +1,7 @@
 /** Makes `planned.yaml`: the scenario with the planned nodes, with which `seatrial run` tests a plan. */
 
 import { join } from "node:path";
+import type { SetAside } from "../assessment/plan/loss.js";
 import { commandLine } from "../base/command-line.js";
 import { formatDuration } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
@@ -19,7 +20,7 @@ import type { PlanHooks } from "./plan-options.js";
 import { type Excused, plannedRequirements } from "./plan-requirements.js";
 import { plannedDrains } from "./planned-drains.js";
 import type { RunnableText } from "./risks.js";
-import { type SetAside, withoutSetAside } from "./set-aside.js";
+import { withoutSetAside } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
 import { plannedScenario, withScenario } from "./variant.js";
 

@@ -1,20 +1,20 @@
-/** Challenges a plan for several pools. As in `baseline.ts`, it may keep a weakness of today that nodes do not cure. */
+/** Challenges a plan for several pools. As in assessment/plan/excuses.ts, it may keep a weakness of today that nodes do not cure. */
 
 import type { Risk, SubjectMiss } from "../assessment/challenge/risks.js";
+import { ampleCounts } from "../assessment/plan/excuses.js";
+import { decidingMisses } from "../assessment/plan/judge.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { Counts } from "../placement/pools/counts.js";
-import { ampleCounts } from "./baseline.js";
+import { objectiveKey } from "../scenario/objectives.js";
 import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.js";
 import {
   type ChallengeContext,
   challengePlanned,
-  decidingMisses,
   type PlanRisks,
   REFUTED_TEXT,
   refutingRisks,
 } from "./risks.js";
-import { objectiveKey } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
 import { sizingOf } from "./sizing.js";
 import type { Proof } from "./verifier.js";

@@ -2,9 +2,10 @@
 
 import { join, resolve } from "node:path";
 import { challengeAlone } from "../assessment/assess.js";
-import type { PlacementFindings, Risk, SubjectMiss } from "../assessment/challenge/risks.js";
+import type { Risk } from "../assessment/challenge/risks.js";
 import { type WitnessBases, witnessOf } from "../assessment/challenge/witness-scenario.js";
 import type { ChallengeDepth } from "../assessment/depth.js";
+import { decidingMisses, type PlanChallenge } from "../assessment/plan/judge.js";
 import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
@@ -16,12 +17,7 @@ import { pathFrom } from "../scenario/paths.js";
 import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
 import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 
-export interface PlanRisks extends PlacementFindings {
-  /**
-   * Whether the plan keeps its promise on the placements of a new cluster. With `missedAsToday`, it does not, but neither
-   * do today's nodes, and more nodes do not help.
-   */
-  readonly inNewCluster: "met" | "missed" | "missedAsToday";
+export interface PlanRisks extends PlanChallenge {
   /** The workloads whose misses twice the nodes do not have. Only a plan of several pools sets it. */
   readonly needMoreNodes?: readonly string[];
   readonly bases: WitnessBases;
@@ -71,12 +67,6 @@ export async function challengePlanned(
   };
   folder.challenged.set(key, found);
   return found;
-}
-
-/** The misses for which `run --each-failure` fails. One placement does not decide an objective on the mean. */
-export function decidingMisses({ history, misses }: Risk): SubjectMiss[] {
-  const inNewCluster = misses.filter(({ needsHistory }) => history === "new" && !needsHistory);
-  return inNewCluster.filter(({ objective }) => !objective || objective.runsFraction === 1);
 }
 
 /** Returns the risks for which `run` fails on the file, as far as a screening finds them. */

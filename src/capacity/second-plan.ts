@@ -12,6 +12,7 @@ import type { Counts } from "../placement/pools/counts.js";
 import type { FieldEdit, Solution } from "../remedies/improvements/types.js";
 import { type FixPatch, fixPatch, patchFields } from "../remedies/patch/fix-files.js";
 import { mayWrite, type Question } from "../remedies/safety.js";
+import { objectiveKey } from "../scenario/objectives.js";
 import { chosenOf, plannedOf, withRisks } from "./chosen-nodes.js";
 import { countsBetween, fewestHarmless, operationTest } from "./harmless-changes.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
@@ -22,14 +23,13 @@ import { countsBy, leftOfToday, minimumOf } from "./months/supply.js";
 import { Timeline } from "./months/timeline.js";
 import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
 import { Planner } from "./plan.js";
+import { judgePlan } from "./plan-evidence.js";
 import { isAborted, PlanStopped } from "./plan-options.js";
 import { type PlanTotals, totalsOfMonths, totalsOfToday } from "./plan-totals.js";
 import type { PlannedFile } from "./planned.js";
 import type { ChallengeContext } from "./risks.js";
 import { excessOf, type Saving, type SavingChange, savesEnough, savingChanges } from "./saving-changes.js";
-import { objectiveKey } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
-import { judgePlan } from "./status.js";
 import { verified } from "./verified-search.js";
 
 export interface SecondPlan extends Pick<Solution, "patch" | "byHand"> {

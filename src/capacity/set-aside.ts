@@ -1,19 +1,8 @@
 /** The objectives that a plan may miss, because today's nodes miss them, and twice the planned nodes too. */
+import type { SetAside } from "../assessment/plan/loss.js";
 import { groupedBy } from "../base/units/lists.js";
-import { compileObjectives, type Objective } from "../scenario/objectives.js";
+import { compileObjectives, type Objective, objectiveKey } from "../scenario/objectives.js";
 import type { ObjectiveInput } from "../scenario/schema/scenario.js";
-
-export interface SetAside {
-  readonly objective: Objective;
-  /** The subjects, such as workloads, that miss it. */
-  readonly missedBy: readonly string[];
-  /** The other subjects that its wildcard matches. They still have to meet it. */
-  readonly metBy: readonly string[];
-}
-
-export function objectiveKey({ metric, of, atLeast, atMost, runsFraction, under }: Objective): string {
-  return JSON.stringify([metric, of, atLeast, atMost, runsFraction, under]);
-}
 
 export function objectiveName({ metric, of }: Objective): string {
   return of === "cluster" ? metric : `${metric} of ${of}`;

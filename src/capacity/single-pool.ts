@@ -7,14 +7,12 @@ import { join } from "node:path";
 import { canChallenge, lacksFixedTimes } from "../assessment/challenge/scope.js";
 import { choose } from "../assessment/choice/choose.js";
 import type { FailureSummaryRow, Undecided } from "../assessment/judgement/certainty.js";
-import { fails, type Judgement, withReasons } from "../assessment/judgement/judge.js";
-import { unmodelledReasons } from "../assessment/judgement/judge-scenario.js";
-import { judgeRuns } from "../assessment/judgement/outcomes.js";
+import { fails, type Judgement } from "../assessment/judgement/judge.js";
 import type { Reason } from "../assessment/judgement/reasons.js";
-import { requirementsOf } from "../assessment/judgement/requirements.js";
+import { unmetHarms } from "../assessment/plan/loss.js";
+import { distinctWarnings } from "../assessment/plan/reasons.js";
 import { present } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
-import { unmodelledIn } from "../base/released/problems.js";
 import { VERSION } from "../base/version.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
@@ -38,18 +36,16 @@ import type { Verdict } from "../experiments/runner/objectives.js";
 import { fileSource } from "../kube/read/files.js";
 import { Problems } from "../kube/read/problems.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import { trialFactsOf } from "../outages/trial-facts.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import type { BindingConstraint } from "../remedies/constraints.js";
 import { harmText } from "../report/phrases/harms.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
 import type { Objective } from "../scenario/objectives.js";
-import { simulateCounts } from "./adaptive-runs.js";
+import { assessCounts } from "./assess-counts.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import { objectivesText } from "./detail-text.js";
-import { distinctDoubts } from "./doubts.js";
-import { autoscaledReplicas, unmetHarms } from "./findings.js";
+import { autoscaledReplicas } from "./findings.js";
 import { headroomOf, type PlanHeadroom } from "./headroom.js";
 import { inputsOf } from "./inputs.js";
 import { currencyOf, pricesOf } from "./machine-choice.js";
@@ -182,7 +178,7 @@ export async function planSinglePool(
     isChallenged ? context : undefined,
   );
   const { enough } = found;
-  const doubts = distinctDoubts(
+  const doubts = distinctWarnings(
     enough ? present(results.get(enough.count), "the count was simulated").judgement.reasons : [],
   );
   const run = { policy: opened.policies[0]?.name ?? "default", seed };
@@ -301,33 +297,32 @@ async function evaluateCount(
     );
     for (const line of writeErrors) execution.onWriteError?.(line);
   };
-  const { result, verdicts, undecided, summary } = await simulateCounts(compiled, objectives, {
-    execution,
-    folder: planFolder.path,
-    journal,
-    label: `${count} nodes`,
-    until: opened.options.until,
-    repeatCommand: (run) => repeatCommand(opened, run, nodes),
-    save: (readResult) => planFolder.writePartial((folder) => write(folder, readResult())),
-  });
-  const { replications } = result.header;
-  const sources = { ...trialFactsOf(compiled.model), runs: result.replications, verdicts };
-  const policy = present(result.header.policies[0], "a plan has a policy");
-  const judgement = withReasons(
-    judgeRuns(sources, policy, requirementsOf(objectives, sources)),
-    unmodelledReasons(unmodelledIn(compiled)),
+  const assessment = await assessCounts(
+    { compiled, objectives },
+    {
+      execution,
+      folder: planFolder.path,
+      journal,
+      label: `${count} nodes`,
+      until: opened.options.until,
+      repeatCommand: (run) => repeatCommand(opened, run, nodes),
+      save: (readResult) => planFolder.writePartial((folder) => write(folder, readResult())),
+    },
   );
+  const { ownRuns, verdicts, judgement } = assessment;
+  const { summary, undecided } = assessment.certainty;
+  const { replications } = ownRuns.header;
   results.set(count, { replications, verdicts, judgement, summary });
   const harms = new Set(unmetHarms(judgement).map(harmText));
   const missed = [...verdicts.filter(({ met }) => !met), ...Array.from(harms, (detail) => ({ detail }))];
-  const [binding] = fails(judgement) ? bindingOfRuns(result.replications) : [];
+  const [binding] = fails(judgement) ? bindingOfRuns(ownRuns.replications) : [];
   return {
     met: !fails(judgement),
     detail: objectivesText(missed.length > 0 ? missed : verdicts),
     ...(undecided.length === 0 ? {} : { undecided }),
     ...(replications > compiled.replications ? { replications } : {}),
     ...(binding === undefined ? {} : { binding }),
-    ...(!fails(judgement) && (await placedCount(compiled, objectives, counts, result.replications))),
+    ...(!fails(judgement) && (await placedCount(compiled, objectives, counts, ownRuns.replications))),
   };
 }
 

@@ -1,8 +1,17 @@
-/** Decides by simulation whether one set of node counts is enough. */
+/**
+ * Checks one set of node counts, and records the result as the proofs that plan.json lists.
+ *
+ * Whether the counts survive their losses is decided in assessment/plan/confirm.ts. This module adds the checks by placement
+ * that need the runs' results, and says for a failed case what the search should add.
+ */
 
 import type { Reason } from "../assessment/judgement/reasons.js";
-import { mustRecover, untriedRecoveries } from "../assessment/judgement/required-recovery.js";
-import { assert } from "../base/assert.js";
+import { untriedRecoveries } from "../assessment/judgement/required-recovery.js";
+import { confirmCounts, type JudgedCase } from "../assessment/plan/confirm.js";
+import { ampleCounts, HarmExcuses } from "../assessment/plan/excuses.js";
+import type { SetAside } from "../assessment/plan/loss.js";
+import { distinctWarnings, reasonsOfTrials } from "../assessment/plan/reasons.js";
+import type { LossCase, TriedNodes } from "../assessment/plan/trials.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import type { Model } from "../cluster/model/model.js";
@@ -13,16 +22,14 @@ import type { PendingPod } from "../placement/pools/pending-pods.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import { harmText, outagesText } from "../report/phrases/harms.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
-import { ampleCounts, PlanBaseline } from "./baseline.js";
 import { bottlenecksOf, type ReplicaBottleneck } from "./bottlenecks.js";
 import { gatheringText, lossText, objectivesText, strandedText } from "./detail-text.js";
-import { distinctDoubts, doubtsOf } from "./doubts.js";
-import type { ExcusableHarm, LossFindings } from "./findings.js";
-import { type LossCase, LossSimulator, type SimulatorSetup, type TriedNodes } from "./loss-simulator.js";
+import type { LossFindings } from "./findings.js";
+import { LossSimulator, type SimulatorSetup } from "./loss-simulator.js";
 import type { Planner } from "./plan.js";
 import { anyOutageUnder, distinct, type Excused } from "./plan-requirements.js";
 import { afterAutoscaling, type ReplicasByWorkload, withReplicas } from "./scaling.js";
-import { objectiveName, type SetAside } from "./set-aside.js";
+import { objectiveName } from "./set-aside.js";
 
 /** The result of simulating one set of node counts, with one power failure or with none. */
 export interface Proof {
@@ -78,12 +85,6 @@ export interface Verification {
   readonly scaledTo?: ReplicasByWorkload | undefined;
 }
 
-/**
- * Counts that only just suffice can pass by a lucky placement, so they are tried again with other seeds. That goes on
- * for `ROUNDS_MAX` runs, within a budget of simulation events. The losses are repeated for each new placement.
- */
-const [ROUNDS_MAX, OTHER_STEPS_MAX] = [24, 750_000];
-
 const SURVIVAL_OF = {
   node: "anyNode",
   rack: "anyRack",
@@ -95,13 +96,13 @@ const SURVIVAL_OF = {
 export class Verifier {
   readonly simulator: LossSimulator;
   readonly #planner: Planner;
-  readonly #baseline: PlanBaseline;
+  readonly #excuses: HarmExcuses;
   readonly #effort: number;
   readonly #input: SimulatorSetup;
   /** Those of the user's file. Under their failures, today's outages are no excuse. */
   readonly #required: RequirementsInput | undefined;
 
-  /** `accepted` is the memory of {@link PlanBaseline}. `effort` scales the budget for other seeds. */
+  /** `accepted` is the memory of {@link HarmExcuses}. `effort` scales the budget for other seeds. */
   constructor(planner: Planner, input: SimulatorSetup, accepted?: Set<string>, effort = 1) {
     this.#planner = planner;
     this.#effort = effort;
@@ -109,7 +110,7 @@ export class Verifier {
     this.#required = input.opened.parsed.scenario.spec.requirements;
     const { podCount, cluster } = planner;
     this.simulator = new LossSimulator({ ...input, podCount, cluster });
-    this.#baseline = new PlanBaseline(this.simulator, planner.task, accepted);
+    this.#excuses = new HarmExcuses(this.simulator, planner.task, accepted);
   }
 
   /**
@@ -117,53 +118,36 @@ export class Verifier {
    * scenario's own seed is used.
    */
   async verify(counts: Counts, first?: string, isQuick = false): Promise<Verification> {
-    const proofs: Proof[] = [];
-    const setAside: SetAside[] = [];
-    const outages = new Map<string, KnownOutage>();
-    const excused: Excused[] = [];
-    const confirming: LossFindings[] = [];
-    const result = (otherSeeds: number, failed?: Proof): Verification => ({
-      proofs: failed ? [...proofs, failed] : proofs,
-      otherSeeds,
-      setAside,
-      outagesAsToday: [...outages.values()],
-      ...(excused.length > 0 && { excused: distinct(excused) }),
-      ...(failed === undefined && this.#doubts(confirming)),
+    const rules = { excuses: this.#excuses, required: this.#required, effort: this.#effort };
+    const { passed, failed, affordableSeeds } = await confirmCounts(counts, this.simulator, {
+      ...rules,
+      firstLoss: first,
+      isQuick,
     });
-    const arrangements = new Set<string>();
-    const seeds = await this.#affordableSeeds(counts);
-    for (let seed = 0; seed <= (isQuick ? 0 : seeds); seed++) {
-      const alive = { counts, seed, loss: undefined };
-      const { arrangement } = await this.simulator.findings(alive);
-      const cases = arrangements.has(arrangement) ? [alive] : await this.#cases(alive, first);
-      arrangements.add(arrangement);
-      for (const one of cases) {
-        const findings = await this.simulator.findings(one);
-        const fresh: ExcusableHarm[] = [];
-        const under = one.loss && SURVIVAL_OF[one.loss.scope];
-        const isRequired = findings.outcomes.some((outcome) => mustRecover(outcome, this.#required));
-        for (const harm of findings.harms) {
-          const mayExcuse = !lacksPods(findings) && (harm.kind === "objective" || !isRequired);
-          if (!mayExcuse || !(await this.#baseline.accepts(harm, one, seeds))) fresh.push(harm);
-          else if (harm.kind === "objective") setAside.push(harm);
-          else {
-            if (!outages.has(harm.key)) outages.set(harm.key, { ...outageOf(harm), lost: one.loss?.name });
-            excused.push({ ...outageOf(harm), ...(under && { under }) });
-          }
-        }
-        if (under && one.loss?.isSample) excused.push(...anyOutageUnder(under));
-        if (lacksPods(findings) || fresh.length > 0)
-          return result(seed, await this.#failure(one, findings, fresh));
-        confirming.push(findings);
-        if (seed === 0) proofs.push(passed(one, findings));
-      }
-    }
-    assert(proofs.length > 0, "counts that pass were simulated");
-    if (isQuick) return result(0);
-    const seen = confirming.flatMap(({ replicas }) => [...replicas]).sort((a, b) => a[1] - b[1]);
-    const scaledTo = Object.fromEntries(seen);
-    const failed = (await this.#gathered(counts, seeds)) ?? this.#unplaced(scaledTo, counts);
-    return { ...result(seeds, failed), ...(seen.length > 0 && { scaledTo }) };
+    const proofs = passed
+      .filter(({ lossCase }) => lossCase.seed === 0)
+      .map(({ lossCase, findings }) => passingProof(lossCase, findings));
+    const excuses = excusesIn(failed ? [...passed, failed] : passed);
+    if (failed)
+      return {
+        proofs: [...proofs, await this.#failure(failed)],
+        otherSeeds: failed.lossCase.seed,
+        ...excuses,
+      };
+
+    const findings = passed.map((judged) => judged.findings);
+    if (isQuick) return { proofs, otherSeeds: 0, ...excuses, ...this.#warnings(findings) };
+    // Sorted by size, so that the largest count of each workload is the one that stays.
+    const replicas = findings.flatMap((ofCase) => [...ofCase.replicas]).sort((a, b) => a[1] - b[1]);
+    const scaledTo = Object.fromEntries(replicas);
+    const misplaced = (await this.#gathered(counts, affordableSeeds)) ?? this.#unplaced(scaledTo, counts);
+    return {
+      proofs: misplaced ? [...proofs, misplaced] : proofs,
+      otherSeeds: affordableSeeds,
+      ...excuses,
+      ...(misplaced === undefined && this.#warnings(findings)),
+      ...(replicas.length > 0 && { scaledTo }),
+    };
   }
 
   /** Simulates the order in which placement has rejected the counts. Returns undefined unless the run fails too. */
@@ -176,7 +160,7 @@ export class Verifier {
     if (run === undefined) return undefined;
     const left = run.findings.left.map(({ pod, message, reasons }) => ({ pod, message, reasons }));
     return {
-      ...passed({ counts, seed: 0, loss: undefined }, run.findings),
+      ...passingProof({ counts, seed: 0, loss: undefined }, run.findings),
       lost,
       met: false,
       expected: false,
@@ -193,12 +177,14 @@ export class Verifier {
     const { model, resize } = this.#input;
     const accepted = new Set<string>();
     return bottlenecksOf(resize(model), async (replicas, nodesFactor) => {
-      const raised = (one: Model): Model => ({
-        ...one,
-        ...(one.clusters && { clusters: one.clusters.map((own) => ({ ...own, model: raised(own.model) })) }),
-        objects: withReplicas(one.objects, replicas),
+      const raised = (base: Model): Model => ({
+        ...base,
+        ...(base.clusters && {
+          clusters: base.clusters.map((cluster) => ({ ...cluster, model: raised(cluster.model) })),
+        }),
+        objects: withReplicas(base.objects, replicas),
       });
-      const input = { ...this.#input, resize: (one: Model) => raised(resize(one)), isSideQuestion: true };
+      const input = { ...this.#input, resize: (base: Model) => raised(resize(base)), isSideQuestion: true };
       const verifier = new Verifier(this.#planner, input, accepted);
       const { proofs } = await verifier.verify(
         ampleCounts(this.#planner.task, counts, nodesFactor),
@@ -227,35 +213,18 @@ export class Verifier {
     };
   }
 
-  #doubts(all: readonly LossFindings[]): Pick<Verification, "doubts"> {
-    const own = this.#required?.recoverFrom;
-    const recovery = all[0]?.recovery;
+  #warnings(passed: readonly LossFindings[]): Pick<Verification, "doubts"> {
+    const required = this.#required?.recoverFrom;
     const { survive } = this.#planner.cluster;
-    const outcomes = all.flatMap((one) => one.outcomes);
-    const doubts = distinctDoubts([
-      ...doubtsOf(outcomes, recovery && { ...recovery, recoverFrom: own && distinct([...own, ...survive]) }),
+    const recovery = passed[0]?.recovery;
+    const recoverFrom = required && distinct([...required, ...survive]);
+    const outcomes = passed.flatMap((findings) => findings.outcomes);
+    const warnings = distinctWarnings([
+      ...reasonsOfTrials(outcomes, recovery && { ...recovery, recoverFrom }),
       // The topology can lack a kind of place that the plan must survive, such as racks.
       ...untriedRecoveries(outcomes, survive),
     ]);
-    return doubts.length > 0 ? { doubts } : {};
-  }
-
-  async #cases(candidate: TriedNodes, first: string | undefined): Promise<LossCase[]> {
-    const losses = await this.simulator.losses(candidate);
-    const ordered = [
-      ...losses.filter(({ name }) => name === first),
-      undefined,
-      ...losses.filter(({ name }) => name !== first),
-    ];
-    return ordered.map((loss) => ({ ...candidate, loss }));
-  }
-
-  async #affordableSeeds(counts: Counts): Promise<number> {
-    const { steps, replications } = await this.simulator.findings({ counts, seed: 0, loss: undefined });
-    const losses = await this.simulator.losses({ counts, seed: 0 });
-    const runs = losses.reduce((sum, { rounds }) => sum + rounds, replications);
-    const affordable = (this.#effort * OTHER_STEPS_MAX * replications) / (Math.max(1, steps) * runs);
-    return Math.floor(Math.max(0, Math.min(ROUNDS_MAX / replications - 1, affordable)));
+    return warnings.length > 0 ? { doubts: warnings } : {};
   }
 
   /** In a run, the pods start in another order than in a placement, which can leave the last replicas little choice. */
@@ -275,9 +244,9 @@ export class Verifier {
       gatheringOf(cluster.today, planned) &&
       gatheringOf(await exposuresOf({ counts: task.now, isToday: true }), planned);
     if (gathering === undefined) return undefined;
-    const one = { counts, seed: 0, loss: undefined };
+    const intact = { counts, seed: 0, loss: undefined };
     return {
-      ...passed(one, await this.simulator.findings(one)),
+      ...passingProof(intact, await this.simulator.findings(intact)),
       met: false,
       detail: gatheringText(gathering),
       gathering,
@@ -285,10 +254,10 @@ export class Verifier {
     };
   }
 
-  async #failure(one: LossCase, findings: LossFindings, harms: readonly ExcusableHarm[]): Promise<Proof> {
+  async #failure({ lossCase, findings, unexcused: harms }: JudgedCase<LossFindings>): Promise<Proof> {
     const { left, stranded, cause, binding, isHopeless, clusters, shortage } = findings;
     const missed = harms.filter((harm) => harm.kind === "objective");
-    const outages = lacksPods(findings)
+    const outages = findings.lacksPods
       ? []
       : harms.flatMap((harm) => (harm.kind === "objective" ? [] : outageOf(harm)));
     const details = [
@@ -301,10 +270,10 @@ export class Verifier {
       stranded.length > 0 && strandedText(stranded),
     ];
     const replication = findings.replication ?? harms.at(-1)?.replication ?? 0;
-    const replay = this.#input.isSideQuestion ? undefined : await this.simulator.save(one, replication);
+    const replay = this.#input.isSideQuestion ? undefined : await this.simulator.save(lossCase, replication);
     const subjects = [...left.map(({ workload }) => workload), ...outages.map(({ of }) => of)];
     return {
-      ...passed(one, findings),
+      ...passingProof(lossCase, findings),
       met: false,
       detail: details.filter(Boolean).join("; "),
       left: left.map(({ pod, message, reasons }) => ({ pod, message, reasons })),
@@ -312,7 +281,9 @@ export class Verifier {
       ...(clusters && { clusters }),
       ...(binding !== undefined && { binding }),
       ...(isHopeless &&
-        one.loss && { hopeless: `with ${lossText(one.loss.name, this.#planner.task.terms)} lost, ${cause}` }),
+        lossCase.loss && {
+          hopeless: `with ${lossText(lossCase.loss.name, this.#planner.task.terms)} lost, ${cause}`,
+        }),
       ...(findings.replication === undefined && {
         missed: [...new Set(missed.map(({ objective }) => objectiveName(objective)))],
       }),
@@ -322,15 +293,39 @@ export class Verifier {
   }
 }
 
-function lacksPods({ replication, left, stranded, cause, shortage }: LossFindings): boolean {
-  return left.length + stranded.length > 0 || (replication ?? cause ?? shortage) !== undefined;
+/** Sorts the excused harms into the lists of plan.json, and those that `planned.yaml` has to allow. */
+function excusesIn(
+  cases: readonly JudgedCase<LossFindings>[],
+): Pick<Verification, "setAside" | "outagesAsToday" | "excused"> {
+  const setAside: SetAside[] = [];
+  const outages = new Map<string, KnownOutage>();
+  const excused: Excused[] = [];
+  for (const { lossCase, excused: harms } of cases) {
+    const { loss } = lossCase;
+    const under = loss && SURVIVAL_OF[loss.scope];
+    for (const harm of harms) {
+      if (harm.kind === "objective") {
+        setAside.push(harm);
+        continue;
+      }
+      if (!outages.has(harm.key)) outages.set(harm.key, { ...outageOf(harm), lost: loss?.name });
+      excused.push({ ...outageOf(harm), ...(under && { under }) });
+    }
+    // The losses that were left out of a sample may have any outage that today's nodes have.
+    if (under && loss.isSample) excused.push(...anyOutageUnder(under));
+  }
+  return {
+    setAside,
+    outagesAsToday: [...outages.values()],
+    ...(excused.length > 0 && { excused: distinct(excused) }),
+  };
 }
 
 function outageOf({ kind, of }: LastingOutage): LastingOutage {
   return { kind, of };
 }
 
-function passed({ counts, loss }: LossCase, { replications, detail, abandoned }: LossFindings): Proof {
+function passingProof({ counts, loss }: LossCase, { replications, detail, abandoned }: LossFindings): Proof {
   const standsFor = loss?.failure.standsFor;
   const lost = loss?.name;
   return {

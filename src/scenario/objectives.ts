@@ -262,3 +262,8 @@ function quantityFormat(example: string, inUnit: (quantity: Quantity) => number)
     },
   };
 }
+
+/** The same for equal objectives, also if they were compiled apart. */
+export function objectiveKey({ metric, of, atLeast, atMost, runsFraction, under }: Objective): string {
+  return JSON.stringify([metric, of, atLeast, atMost, runsFraction, under]);
+}

@@ -1,7 +1,10 @@
 /** Tests the verification of node counts with a fake simulator. Each node has 4 CPUs, and 8 pods request one each. */
+
 import { describe, expect, it } from "vitest";
-import type { ExcusableHarm, LossFindings } from "../../src/capacity/findings.js";
-import type { LossCase, SimulatorSetup, TrialLoss } from "../../src/capacity/loss-simulator.js";
+import type { ExcusableHarm } from "../../src/assessment/plan/loss.js";
+import type { LossCase, TrialLoss } from "../../src/assessment/plan/trials.js";
+import type { LossFindings } from "../../src/capacity/findings.js";
+import type { SimulatorSetup } from "../../src/capacity/loss-simulator.js";
 import { Planner, type PlanTask } from "../../src/capacity/plan.js";
 import { prove } from "../../src/capacity/proof.js";
 import { type Proof, Verifier } from "../../src/capacity/verifier.js";
@@ -273,7 +276,13 @@ describe("the simulations of one set of counts", () => {
   it.each<[string, Partly<LossFindings>, Partly<Proof>]>([
     [
       "Pending pods",
-      { left: [{ pod: "p", workload: DB }], replication: 2, binding: "cpu", harms: [OUTAGE] },
+      {
+        lacksPods: true,
+        left: [{ pod: "p", workload: DB }],
+        replication: 2,
+        binding: "cpu",
+        harms: [OUTAGE],
+      },
       {
         detail: expect.stringMatching(/^1 pod .*Pending/),
         workloads: ["shop/db"],
@@ -283,12 +292,12 @@ describe("the simulations of one set of counts", () => {
     ],
     [
       "stranded pods",
-      { stranded: [[WEB, 2]], replication: 1 },
+      { lacksPods: true, stranded: [[WEB, 2]], replication: 1 },
       { detail: expect.stringMatching(`^2 .*${WEB}`), replay: "replay 1" },
     ],
     [
       "a cause that no nodes fix",
-      { cause: "no leader", isHopeless: true },
+      { lacksPods: true, cause: "no leader", isHopeless: true },
       { detail: "no leader", hopeless: "with centre a lost, no leader", missed: [] },
     ],
     [

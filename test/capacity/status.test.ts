@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import type { JudgedResult, ReasonKind } from "../../src/assessment/judgement/reasons.js";
+import { decidingMisses, isRefuted } from "../../src/assessment/plan/judge.js";
 import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
 import type { MultiPoolPlan } from "../../src/capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../src/capacity/plan-capacity.js";
-import { decidingMisses } from "../../src/capacity/risks.js";
-import { isRefuted, judgeDesign, judgePlan } from "../../src/capacity/status.js";
+import { judgeDesign, judgePlan } from "../../src/capacity/plan-evidence.js";
 import { type Partly, partly } from "../hand-made.js";
 
 const SAFE = { inNewCluster: "met", risks: [], untried: [] } as const;

@@ -6,7 +6,6 @@ import { undecidedOf } from "../../src/assessment/judgement/certainty.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { NO_REASONS } from "../../src/base/metrics/pending-reasons.js";
 import type { PodRow, Replication } from "../../src/base/metrics/replication.js";
-import type { EvaluatedRuns } from "../../src/capacity/adaptive-runs.js";
 import { gatheringText, objectivesText } from "../../src/capacity/detail-text.js";
 import { findingsOf } from "../../src/capacity/findings.js";
 import { setAsideFields, withoutSetAside } from "../../src/capacity/set-aside.js";
@@ -125,11 +124,14 @@ describe("the findings of a plan's runs", () => {
       requirements: compileRequirements({ allowPending }),
       failures: [failureModel("power", [{ kind: "centre", centre: 0 }], { name: "outage" })],
     });
-    const runs = partly<EvaluatedRuns>({
-      result: { header: { policies: ["default"], replications: 2 }, replications },
-      verdicts,
-    });
-    return findingsOf(runs, { model });
+    return findingsOf(
+      partly<Parameters<typeof findingsOf>[0]>({
+        scenario: { compiled: { model } },
+        ownRuns: { header: { replications: 2 }, replications },
+        policy: "default",
+        verdicts,
+      }),
+    );
   }
 
   it("have the Pending pods that must run, of which some may wait after a loss", () => {
@@ -148,6 +150,7 @@ describe("the findings of a plan's runs", () => {
       replications: 2,
       steps: 10,
       replication: 1,
+      lacksPods: true,
       isHopeless: false,
     });
   });
@@ -228,7 +231,9 @@ describe("the findings of a plan's runs", () => {
     ],
     [{ failures: [failureRow({ preShare: 0 })] }, [`down ${SERVICE} 0`]],
   ])("have the outages that do not end in case %#", (run, expected) => {
-    expect(findingsFor(run).harms.map(({ key, replication }) => `${key} ${replication}`)).toEqual(expected);
+    const { harms, lacksPods, cause } = findingsFor(run);
+    expect(harms.map(({ key, replication }) => `${key} ${replication}`)).toEqual(expected);
+    expect(lacksPods).toBe(cause !== undefined);
   });
 
   it("miss an objective without a value, unless only a failure gives it one", () => {

@@ -2,8 +2,9 @@
 
 import type { Risk } from "../../assessment/challenge/risks.js";
 import { choose } from "../../assessment/choice/choose.js";
+import { decidingMisses } from "../../assessment/plan/judge.js";
 import { present } from "../../base/assert.js";
-import { decidingMisses, type PlanRisks } from "../risks.js";
+import type { PlanRisks } from "../risks.js";
 import type { Design } from "./design.js";
 import type { DesignSearch, DesignSearchResult, RatedDesign } from "./search.js";
 import { LAST_STAGE } from "./trial-runner.js";

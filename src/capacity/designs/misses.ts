@@ -5,6 +5,8 @@ import { isOutage, type JudgedHarm } from "../../assessment/judgement/harms.js";
 import { fails, judge } from "../../assessment/judgement/judge.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.js";
+import { unmetHarms } from "../../assessment/plan/loss.js";
+import { distinctWarnings, reasonsOfTrials } from "../../assessment/plan/reasons.js";
 import {
   DATA_METRICS,
   evaluateObjectives,
@@ -15,8 +17,6 @@ import type { LastingOutage } from "../../outages/survivals.js";
 import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
-import { distinctDoubts, doubtsOf } from "../doubts.js";
-import { unmetHarms } from "../findings.js";
 import { type Goal, isAmong } from "./goal.js";
 import type { SizingObstacle } from "./sizes.js";
 import type { DesignTrial } from "./trial.js";
@@ -160,9 +160,9 @@ export function doubtsAbout(trials: readonly DesignTrial[], { objectives }: Goal
   const untested = objectives.filter(
     (one) => !outcomes.some(({ verdicts }) => verdicts.some(({ objective }) => objective === one)),
   );
-  return distinctDoubts([
+  return distinctWarnings([
     ...untested.map(({ of, metric }): Reason => ({ kind: "unmeasured", of, metric })),
-    ...doubtsOf(outcomes, trials[0]?.recovery),
+    ...reasonsOfTrials(outcomes, trials[0]?.recovery),
   ]);
 }
 

@@ -3,6 +3,7 @@
 import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import { judge } from "../../assessment/judgement/judge.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
+import { unmetHarms } from "../../assessment/plan/loss.js";
 import { present } from "../../base/assert.js";
 import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -14,7 +15,6 @@ import { compileObjectives, type Objective } from "../../scenario/objectives.js"
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
-import { unmetHarms } from "../findings.js";
 import { peakAssumptions } from "../peak-traffic.js";
 import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.js";
 import {

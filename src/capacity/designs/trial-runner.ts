@@ -4,19 +4,24 @@
  * it also answers questions about other bounds.
  */
 
+import { assess } from "../../assessment/assess.js";
+import { type RunsToSimulate, wholeRun } from "../../assessment/own-runs.js";
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
 import { entityNumber } from "../../engine/random.js";
-import { resultOf, scenarioOutcome } from "../../experiments/runner/experiment.js";
-import { type Journal, type RunPlan, runPlan } from "../../experiments/runner/runner.js";
+import { concurrently } from "../../experiments/runner/concurrency.js";
+import { scenarioOutcome } from "../../experiments/runner/experiment.js";
+import type { Journal } from "../../experiments/runner/runner.js";
+import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { type EndedRun, heldRun, planRuns, type RunIndex } from "../../experiments/runner/runs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import { type PlanHooks, PlanStopped } from "../plan-options.js";
+import { isAborted, type PlanHooks, PlanStopped, poolOf } from "../plan-options.js";
 import { withScenario } from "../variant.js";
 import type { DesignBasis } from "./basis.js";
 import { needsIn } from "./fixes.js";
@@ -97,13 +102,15 @@ export class TrialRunner {
     const groups: readonly TrialGroup[] = STAGE_RUNS[stage].groups;
     const { model } = await this.#compile(staged);
     const due = model.failures
-      .map((one) => ({
-        failure: classifyFailure(one, model.topology),
-        losesHome: this.#basis.home.every((centre) => lostCentresOf(one, model.topology).includes(centre)),
+      .map((failure) => ({
+        failure: classifyFailure(failure, model.topology),
+        losesHome: this.#basis.home.every((centre) =>
+          lostCentresOf(failure, model.topology).includes(centre),
+        ),
       }))
       .filter(({ failure }) => isAmong(goal.tested, failure) && groups.includes(groupOf(failure)));
     const all = groups.includes("none") ? [{ failure: NO_FAILURE, losesHome: false }, ...due] : due;
-    return all.map((one) => ({ ...staged, ...one, rounds }));
+    return all.map((tried) => ({ ...staged, ...tried, rounds }));
   }
 
   /**
@@ -115,58 +122,74 @@ export class TrialRunner {
     label: string,
     retrials?: Map<TrialCase, Retrial>,
   ): Promise<DesignTrial[]> {
-    const cases: (TrialCase & { own: ScenarioModel; id: number })[] = [];
-    for (const one of batch) cases.push({ ...one, own: await this.#modelOf(one), id: idOf(one) });
-    const caseOf = (variant: number) => present(cases[variant], "a run has a failure");
-    const trials = cases.map(({ id }) => {
-      const stored = retrials ? undefined : this.#ended.get(id);
-      return stored?.status === "done" ? stored.read() : undefined;
-    });
-    const ended = cases.map((): EndedRun<Replication>[] => []);
-    const plan: RunPlan<"cluster", Replication> = {
-      variantCount: cases.length,
-      simulation: (variant) => {
-        const { own, scenario } = caseOf(variant);
-        const failureVariants = cases.filter((one) => one.scenario === scenario).length;
-        // Only the search for fixes asks which step of a runbook ended an outage.
-        const options = { ...own.options, runbookCredit: retrials !== undefined };
-        return { kind: "cluster", ...own, options, failureVariants };
-      },
-      runs: (variant) => (!retrials && this.#ended.has(caseOf(variant).id) ? [] : caseOf(variant).rounds),
-      keep: (run) => run,
-      endsWorkers: cases.some(({ own }) => own.policies.some(({ file }) => file !== undefined)),
-    };
-    const { workers, workerHeapMiB, signal, onSimulating, onFailedRuns } = this.#execution;
-    const onProgress = cases.length === 0 ? undefined : onSimulating?.(label);
-    let hasFailed = false;
-    await runPlan(plan, {
-      workers,
-      ...(workerHeapMiB !== undefined && { workerHeapMiB }),
-      ...(signal && { signal }),
-      onProgress: (progress, run) => {
-        onProgress?.({ ...progress, outcome: scenarioOutcome(run) });
-        const { own, rounds, goal, id } = caseOf(run.variant);
-        const runs = present(ended[run.variant], "a run belongs to a case");
-        if (runs.push(run) < rounds.length) return;
-        const result = resultOf(own, runs.sort((a, b) => a.replication - b.replication).map(scenarioOutcome));
-        hasFailed ||= result.failed.length > 0;
-        if (result.failed.length > 0) return onFailedRuns?.(result.failed);
-        const trial = trialOf(own, result, this.#basis, goal);
-        trials[run.variant] = trial;
-        if (retrials)
-          retrials.set(present(batch[run.variant], "a run has a case"), { trial, needs: needsIn(own, runs) });
-        else this.#journal.add(heldRun({ variant: id, policyIndex: 0, replication: 0 }, trial));
-      },
-    });
-    if (hasFailed || signal?.aborted === true) throw new PlanStopped(this.#folder);
-    for (const { rounds } of cases) this.runs += rounds.length;
-    return trials.map((trial) => present(trial, "every trial has ended"));
+    const stored = batch.map((trialCase) => (retrials ? undefined : this.#storedTrial(trialCase)));
+    const missing = batch.filter((_, index) => stored[index] === undefined);
+    const onProgress = batch.length === 0 ? undefined : this.#execution.onSimulating?.(label);
+    const total = sumOf(missing, ({ rounds }) => rounds.length);
+    let finished = 0;
+    const onRunEnded = (run: EndedRun<Replication>): void =>
+      onProgress?.({ finished: ++finished, total, outcome: scenarioOutcome(run) });
+
+    const models = new Map<TrialCase, ScenarioModel>();
+    for (const trialCase of missing) {
+      const failureVariants = batch.filter(({ scenario }) => scenario === trialCase.scenario).length;
+      const model = await this.#modelOf(trialCase);
+      // Only the search for fixes asks which step of a runbook ended an outage.
+      const options = { ...model.options, runbookCredit: retrials !== undefined };
+      models.set(trialCase, { ...model, options, failureVariants });
+    }
+    const simulated = new Map(
+      await concurrently(models, this.#execution, async ([trialCase, compiled]) => {
+        return [trialCase, await this.#assess(trialCase, compiled, onRunEnded, retrials)] as const;
+      }),
+    );
+    const trials = batch.flatMap((trialCase, index) => stored[index] ?? simulated.get(trialCase) ?? []);
+    if (trials.length < batch.length || isAborted(this.#execution)) throw new PlanStopped(this.#folder);
+    this.runs += sumOf(batch, ({ rounds }) => rounds.length);
+    return trials;
   }
 
-  async #modelOf(one: TrialCase): Promise<ScenarioModel> {
-    const compiled = await this.#compile(one);
-    const failure = compiled.model.failures.find(({ name }) => name === one.failure.name);
-    const failures = one.failure === NO_FAILURE ? [] : [present(failure, "the case is from this scenario")];
+  #storedTrial(trialCase: TrialCase): DesignTrial | undefined {
+    const stored = this.#ended.get(idOf(trialCase));
+    return stored?.status === "done" ? stored.read() : undefined;
+  }
+
+  /** Returns undefined if it was aborted, or if a run ended in an error. */
+  async #assess(
+    trialCase: TrialCase,
+    compiled: ScenarioModel,
+    onRunEnded: (run: EndedRun<Replication>) => void,
+    retrials: Map<TrialCase, Retrial> | undefined,
+  ): Promise<DesignTrial | undefined> {
+    let ended: readonly RunOutcome<Replication>[] = [];
+    const runs: RunsToSimulate<Replication> = {
+      keep: wholeRun,
+      replications: trialCase.rounds.map(({ replication }) => replication),
+      onProgress: (_, run) => onRunEnded(run),
+      onEnded: (outcomes) => {
+        ended = outcomes;
+      },
+    };
+    // A search has thousands of runs, which repay every worker, even if those of one trial would not.
+    const pool = { ...poolOf(this.#execution), savesWorkers: false };
+    const assessment = await assess({ compiled, objectives: [], purpose: "plan", runs }, "runs", pool);
+    if (assessment === undefined) return undefined;
+    const { failed } = assessment.ownRuns;
+    if (failed.length > 0) {
+      this.#execution.onFailedRuns?.(failed);
+      return undefined;
+    }
+    const trial = trialOf(assessment, this.#basis, trialCase.goal);
+    if (retrials) retrials.set(trialCase, { trial, needs: needsIn(compiled, ended) });
+    else this.#journal.add(heldRun({ variant: idOf(trialCase), policyIndex: 0, replication: 0 }, trial));
+    return trial;
+  }
+
+  async #modelOf(trialCase: TrialCase): Promise<ScenarioModel> {
+    const compiled = await this.#compile(trialCase);
+    const failure = compiled.model.failures.find(({ name }) => name === trialCase.failure.name);
+    const failures =
+      trialCase.failure === NO_FAILURE ? [] : [present(failure, "the case is from this scenario")];
     const metrics = { ...compiled.model.metrics, normalLatency: true } as const;
     return { ...compiled, model: { ...compiled.model, failures, metrics } };
   }
@@ -183,7 +206,7 @@ export class TrialRunner {
         !groups.includes("machines") || !(tested.includes("anyNode") || tested.includes("anyRack")),
     };
     const key = JSON.stringify([replications, seed, scope, stage === "asWritten"]);
-    const known = this.#compiled.find((one) => one.scenario === scenario && one.key === key);
+    const known = this.#compiled.find((entry) => entry.scenario === scenario && entry.key === key);
     if (known !== undefined) return known.compiled;
     const options = { ...opened.options, eachFailure: true, replications, ...seed };
     const all =

@@ -1,25 +1,24 @@
 /** Reduces the runs of a design under one failure to what its assessment needs. */
 
+import type { Assessment } from "../../assessment/assessment.js";
 import { judge, type PolicyOutcome } from "../../assessment/judgement/judge.js";
 import { unmodelledReasons } from "../../assessment/judgement/judge-scenario.js";
-import { outcomesOf } from "../../assessment/judgement/outcomes.js";
-import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
+import { unmetHarms } from "../../assessment/plan/loss.js";
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
+import type { Replication } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { unmodelledIn } from "../../base/released/problems.js";
 import { MINUTE } from "../../base/units/time.js";
 import { cachesOf } from "../../cluster/model/data.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
-import type { ExperimentResult } from "../../experiments/runner/experiment.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
 import { finalFraction } from "../../outages/timeline.js";
-import { type RequiredRecovery, trialFactsOf } from "../../outages/trial-facts.js";
+import type { RequiredRecovery } from "../../outages/trial-facts.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
-import { missingPods, unmetHarms } from "../findings.js";
+import { missingPods } from "../findings.js";
 import type { DesignBasis } from "./basis.js";
 import type { Goal } from "./goal.js";
 
@@ -62,20 +61,19 @@ export function isIntact({ failure }: DesignTrial): boolean {
   return failure.name === NO_FAILURE.name;
 }
 
+/** The assessment has no objectives, because the search varies their bounds. */
 export function trialOf(
-  scenario: ScenarioModel,
-  result: ExperimentResult,
+  assessment: Assessment<Replication>,
   { home, stores }: DesignBasis,
   { objectives }: Goal,
 ): DesignTrial {
-  const { model } = scenario;
+  const { ownRuns: result, results, policy } = assessment;
+  const { compiled } = assessment.scenario;
+  const { model } = compiled;
   const [failure] = model.failures;
-  const policy = present(result.header.policies[0], "a design has a policy");
-  const sources = { ...trialFactsOf(model), runs: result.replications, verdicts: [] };
-  const recovery = present(sources.recovery, "the scenario of a design has requirements");
-  const failures = recoveryTable(sources, policy)?.failures ?? [];
-  const [outcome] = failures;
-  const judged = present(outcomesOf(sources, policy, failures)[0], "a trial has a run");
+  const recovery = present(results.trialFacts?.recovery, "the scenario of a design has requirements");
+  const outcome = results.recovery?.[0]?.failures[0];
+  const judged = present(assessment.outcomes[0], "a trial has a run");
   const unmet = unmetHarms(judge(judged, { objectives: [], recovery }));
   // If too little of the load fits, the pods that may otherwise wait show where nodes are missing.
   const waiting = unmet.some(({ kind }) => kind === "capacity")
@@ -89,7 +87,7 @@ export function trialOf(
     losesHome: home.every((centre) => lostCentres.includes(centre)),
     carried: outcome?.carriedLoad ? finalFraction(outcome.carriedLoad) : 1,
     isOverloaded: result.replications.some(endsOverloaded),
-    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledReasons(unmodelledIn(scenario))] },
+    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledReasons(unmodelledIn(compiled))] },
     recovery,
     replicaCentres: Object.fromEntries(
       (failure ? [] : stores).map(({ of }) => [
@@ -107,7 +105,7 @@ export function trialOf(
         index === 0 ||
         metric === "writeLatency" ||
         metric === "normalLatency" ||
-        objectives.some((one) => one.metric === metric),
+        objectives.some((objective) => objective.metric === metric),
     ),
     caches: cachesOf(model),
     outcome,
@@ -122,7 +120,7 @@ export function trialOf(
 }
 
 /** Overloaded pods fail their probes in turns, so that cause can pause just when the run ends. */
-function endsOverloaded({ causes = [] }: ExperimentResult["replications"][number]): boolean {
+function endsOverloaded({ causes = [] }: Replication): boolean {
   const endUs = causes.find(({ ongoing }) => ongoing)?.untilUs ?? Infinity;
   return causes.some(
     ({ kind, effect, untilUs }) =>

@@ -6,19 +6,20 @@
  */
 
 import type { Reason } from "../../assessment/judgement/reasons.js";
+import type { SetAside } from "../../assessment/plan/loss.js";
+import { distinctWarnings } from "../../assessment/plan/reasons.js";
 import { assert, present } from "../../base/assert.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { KnownOutage } from "../../outages/survivals.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import { distinctDoubts } from "../doubts.js";
 import type { SimulatorSetup } from "../loss-simulator.js";
 import { Planner } from "../plan.js";
 import { distinct, type Excused } from "../plan-requirements.js";
 import { refuterOf } from "../pool-risks.js";
 import { prove, shortfallOf } from "../proof.js";
 import type { ReplicasByWorkload } from "../scaling.js";
-import { type SetAside, setAsideFields } from "../set-aside.js";
+import { setAsideFields } from "../set-aside.js";
 import type { PlanSetup } from "../setup.js";
 import { Verifier } from "../verifier.js";
 import { withBusiestMonths } from "./busiest-months.js";
@@ -89,7 +90,7 @@ async function simulate(
     ...setAsideFields(setAside),
     ...(outages.size > 0 && { outagesAsToday: [...outages.values()] }),
     ...(excused.length > 0 && { excused: distinct(excused) }),
-    ...(doubts.length > 0 && { doubts: distinctDoubts(doubts) }),
+    ...(doubts.length > 0 && { doubts: distinctWarnings(doubts) }),
   });
   let failure: MonthConfirmation["failure"];
   const passed = new Map<number, Counts>();

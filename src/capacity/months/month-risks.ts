@@ -1,12 +1,14 @@
 /** The peak has the least free capacity, but few replicas gather more easily. A plan therefore challenges each simulated month. */
+
 import { least } from "d3-array";
 import { asCandidate, joinedFindings } from "../../assessment/choice/candidates.js";
+import { decidingMisses } from "../../assessment/plan/judge.js";
 import { present } from "../../base/assert.js";
 import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { type ChallengeContext, decidingMisses, type PlanRisks } from "../risks.js";
+import type { ChallengeContext, PlanRisks } from "../risks.js";
 import type { Proof } from "../verifier.js";
 import { peakMonth } from "./resources.js";
 import type { Timeline } from "./timeline.js";

@@ -2,7 +2,7 @@
 
 import { boundText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
-import { doubtsAt } from "../../capacity/certainty.js";
+import { undecidedAt } from "../../capacity/certainty.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
 import { type ObjectiveAtCount, objectivesAt } from "../plan/single-pool.js";
 import { spreadNote } from "./chart-text.js";
@@ -27,7 +27,9 @@ function numbersOf(plan: SinglePoolPlan, today: number): LargeNumber[] {
     label: `Nodes needed in ${pool}`,
     value: enough === null ? "not found" : String(enough.count),
     notes: [...(enough === null ? [`searched up to ${max}`] : []), `${today} today${change}`],
-    ...(enough === null ? { health: "down" } : doubtsAt(plan, enough).length > 0 && { health: "degraded" }),
+    ...(enough === null
+      ? { health: "down" }
+      : undecidedAt(plan, enough).length > 0 && { health: "degraded" }),
   };
   const shown = [enough ?? evaluations.at(-1) ?? [], tooFew ?? []].flat();
   const [main, ...others] = objectiveOrder(plan);

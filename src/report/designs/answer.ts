@@ -9,7 +9,7 @@ import { worstLike } from "../../capacity/designs/misses.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { DesignAlternative } from "../../capacity/designs/trade-offs.js";
-import { judgeDesign } from "../../capacity/status.js";
+import { judgeDesign } from "../../capacity/plan-evidence.js";
 import { addedLatencyText } from "../added-latency.js";
 import { type PlanOpening, planOpening } from "../plan/opening.js";
 import { conditionText } from "../plan/risks.js";

@@ -1,5 +1,6 @@
 /** The table that compares designs, and `designs.csv`, which has all of them. */
 
+import { isRefuted } from "../../assessment/plan/judge.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { TextTable } from "../../base/text-table.js";
@@ -9,7 +10,6 @@ import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { DesignTrial } from "../../capacity/designs/trial.js";
 import { countsText } from "../../capacity/search/space.js";
-import { isRefuted } from "../../capacity/status.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import { addedLatencyText, slowestService } from "../added-latency.js";
 import { csvText } from "../data/csv.js";

@@ -5,7 +5,7 @@ import type { TextTable } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { judgePlan } from "../../capacity/status.js";
+import { judgePlan } from "../../capacity/plan-evidence.js";
 import type { Note, VerdictData } from "../data/report.js";
 import { omissionSentence } from "../summary/omissions.js";
 import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";

@@ -2,6 +2,7 @@
 
 import { sum } from "d3-array";
 import type { Reason } from "../../assessment/judgement/reasons.js";
+import type { SetAside } from "../../assessment/plan/loss.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
@@ -13,7 +14,6 @@ import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { PHASE_TEXTS } from "../../capacity/plan-phases.js";
 import { unpricedGroups } from "../../capacity/pools.js";
-import type { SetAside } from "../../capacity/set-aside.js";
 import { objectiveSubject } from "../data/objective-matrix.js";
 import { outagesText } from "../phrases/harms.js";
 import { lowerCased } from "../summary/spread.js";

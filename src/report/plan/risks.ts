@@ -1,8 +1,9 @@
 /** What a plan says about the placements that its nodes can get. */
 
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
+import { decidingMisses } from "../../assessment/plan/judge.js";
 import { listText, nameText } from "../../base/words.js";
-import { decidingMisses, type PlanRisks } from "../../capacity/risks.js";
+import type { PlanRisks } from "../../capacity/risks.js";
 
 /** For example `only on some placements of shop/web`. It is undefined unless a new cluster can miss what the plan promises. */
 export function conditionText(placements: PlanRisks | undefined): string | undefined {

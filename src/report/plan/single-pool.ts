@@ -7,7 +7,7 @@ import { boundText, preciseValueText, valueNearBoundText } from "../../base/metr
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { capitalised } from "../../base/words.js";
-import { doubtsAt, undecidedFor } from "../../capacity/certainty.js";
+import { undecidedAt, undecidedFor } from "../../capacity/certainty.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
@@ -101,7 +101,7 @@ export function objectivesAt({ results }: SinglePoolPlan, evaluation: CountEvalu
 
 function headlineOf(plan: SinglePoolPlan): string {
   const { pool, min, max, enough, tooFew, evaluations } = plan.report;
-  const isOpen = (evaluation: CountEvaluation): boolean => doubtsAt(plan, evaluation).length > 0;
+  const isOpen = (evaluation: CountEvaluation): boolean => undecidedAt(plan, evaluation).length > 0;
   const tooFewRuns = ({ count }: CountEvaluation): string =>
     `${plan.results.get(count)?.replications} runs are too few`;
   if (enough === null) {
@@ -183,14 +183,14 @@ function underText({ failure }: Verdict): string {
 }
 
 export function decidingAdvice(plan: SinglePoolPlan, evaluation: CountEvaluation): string {
-  const needed = Math.max(...doubtsAt(plan, evaluation).map(({ undecided }) => undecided.replications));
+  const needed = Math.max(...undecidedAt(plan, evaluation).map(({ undecided }) => undecided.replications));
   return `To decide it, use --replications ${needed} or --until 5%.`;
 }
 
 /** The verdict has the advice for a count that is met. */
 function doubtLines(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
   const summary = plan.results.get(evaluation.count)?.summary ?? [];
-  const doubts = doubtsAt(plan, evaluation);
+  const doubts = undecidedAt(plan, evaluation);
   return doubts.map(({ verdict, undecided: { metric, of, bound } }, index) => {
     const { unit } = verdict;
     const { interval } = estimateOf(rowOf(verdict, summary));

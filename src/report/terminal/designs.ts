@@ -1,9 +1,9 @@
 /** The terminal output of `seatrial plan --layouts`. */
 
+import { isRefuted } from "../../assessment/plan/judge.js";
 import { fittedTableLines, type TextTable, tableLines } from "../../base/text-table.js";
 import { countText } from "../../base/words.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
-import { isRefuted } from "../../capacity/status.js";
 import { chosenOpening, designAnswer } from "../designs/answer.js";
 import { designTable } from "../designs/table.js";
 import { REPORT_FILE } from "../report-file-name.js";

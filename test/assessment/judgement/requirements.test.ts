@@ -5,7 +5,7 @@ import {
   type ObjectiveMeasurement,
   type PolicyOutcome,
 } from "../../../src/assessment/judgement/judge.js";
-import { doubtsOf } from "../../../src/capacity/doubts.js";
+import { reasonsOfTrials } from "../../../src/assessment/plan/reasons.js";
 import type { RequiredRecovery } from "../../../src/outages/trial-facts.js";
 import { planOpening } from "../../../src/report/plan/opening.js";
 import { partly, SERVICE, WEB } from "../../hand-made.js";
@@ -104,7 +104,7 @@ describe("a required recovery", () => {
 
 it("a plan knows an objective for some failures in each trial, although each has its own copy", () => {
   const outcomes = ["centre a lost", "centre b lost"].map((failure) =>
-    partly<Parameters<typeof doubtsOf>[0][number]>({
+    partly<Parameters<typeof reasonsOfTrials>[0][number]>({
       failure,
       occurred: [{ name: failure, classes: ["anyCentre"] }],
       verdicts: [
@@ -119,7 +119,7 @@ it("a plan knows an objective for some failures in each trial, although each has
       doubts: [{ kind: "uncoveredOutage", of: "service/default/web", workloads: [WEB] }],
     }),
   );
-  expect(doubtsOf(outcomes, undefined)).toEqual([]);
+  expect(reasonsOfTrials(outcomes, undefined)).toEqual([]);
 });
 
 it("a plan names the simplification on which its trials relied, once", () => {
@@ -136,7 +136,7 @@ it("a plan names the simplification on which its trials relied, once", () => {
     verdicts: [],
     doubts: [doubt],
   }));
-  const doubts = doubtsOf(outcomes, partly<RequiredRecovery>({ except: [] }));
+  const doubts = reasonsOfTrials(outcomes, partly<RequiredRecovery>({ except: [] }));
   const wording = { sentences: [], notes: [], sentenceOf: () => undefined };
   expect(planOpening({ result: "warn", reasons: doubts }, {}, wording).warnings).toEqual([
     expect.stringContaining("disks move (disks)"),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Risk } from "../../../src/assessment/challenge/risks.js";
+import { decidingMisses } from "../../../src/assessment/plan/judge.js";
 import {
   challengeContextIn,
   extremeMonths,
@@ -7,7 +8,7 @@ import {
   shrunkText,
 } from "../../../src/capacity/months/month-risks.js";
 import type { Timeline } from "../../../src/capacity/months/timeline.js";
-import { decidingMisses, type PlanRisks } from "../../../src/capacity/risks.js";
+import type { PlanRisks } from "../../../src/capacity/risks.js";
 import type { Proof } from "../../../src/capacity/verifier.js";
 import type { PlacementHistory } from "../../../src/outages/placement-kinds.js";
 import { DB, partly, WEB } from "../../hand-made.js";

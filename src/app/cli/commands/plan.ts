@@ -3,9 +3,9 @@
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { isRefuted } from "../../../assessment/plan/judge.js";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanHooks, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
-import { isRefuted } from "../../../capacity/status.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
 import {
   bestSoFarLine,

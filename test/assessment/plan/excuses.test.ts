@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { PlanBaseline } from "../../src/capacity/baseline.js";
-import type { ExcusableHarm, LossFindings } from "../../src/capacity/findings.js";
-import type { LossCase, TrialLoss } from "../../src/capacity/loss-simulator.js";
+import { HarmExcuses } from "../../../src/assessment/plan/excuses.js";
+import type { ExcusableHarm } from "../../../src/assessment/plan/loss.js";
+import type { LossCase, TrialLoss, TriedLoss } from "../../../src/assessment/plan/trials.js";
 
 const OBJECTIVE: ExcusableHarm = {
   kind: "objective",
@@ -21,22 +21,15 @@ const LOSSES = ["a", "b", "c"].map(
     failure: { name, kind: "power", targets: [], occurrence: { kind: "at", timesUs: [0] } },
   }),
 );
-const NOTHING: LossFindings = {
-  overloaded: undefined,
-  replicas: new Map(),
+const NOTHING: TriedLoss = {
   replications: 1,
   steps: 1,
   left: [],
-  stranded: [],
-  replication: undefined,
+  lacksPods: false,
   harms: [],
+  unmet: [],
   outcomes: [],
   recovery: undefined,
-  detail: "",
-  binding: undefined,
-  cause: undefined,
-  isHopeless: false,
-  layouts: [],
   arrangement: "",
 };
 
@@ -53,12 +46,12 @@ function accepts(
   harm: ExcusableHarm,
   { today, todayWithOtherSeeds = today, planned, ample }: Harmed,
 ): Promise<boolean> {
-  const findings = async ({ counts, seed, isToday, loss }: LossCase): Promise<LossFindings> => {
+  const findings = async ({ counts, seed, isToday, loss }: LossCase): Promise<TriedLoss> => {
     const centres = isToday ? (seed === 0 ? today : todayWithOtherSeeds) : counts.p === 2 ? planned : ample;
     return { ...NOTHING, harms: loss && centres.includes(loss.name) ? [harm] : [] };
   };
   const task = { now: { p: 3 }, pools: [{ name: "p", min: 0, max: 9, price: 1 }] };
-  const baseline = new PlanBaseline({ losses: async () => LOSSES, findings }, task);
+  const baseline = new HarmExcuses({ losses: async () => LOSSES, findings }, task);
   return baseline.accepts(harm, { counts: { p: 2 }, seed: 0, loss: LOSSES[0] }, 3);
 }
 

@@ -1,0 +1,49 @@
+/**
+ * Finds what keeps a plan that passed its trials from a plain PASS. These reasons never change which nodes are chosen.
+ *
+ * Each trial had only one failure, so it cannot tell alone which objectives were left untested. The trials are therefore
+ * judged again as if they were one run of `planned.yaml`. For example, an objective `under: anySite` is untested in the
+ * trial of each centre. It is a reason only if no trial has lost a site.
+ */
+
+import { present } from "../../base/assert.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { NO_CONTEXT } from "../../experiments/runner/objective-context.js";
+import { untestedVerdicts } from "../../experiments/runner/objectives.js";
+import type { RequiredRecovery } from "../../outages/trial-facts.js";
+import { objectiveKey } from "../../scenario/objectives.js";
+import { fails, type PolicyOutcome } from "../judgement/judge.js";
+import { judgeOutcomes } from "../judgement/outcomes.js";
+import { REASONS, type Reason, ranked } from "../judgement/reasons.js";
+
+export function reasonsOfTrials(
+  outcomes: readonly PolicyOutcome[],
+  recovery: RequiredRecovery | undefined,
+): Reason[] {
+  const ofTrials = outcomes.flatMap(({ failure, verdicts }) =>
+    verdicts.map((verdict) => ({ ...verdict, ...(failure !== undefined && { failure }) })),
+  );
+  const context = { ...NO_CONTEXT, failures: outcomes.flatMap(({ occurred = [] }) => occurred) };
+  const byObjective = groupedBy(ofTrials, ({ objective }) => objectiveKey(objective));
+  const verdicts = [...byObjective.values()].flatMap((ofObjective) => {
+    // Each trial was compiled alone, and the judgement tells objectives apart by their identity.
+    const { objective, policy } = present(ofObjective[0], "a group has a member");
+    const tested = ofObjective.flatMap((verdict) => (verdict.untested ? [] : { ...verdict, objective }));
+    return [...tested, ...untestedVerdicts(objective, policy, context)];
+  });
+  const { reasons } = judgeOutcomes(
+    outcomes.map((outcome) => ({ ...outcome, hasOwnRuns: true })),
+    verdicts,
+    { objectives: [...new Set(verdicts.map(({ objective }) => objective))], recovery },
+  );
+  return distinctWarnings(reasons);
+}
+
+/** Keeps each reason once, with its first failure. It drops the misses, which in a plan that passed are those that it sets aside. */
+export function distinctWarnings(reasons: readonly Reason[]): Reason[] {
+  const warnings = ranked(reasons).filter(({ kind }) => !fails(REASONS[kind]));
+  const alike = groupedBy(warnings, (reason) =>
+    [reason.kind, reason.of, "name" in reason && reason.name].join(),
+  );
+  return [...alike.values()].flatMap((group) => group.slice(0, 1));
+}
