@@ -1,7 +1,7 @@
 /** Reads from the runs of one loss what the search needs: which pods lack a node, why, and where the others are. */
 
 import type { Assessment } from "../assessment/assessment.js";
-import { abandonedClustersIn, type JudgedHarm, lostClustersIn } from "../assessment/judgement/harms.js";
+import type { JudgedHarm } from "../assessment/judgement/harms.js";
 import { judgeLoss } from "../assessment/plan/loss.js";
 import type { TriedLoss } from "../assessment/plan/trials.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
@@ -9,6 +9,7 @@ import { parseNamespacedName } from "../base/metrics/subject.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
 import { scaleTargetOf } from "../kube/rules/workload-kinds.js";
+import { abandonedClustersIn, lostClustersIn } from "../outages/lost-clusters.js";
 import type { PodLayout } from "../placement/sampling/placer.js";
 import { harmText } from "../report/phrases/harms.js";
 import { blockingWebhook } from "./blocking-webhook.js";

@@ -1,11 +1,12 @@
 /** A plan accepts a set of nodes exactly if `seatrial run` passes the file with these nodes and the plan's requirements. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll } from "vitest";
+import { reasonsAgainstDesign } from "../../src/assessment/plan/design-trial.js";
 import { present } from "../../src/base/assert.js";
 import { TODAY } from "../../src/capacity/designs/design.js";
 import { scenarioOf } from "../../src/capacity/designs/design-scenario.js";
-import { doubtsAbout } from "../../src/capacity/designs/misses.js";
 import { plannedDesign } from "../../src/capacity/designs/planned-design.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -112,7 +113,11 @@ testLaw("plan --layouts and run agree on designs", {
       const scenario = scenarioOf(one.design, present(one.nodes, "it was simulated"), basis, goal);
       const { text } = await plannedDesign(scenario, basis, goal, workspace.folder);
       const status =
-        one.result === "fails" ? "fail" : doubtsAbout(one.trials, goal).length > 0 ? "warn" : "pass";
+        one.result === "fails"
+          ? "fail"
+          : reasonsAgainstDesign(one.trials, goal.objectives).length > 0
+            ? "warn"
+            : "pass";
       claims.push({ status, args: [workspace.write(`design-${claims.length}.yaml`, text)] });
     }
     return compared(claims);

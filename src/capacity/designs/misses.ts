@@ -1,23 +1,15 @@
-/** Judges the trials of a design, and states the reasons in the terms of the search. */
+/** States what the trials of a design have missed in the terms of the search. assessment/plan/design-trial.ts judges them. */
 
 import type { Risk } from "../../assessment/challenge/risks.js";
 import { isOutage, type JudgedHarm } from "../../assessment/judgement/harms.js";
-import { fails, judge } from "../../assessment/judgement/judge.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
 import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.js";
-import { unmetHarms } from "../../assessment/plan/loss.js";
-import { distinctWarnings, reasonsOfTrials } from "../../assessment/plan/reasons.js";
-import {
-  DATA_METRICS,
-  evaluateObjectives,
-  isUntested,
-  type Verdict,
-} from "../../experiments/runner/objectives.js";
+import { missedVerdictsOf, unmetHarmsOf, verdictsOf } from "../../assessment/plan/design-trial.js";
+import { DATA_METRICS, isUntested, type Verdict } from "../../experiments/runner/objectives.js";
 import type { LastingOutage } from "../../outages/survivals.js";
 import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
-import { type Goal, isAmong } from "./goal.js";
+import type { Goal } from "./goal.js";
 import type { SizingObstacle } from "./sizes.js";
 import type { DesignTrial } from "./trial.js";
 
@@ -85,16 +77,6 @@ export function lastingMisses(misses: readonly DesignMiss[], bounds: Bounds): De
   });
 }
 
-function verdictsOf(objective: Objective, trial: DesignTrial): Verdict[] {
-  const { failure, policy, summary, caches } = trial;
-  if ((objective.under && !isAmong(objective.under, failure)) || isUntested(objective, summary)) return [];
-  return evaluateObjectives([objective], [policy], summary, {
-    separateFailures: [],
-    failures: [failure],
-    caches,
-  });
-}
-
 /** What the trial reaches for one objective. A failure that did not affect its subject gives no value. */
 export function valuesOf(objective: Objective, trial: DesignTrial): (number | null)[] {
   return verdictsOf(objective, trial).flatMap((one) =>
@@ -124,21 +106,16 @@ export function recoverySeconds(trial: DesignTrial, goal: Goal): number | undefi
 }
 
 export function missesIn(trial: DesignTrial, bounds: Bounds): DesignMiss[] {
-  const { judged, recovery, findings, failure } = trial;
-  const requirements = { objectives: bounds, recovery };
-  // The search varies each bound, so each verdict is judged alone, with the only harm that depends on its bound.
-  const timed = { ...judged, doubts: [], harms: judged.harms?.filter(({ kind }) => kind === "growth") ?? [] };
-  const misses = bounds.flatMap((one, objective) =>
-    verdictsOf(one, trial)
-      .filter((verdict) => fails(judge({ ...timed, verdicts: [verdict] }, requirements)))
-      .map(
-        (verdict): DesignMiss =>
-          verdict.runs === 0 && isOnLatency(one)
-            ? { kind: "unmeasured", objective }
-            : { kind: "objective", objective, of: verdict.of, value: reached(verdict, trial) },
-      ),
+  const { findings, failure } = trial;
+  const misses = bounds.flatMap((bound, objective) =>
+    missedVerdictsOf(bound, trial, bounds).map(
+      (verdict): DesignMiss =>
+        verdict.runs === 0 && isOnLatency(bound)
+          ? { kind: "unmeasured", objective }
+          : { kind: "objective", objective, of: verdict.of, value: reached(verdict, trial) },
+    ),
   );
-  const harms = unmetHarms(judge({ ...judged, doubts: [] }, requirements));
+  const harms = unmetHarmsOf(trial, bounds);
   const has = (kind: JudgedHarm["kind"]): boolean => harms.some((harm) => harm.kind === kind);
   for (const { kind, of } of harms.filter(isOutage)) misses.push({ kind: "outage", outage: { kind, of } });
   if (has("unreplaced") || has("leaderless"))
@@ -149,21 +126,6 @@ export function missesIn(trial: DesignTrial, bounds: Bounds): DesignMiss[] {
   if (misses.length > 0 && trial.isOverloaded && trial.carried < 1)
     misses.unshift({ kind: "overload", fraction: trial.carried });
   return misses.map((miss) => ({ ...miss, failure: failure.name }));
-}
-
-/** For a design that passes. */
-export function doubtsAbout(trials: readonly DesignTrial[], { objectives }: Goal): Reason[] {
-  const outcomes = trials.map((trial) => ({
-    ...trial.judged,
-    verdicts: objectives.flatMap((one) => verdictsOf(one, trial)),
-  }));
-  const untested = objectives.filter(
-    (one) => !outcomes.some(({ verdicts }) => verdicts.some(({ objective }) => objective === one)),
-  );
-  return distinctWarnings([
-    ...untested.map(({ of, metric }): Reason => ({ kind: "unmeasured", of, metric })),
-    ...reasonsOfTrials(outcomes, trials[0]?.recovery),
-  ]);
 }
 
 /** `seatrial run` counts an objective as missed if no run has its metric. */

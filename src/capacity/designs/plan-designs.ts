@@ -1,9 +1,8 @@
 /** The entry point of `seatrial plan --layouts`, which finds the cheapest design that meets a scenario's objectives. */
 
 import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
-import { judge } from "../../assessment/judgement/judge.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
-import { unmetHarms } from "../../assessment/plan/loss.js";
+import { reasonsAgainstDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.js";
 import { present } from "../../base/assert.js";
 import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -34,7 +33,7 @@ import type { Design } from "./design.js";
 import { modelOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from "./goal.js";
 import { type DesignImprovement, improvedAnswer, improvedNearest } from "./improvement.js";
-import { doubtsAbout, isMissed, missedObjectives } from "./misses.js";
+import { isMissed, missedObjectives } from "./misses.js";
 import { type PlannedDesign, plannedDesign } from "./planned-design.js";
 import { DesignSearch, type RatedDesign } from "./search.js";
 import { Sizer } from "./sizes.js";
@@ -175,7 +174,7 @@ async function planFor(
   const untested = compileObjectives(
     objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
   );
-  const doubts = best ? doubtsAbout(best.trials, goal) : [];
+  const doubts = best ? reasonsAgainstDesign(best.trials, goal.objectives) : [];
   const omission = omissionIn(basis.opened.options);
   planFolder.enter("tradeOffs");
   if (best) onChosen?.({ basis, goal, designs: all, untested, doubts, best, placements, omission });
@@ -313,7 +312,7 @@ async function capacityToday(
   const further = isDefault && statedCapacity(basis) === undefined ? await search.furtherHomeLosses() : [];
   const fractions = [...first, ...further].flatMap(({ carried }) => (carried > 0 ? carried : []));
   const waiting = [...first, ...further].flatMap(({ judged, recovery, failure: { site, classes } }) =>
-    unmetHarms(judge(judged, { objectives: [], recovery }))
+    unmetHarmsOf({ judged, recovery })
       .filter((harm) => harm.kind === "pending" && !harm.isCounted)
       .map(({ of }): ExceptionInput => ({ of, harms: ["pending"], under: site ? [{ site }] : [...classes] })),
   );

@@ -1,9 +1,8 @@
 /** Reduces the runs of a design under one failure to what its assessment needs. */
 
 import type { Assessment } from "../../assessment/assessment.js";
-import { judge, type PolicyOutcome } from "../../assessment/judgement/judge.js";
 import { unmodelledReasons } from "../../assessment/judgement/judge-scenario.js";
-import { unmetHarms } from "../../assessment/plan/loss.js";
+import { type MeasuredDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.js";
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
@@ -12,9 +11,7 @@ import { unmodelledIn } from "../../base/released/problems.js";
 import { MINUTE } from "../../base/units/time.js";
 import { cachesOf } from "../../cluster/model/data.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
-import type { SummaryRow } from "../../experiments/statistics/summary.js";
 import { finalFraction } from "../../outages/timeline.js";
-import type { RequiredRecovery } from "../../outages/trial-facts.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
@@ -23,8 +20,7 @@ import type { DesignBasis } from "./basis.js";
 import type { Goal } from "./goal.js";
 
 /** The runs of one failure. It is plain data, because the journal stores it. */
-export interface DesignTrial {
-  readonly failure: ClassifiedFailure;
+export interface DesignTrial extends MeasuredDesign {
   /** The centres that have lost their power or their links. */
   readonly lostCentres: readonly string[];
   readonly losesHome: boolean;
@@ -32,16 +28,9 @@ export interface DesignTrial {
   readonly carried: number;
   /** Whether some pods had more work than they can do until the end of a run. */
   readonly isOverloaded: boolean;
-  /** What is judged, without the verdicts, whose bounds vary. */
-  readonly judged: PolicyOutcome;
-  readonly recovery: RequiredRecovery;
   /** Without a failure: the centre of each replica of each store, in the first run. */
   readonly replicaCentres: Readonly<Record<string, readonly string[]>>;
-  readonly policy: string;
   readonly runs: number;
-  /** The rows of the objectives' metrics, and the latencies in normal operation. */
-  readonly summary: readonly SummaryRow[];
-  readonly caches: readonly string[];
   readonly outcome: FailureOutcome | undefined;
   readonly findings: {
     /** The pods that stay Pending, and the `namespace/name` of their workloads. */
@@ -74,10 +63,10 @@ export function trialOf(
   const recovery = present(results.trialFacts?.recovery, "the scenario of a design has requirements");
   const outcome = results.recovery?.[0]?.failures[0];
   const judged = present(assessment.outcomes[0], "a trial has a run");
-  const unmet = unmetHarms(judge(judged, { objectives: [], recovery }));
+  const unmet = unmetHarmsOf({ judged, recovery });
   // If too little of the load fits, the pods that may otherwise wait show where nodes are missing.
   const waiting = unmet.some(({ kind }) => kind === "capacity")
-    ? unmetHarms(judge(judged, { objectives: [], recovery: { ...recovery, capacities: [] } }))
+    ? unmetHarmsOf({ judged, recovery: { ...recovery, capacities: [] } })
     : unmet;
   const { left, stranded, cause, clusters } = missingPods(waiting, result.replications, model);
   const lostCentres = failure ? lostCentresOf(failure, model.topology) : [];
