@@ -3,7 +3,6 @@
  * standard error, the reason of a verdict and the list of what a check has not covered all derive from that value.
  * `kube/read/problems.ts` collects and formats problems.
  */
-import type { Unchecked } from "./check/result.js";
 import { listText } from "./words.js";
 
 export type Severity = "error" | "warning";
@@ -36,8 +35,8 @@ export interface Problem {
   readonly passesStrict?: true;
   /** Set on the warning that counts the objects which cannot affect a simulation. */
   readonly ignoredKinds?: readonly string[];
-  /** The objects or files that are left out, wholly or in part. A check lists them instead of the warning. */
-  readonly omissions?: readonly Unchecked[];
+  /** The objects or files that a warning stands for. The warning is printed once, whereas a check lists each of them. */
+  readonly omissions?: readonly Omission[];
   /** Set on a warning about invalid input that does not stop the command. `--strict` makes it an error. */
   readonly isTolerated?: true;
   /** Set on a warning about a value that kube-scheduler refuses. `seatrial validate` makes it an error. */
@@ -47,6 +46,45 @@ export interface Problem {
   /** Set if an isolation rule names workloads that do not exist. Another cluster may have them. */
   readonly isOfAbsentWorkload?: true;
   readonly severity: Severity;
+}
+
+/**
+ * - `source`: a file or folder that was not read, or an object that stands for manifests, such as a HelmRelease.
+ * - `feature`: an object or a field whose effect is not simulated, such as a mesh or an unknown custom resource.
+ */
+export type OmissionType = "service" | "workload" | "source" | "feature";
+
+/**
+ * A problem that names the part of the input which is left out, wholly or partly. Its message is a clause about that
+ * subject, such as "its selector matches no workload". Its file is "" if no manifest describes the subject.
+ */
+export interface Omission extends Problem {
+  readonly type: OmissionType;
+  /** `kind/namespace/name` with the kind in lower case, or the path of a file or folder. */
+  readonly subject: string;
+  /** The kind as written in the manifest, such as `HelmRelease`. A file or folder has none. */
+  readonly kind?: string;
+  /** False if a check of it could not change the verdict, as for an ExternalName Service. Any other makes PASS a WARN. */
+  readonly affectsVerdict: boolean;
+  /** The workloads that a Service selects. */
+  readonly backends?: readonly string[];
+  /** Set for a chart's values that are named after production, if nothing else that was rendered from the chart is. */
+  readonly isOfProduction?: true;
+  /** Set if nothing at all was simulated in the subject's environment. */
+  readonly isOfSkippedEnvironment?: true;
+}
+
+/** An omission is a warning about its whole subject, so it has no path. */
+export function newOmission(
+  facts: Omit<Omission, "file" | "path" | "severity"> & { readonly file?: string },
+): Omission {
+  return { file: "", ...facts, path: "", severity: "warning" };
+}
+
+/** Returns an empty object if no manifest describes the subject. A source always has a path, which can be "". */
+export function omissionPlace({ type, file, line }: Omission): { file?: string; line?: number } {
+  if (line !== undefined) return { file, line };
+  return file === "" && type !== "source" ? {} : { file };
 }
 
 /** For example ` (KEDA's triggers and Volcano's queues)`. It is empty if no problem has a topic. */

@@ -1,8 +1,7 @@
 /** Reads and compiles the whole input once, to learn what the trials must know about it. */
 
 import { type Assumption, unconditional } from "../base/assumption.js";
-import type { Unchecked } from "../base/check/result.js";
-import type { Problem } from "../base/problem.js";
+import { newOmission, type Omission, type Problem } from "../base/problem.js";
 import { isMapping, valueAt } from "../base/units/plain-data.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
@@ -56,7 +55,7 @@ export interface CheckedCluster {
   readonly slowStarts: TrialJob["slowStarts"];
   readonly assumptions: readonly Assumption[];
   /** What the compilation found to be not simulated. */
-  readonly omissions: readonly Unchecked[];
+  readonly omissions: readonly Omission[];
 }
 
 export function describeCluster(input: CheckInput, changed: readonly string[]): CheckedCluster {
@@ -190,13 +189,8 @@ function compileWhole(
       )
       // No autoscaler takes part in the trials on estimated nodes.
       .filter(({ path }) => facts.knowsNodes || !path.startsWith("spec.autoscaling.nodes"))
-      .map(
-        ({ message }): Unchecked => ({
-          type: "feature",
-          subject: "cluster",
-          reason: message,
-          affectsVerdict: true,
-        }),
+      .map(({ message }) =>
+        newOmission({ type: "feature", subject: "cluster", message, affectsVerdict: true }),
       )
       .concat(nodePoolOmissions(facts)),
     // The key assumptions without a field describe the applications.

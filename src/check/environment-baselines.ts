@@ -3,9 +3,11 @@
  * merged, and a chart can put workloads in another namespace. None of that makes a weakness new, so a workload that an
  * environment's own baseline lacks is compared with the most similar environment that had it.
  */
+
 import type { CheckResult } from "../base/check/result.js";
 import type { CheckReview } from "../base/check/review.js";
 import { formatSubject, parseSubject } from "../base/metrics/subject.js";
+import { omissionsIn } from "../base/released/problems.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Baseline, BaselineEnvironment, BaselineFinding } from "../scenario/check/baseline.js";
 import { compareWithBaseline } from "./baseline.js";
@@ -118,14 +120,15 @@ export function withFormerEnvironments(
 ): CheckReview {
   if (baseline === undefined || review.baseline === undefined) return review;
   const { environments = [{ ...baseline, name: undefined }] } = baseline;
-  const present = subjectsOf(review);
+  const result: CheckResult = { ...review, findings: [], unchecked: omissionsIn(review) };
+  const present = subjectsOf(result);
   const former = environments
     .filter(({ name }) => isComplete && !review.environments?.some((one) => one.name === name))
     .filter((one) => !("isProduction" in one) || one.isProduction !== false)
     .map((one) =>
-      only(inNamespacesOf(review, one), (subject) => subject !== "cluster" && !present.has(subject)),
+      only(inNamespacesOf(result, one), (subject) => subject !== "cluster" && !present.has(subject)),
     );
-  const { changes } = compareWithBaseline({ ...review, findings: [] }, { ...baseline, ...joined(former) });
+  const { changes } = compareWithBaseline(result, { ...baseline, ...joined(former) });
   const distinct = <Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[] =>
     [...groupedBy(items, keyOf).values()].flatMap((alike) => alike.slice(0, 1));
   const lost = distinct(

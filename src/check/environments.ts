@@ -1,11 +1,7 @@
 /** Checks each environment of a repository by itself. */
-import {
-  type CheckResult,
-  type Finding,
-  TRIAL_KINDS,
-  type TrialKind,
-  type Unchecked,
-} from "../base/check/result.js";
+
+import { type CheckResult, type Finding, TRIAL_KINDS, type TrialKind } from "../base/check/result.js";
+import type { Omission } from "../base/problem.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { omittedPath } from "../kube/read/omissions.js";
 import { type CheckOptions, type CheckOutput, startCheck } from "./check.js";
@@ -126,9 +122,11 @@ function inFolder(output: CheckOutput, folder: string): CheckOutput {
   };
 }
 
-function nothingChecked({ name, unread = [] }: CheckInput, gaps: readonly Unchecked[]): CheckOutput {
+function nothingChecked({ name, unread = [] }: CheckInput, gaps: readonly Omission[]): CheckOutput {
   const trials = Object.fromEntries(TRIAL_KINDS.map((kind) => [kind, 0])) as Record<TrialKind, number>;
-  const unchecked = [...gaps, ...unread];
+  const unchecked = [...gaps, ...unread].map(
+    (omission): Omission => ({ ...omission, isOfSkippedEnvironment: true }),
+  );
   return withoutFixes({
     name,
     findings: [],

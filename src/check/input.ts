@@ -1,6 +1,7 @@
 /** Reads the manifests or the snapshot that `seatrial check` is given, if they need no rendering. */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../base/check/result.js";
+import type { Omission } from "../base/problem.js";
 import { BadInput, type Warn } from "../experiments/input/bad-input.js";
 import type { FileSource } from "../kube/read/file-source.js";
 import { CHECK_LIMITS } from "../kube/read/size-limits.js";
@@ -50,11 +51,11 @@ export function readCheckInput(
 export function noWorkloadError(
   paths: readonly string[],
   notes: readonly string[],
-  unread: readonly Unchecked[],
+  unread: readonly Omission[],
 ): BadInput {
   return new BadInput([
     ...notes,
-    ...unread.map(({ subject, reason }) => `${subject}: warning: ${reason}`),
+    ...unread.map(({ subject, message }) => `${subject}: warning: ${message}`),
     `${paths.join(" ") || "."}: expected Kubernetes manifests with at least one workload, found none`,
   ]);
 }

@@ -3,9 +3,12 @@
  * coverage. They have no findings, so a comparison of findings would take such a change for an improvement.
  */
 
-import type { CheckResult, Unchecked } from "../base/check/result.js";
+import type { CheckResult } from "../base/check/result.js";
 import type { CheckReview, LostSubject } from "../base/check/review.js";
 import { parseSubject } from "../base/metrics/subject.js";
+import type { Omission } from "../base/problem.js";
+import { omissionPlace } from "../base/problem.js";
+import { omissionsIn } from "../base/released/problems.js";
 import { groupedBy } from "../base/units/lists.js";
 import { nameText, subjectText } from "../base/words.js";
 import { BadInput } from "../experiments/input/bad-input.js";
@@ -23,7 +26,7 @@ export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubje
     if (workers.has(subject)) return [{ subject, reason: "no checked Service selects it any more" }];
     if (checked.has(subject)) return [];
     const entry = entries.get(subject)?.find(({ type }) => type === "service" || type === "workload");
-    if (entry !== undefined) return isLoss(entry, serving) ? [lossAt(entry, subject, entry.reason)] : [];
+    if (entry !== undefined) return isLoss(entry, serving) ? [lossAt(entry, subject, entry.message)] : [];
     // A deletion is deliberate, unless the Service may only have moved to where it is not checked.
     if (parseSubject(subject).kind !== "service") return [];
     // A baseline of an earlier release names a Service's workloads only in its findings.
@@ -39,7 +42,7 @@ export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubje
     const gap = namesake ?? added.find(({ type }) => type === "source");
     if (gap === undefined) return [];
     const name = gap.kind === undefined ? gap.subject : `${gap.kind} ${nameText(gap.subject)}`;
-    return [lossAt(gap, subject, `it is no longer in the input, and ${name} is not checked: ${gap.reason}`)];
+    return [lossAt(gap, subject, `it is no longer in the input, and ${name} is not checked: ${gap.message}`)];
   });
 }
 
@@ -48,7 +51,7 @@ export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubje
  * counted over all environments, because the name of an environment can depend on what is rendered.
  */
 export function brokenSources(review: CheckReview, baseline: Baseline): LostSubject[] {
-  return review.unchecked.flatMap((gap) => {
+  return omissionsIn(review).flatMap((gap) => {
     if (gap.type !== "source" || !gap.affectsVerdict) return [];
     const isSource = ({ deployer, path }: BaselineEnvironment["sources"][number]): boolean =>
       deployer
@@ -64,14 +67,14 @@ export function brokenSources(review: CheckReview, baseline: Baseline): LostSubj
     });
     const [before, now] = [countsIn(baseline), countsIn(review)];
     return now.rendered < before.rendered && now.gaps > before.gaps
-      ? [lossAt(gap, gap.subject, gap.reason)]
+      ? [lossAt(gap, gap.subject, gap.message)]
       : [];
   });
 }
 
 /** Nothing is known about a source that seatrial.yaml lacks, so a change must not add one. Throws {@link BadInput}. */
 export function refuseUnlisted(
-  unlisted: readonly Unchecked[],
+  unlisted: readonly Omission[],
   baseline: Baseline | undefined,
   strict = false,
 ): void {
@@ -89,19 +92,19 @@ export function refuseUnlisted(
 }
 
 /** A Service keeps its name if its namespace is mistyped. */
-function isNamesake({ type, subject }: Unchecked, service: string): boolean {
+function isNamesake({ type, subject }: Omission, service: string): boolean {
   return type === "service"
     ? parseSubject(subject).name === parseSubject(service).name
     : nameText(subject) === nameText(service);
 }
 
 /** A Service that cannot affect the verdict is still lost, unless its pods are checked through another Service. */
-function isLoss({ type, affectsVerdict, backends = [] }: Unchecked, checked: ReadonlySet<string>): boolean {
+function isLoss({ type, affectsVerdict, backends = [] }: Omission, checked: ReadonlySet<string>): boolean {
   return affectsVerdict || (type === "service" && !backends.some((workload) => checked.has(workload)));
 }
 
 /** A baseline is often checked in another folder, so files are compared by their names alone. */
-function addedGaps({ unchecked }: Pick<CheckResult, "unchecked">, baseline: Baseline): Unchecked[] {
+function addedGaps({ unchecked }: Pick<CheckResult, "unchecked">, baseline: Baseline): Omission[] {
   const keyOf = ({ subject = "", kind }: Baseline["unchecked"][number]): string =>
     kind === undefined ? (subject.split("/").findLast((part) => part !== "") ?? "") : subject;
   const before = groupedBy(baseline.unchecked, keyOf);
@@ -111,6 +114,6 @@ function addedGaps({ unchecked }: Pick<CheckResult, "unchecked">, baseline: Base
   );
 }
 
-function lossAt({ file, line }: Unchecked, subject: string, reason: string): LostSubject {
-  return { subject, reason, ...(file !== undefined && { file }), ...(line !== undefined && { line }) };
+function lossAt(omission: Omission, subject: string, reason: string): LostSubject {
+  return { subject, reason, ...omissionPlace(omission) };
 }

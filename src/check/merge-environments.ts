@@ -11,6 +11,7 @@ import type {
   RenderedSource,
   ReviewedFinding,
 } from "../base/check/review.js";
+import { omissionsIn, uncheckedRecord } from "../base/released/problems.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
 import { compareHarm } from "./findings.js";
@@ -73,11 +74,13 @@ export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckRev
     workers: sortTexts(all(({ workers = [] }) => workers)),
     unchecked: distinct(
       [
-        ...reviews.flatMap(({ unchecked }) => unchecked),
-        ...parts.flatMap(({ review }) => review.unchecked.map((one) => ({ ...one, affectsVerdict: false }))),
+        ...reviews.flatMap(omissionsIn),
+        ...parts
+          .flatMap(({ review }) => omissionsIn(review))
+          .map((omission) => ({ ...omission, affectsVerdict: false })),
       ],
-      ({ type, subject, reason }) => `${type} ${subject} ${reason}`,
-    ),
+      ({ type, subject, message }) => `${type} ${subject} ${message}`,
+    ).map(uncheckedRecord),
     trials: Object.fromEntries(
       TRIAL_KINDS.map((kind) => [kind, total(({ trials }) => trials[kind])]),
     ) as CheckResult["trials"],

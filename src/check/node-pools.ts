@@ -2,7 +2,9 @@
  * Without Node objects, the trials run on estimated nodes in three zones, whatever the NodePools of the input allow. This
  * names the workloads for which that is too favourable.
  */
-import type { Unchecked } from "../base/check/result.js";
+
+import type { Omission } from "../base/problem.js";
+import { newOmission } from "../base/problem.js";
 import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
 import { amountsOf, requestsOf } from "../cluster/autoscaling/rules/karpenter/amounts.js";
@@ -26,7 +28,7 @@ interface Workload {
 
 const REMEDY = "check a snapshot, or set topology in seatrial.yaml";
 
-export function nodePoolOmissions({ knowsNodes, objects, zones }: ClusterFacts): Unchecked[] {
+export function nodePoolOmissions({ knowsNodes, objects, zones }: ClusterFacts): Omission[] {
   const all = objects.filter((object) => object.kind === "NodePool");
   if (knowsNodes || all.length === 0) return [];
   const workloads = topLevelObjects(objects)
@@ -38,12 +40,18 @@ export function nodePoolOmissions({ knowsNodes, objects, zones }: ClusterFacts):
       return { subject: subjectOf(object), kind, spec: template.spec, replicas, pools };
     });
   const bySolePool = groupedBy(workloads, ({ pools }) => (pools.length === 1 ? pools[0] : undefined));
-  return workloads.flatMap(({ subject, kind, pools }): Unchecked[] => {
+  return workloads.flatMap(({ subject, kind, pools }): Omission[] => {
     const entry = { type: "feature", subject, kind } as const;
     const [first] = pools;
     // Other nodes may well exist, such as those on which Karpenter itself runs.
     if (first === undefined)
-      return [{ ...entry, reason: "no NodePool in the input accepts its pods", affectsVerdict: false }];
+      return [
+        newOmission({
+          ...entry,
+          message: "no NodePool in the input accepts its pods",
+          affectsVerdict: false,
+        }),
+      ];
     const limit = pools.length === 1 ? exceededLimit(first, bySolePool.get(first) ?? []) : undefined;
     const own = zonesOf(pools);
     const reasons = [
@@ -54,7 +62,7 @@ export function nodePoolOmissions({ knowsNodes, objects, zones }: ClusterFacts):
         `Karpenter launches its nodes only in ${listText(own)}, but the trials had ${zones.length} zones`,
     ];
     return reasons.flatMap((text) =>
-      text ? { ...entry, reason: `${text}; ${REMEDY}`, affectsVerdict: true } : [],
+      text ? newOmission({ ...entry, message: `${text}; ${REMEDY}`, affectsVerdict: true }) : [],
     );
   });
 }

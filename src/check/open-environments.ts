@@ -1,7 +1,8 @@
 /** Reads what `seatrial check` is given: manifests as they are, or a repository with its environments. */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../base/check/result.js";
 import type { RenderedSource } from "../base/check/review.js";
+import type { Omission } from "../base/problem.js";
 import { BadInput, unknownValue, type Warn } from "../experiments/input/bad-input.js";
 import { parseKubernetesVersion } from "../kube/api/version.js";
 import type { FileSource } from "../kube/read/file-source.js";
@@ -67,7 +68,7 @@ export interface OpenedEnvironments {
   /** True if seatrial.yaml lists sources that are not checked this time. */
   readonly isPartial: boolean;
   /** What `spec.sources` lacks, although it is meant to be complete. */
-  readonly unlisted?: readonly Unchecked[];
+  readonly unlisted?: readonly Omission[];
   /** It is undefined if the manifests were read as they are. There is then one environment, without releases. */
   readonly repository?: RenderedRepository;
   /** Moves the findings and fixes of a repository on the disk to their sources. */
@@ -214,7 +215,7 @@ function unreadIn(
 
 function inputsOf(
   repository: RenderedRepository,
-  others: readonly Unchecked[],
+  others: readonly Omission[],
   paths: readonly string[],
   options: OpenOptions & Pick<OpenedEnvironments, "isPartial">,
 ): EnvironmentInput[] {

@@ -1,7 +1,6 @@
 /** Turns the releases of one environment into the input of a check. What cannot be used is named, and stops nothing. */
 
-import type { Unchecked } from "../base/check/result.js";
-import type { Problem } from "../base/problem.js";
+import type { Omission, OmissionType, Problem } from "../base/problem.js";
 import { isDeepEqual, isMapping } from "../base/units/plain-data.js";
 import { isMeshObject } from "../kube/api/meshes.js";
 import { Field } from "../kube/read/field.js";
@@ -22,7 +21,7 @@ import { hasWorkload, unreadObjects } from "./unread.js";
 export interface ReadReleases {
   readonly documents: readonly YamlDocument[];
   readonly hasWorkload: boolean;
-  readonly unread: readonly Unchecked[];
+  readonly unread: readonly Omission[];
   /** Why objects are invalid. They are in `unread` too. */
   readonly errors: readonly string[];
   /** What `--strict` rejects besides. */
@@ -46,7 +45,7 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
       for (const [document, errors] of culprits(documents, errorsOf(problems))) invalid.set(document, errors);
       continue;
     }
-    const omissions = problems.list().flatMap((problem) => problem.omissions ?? []);
+    const omissions = problems.omissions();
     const gaps = [
       ...releases.flatMap(gapsOf),
       ...blocked.flatMap((one) =>
@@ -65,7 +64,7 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
       errors: [...invalid.values()].flat().map(formatProblem),
       unmodelled: [
         ...gaps.flatMap((gap) =>
-          gap.affectsVerdict ? `${gap.file}: ${gap.subject} is not checked: ${gap.reason}` : [],
+          gap.affectsVerdict ? `${gap.file}: ${gap.subject} is not checked: ${gap.message}` : [],
         ),
         ...problems
           .list()
@@ -76,7 +75,7 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
   }
 }
 
-function gapsOf({ failure, gaps, deployer, source }: Release): readonly Unchecked[] {
+function gapsOf({ failure, gaps, deployer, source }: Release): readonly Omission[] {
   if (failure === undefined) return gaps;
   if (deployer !== undefined) return [uncheckedDeployer(deployer.document, failure)];
   const values = source.kind === "chart" ? source.values.findLast((one) => one.type === "file") : undefined;
@@ -87,7 +86,7 @@ function gapsOf({ failure, gaps, deployer, source }: Release): readonly Unchecke
 /** As in a cluster, an object that is applied twice has its last definition. */
 function lastDefinitions(documents: readonly YamlDocument[]) {
   const byKey = new Map<unknown, YamlDocument>();
-  const replaced: Unchecked[] = [];
+  const replaced: Omission[] = [];
   for (const document of documents) {
     const { data } = document;
     // The reader needs all definitions of Istio's objects, to name the Services that they disagree about.
@@ -123,7 +122,7 @@ function errorsOf(problems: Problems): Problem[] {
   return problems.list().filter(({ severity }) => severity === "error");
 }
 
-function invalidEntry(document: YamlDocument, errors: readonly Problem[]): Unchecked {
+function invalidEntry(document: YamlDocument, errors: readonly Problem[]): Omission {
   const [first = ""] = errors.map(formatProblem);
   return omissionAt(nameOf(document), `it is not valid: ${first.replace(/\.$/, "")}`, typeOf(document));
 }
@@ -132,7 +131,7 @@ function nameOf(document: YamlDocument): Field {
   return Field.root(document, new Problems()).in("metadata", "name");
 }
 
-function typeOf({ data }: YamlDocument): Unchecked["type"] {
+function typeOf({ data }: YamlDocument): OmissionType {
   const kind = textAt(data, "kind");
   if (kind === "Service") return "service";
   return workloadKindOf(kind) === undefined ? "feature" : "workload";

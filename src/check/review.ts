@@ -10,6 +10,7 @@ import {
   type ReviewedFinding,
 } from "../base/check/review.js";
 import { namePattern } from "../base/name-pattern.js";
+import { uncheckedRecord } from "../base/released/problems.js";
 import { closestOf } from "../base/spelling.js";
 import { formatProblem } from "../kube/read/problems.js";
 import type { Baseline } from "../scenario/check/baseline.js";
@@ -72,7 +73,7 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
     services,
     workloads,
     workers,
-    unchecked,
+    unchecked: unchecked.map(uncheckedRecord),
     trials,
     runs,
     assumptions,

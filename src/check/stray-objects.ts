@@ -1,6 +1,6 @@
 /** Names the objects that may belong to the workloads of another environment than their own. */
 
-import type { Unchecked } from "../base/check/result.js";
+import type { Omission } from "../base/problem.js";
 import { mappingAt } from "../base/units/plain-data.js";
 import { Field } from "../kube/read/field.js";
 import { omissionAt } from "../kube/read/omissions.js";
@@ -13,7 +13,7 @@ import { isCompanionKind } from "./repository/environments.js";
 const REASON = "it is not known which workloads it is deployed with; list the sources in seatrial.yaml";
 
 /** For an environment without workloads, which is not simulated. */
-export function strayObjects(documents: readonly YamlDocument[]): Unchecked[] {
+export function strayObjects(documents: readonly YamlDocument[]): Omission[] {
   return documents
     .filter(({ data }) => isCompanionKind(textAt(data, "kind")))
     .map((document) => omissionAt(Field.root(document, new Problems()).in("metadata", "name"), REASON));
@@ -23,7 +23,7 @@ export function strayObjects(documents: readonly YamlDocument[]): Unchecked[] {
 export function misplacedObjects(
   own: readonly YamlDocument[],
   elsewhere: readonly YamlDocument[],
-): Unchecked[] {
+): Omission[] {
   const [near, far] = [workloadsIn(own), workloadsIn(elsewhere)];
   const isMisplaced = (document: YamlDocument): boolean =>
     !elsewhere.includes(document) &&

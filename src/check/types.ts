@@ -1,4 +1,5 @@
 /** The input of a check, and the interface between the trials and the search for fixes. */
+
 import type {
   CheckResult,
   Finding,
@@ -8,8 +9,8 @@ import type {
   Severity,
   TrialKind,
   TrialOutcome,
-  Unchecked,
 } from "../base/check/result.js";
+import type { Omission } from "../base/problem.js";
 import type { Micros } from "../base/units/time.js";
 import type { TextFile } from "../kube/read/texts.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
@@ -23,7 +24,7 @@ export interface CheckInput {
   readonly documents: readonly YamlDocument[];
   readonly settings: CheckSettings;
   /** The files, objects and fields that were left out when the input was read. */
-  readonly unread?: readonly Unchecked[];
+  readonly unread?: readonly Omission[];
   /** Set if the user's own charts or kustomizations deploy the objects, so that none is an add-on of the provider. */
   readonly isDeployedByUser?: boolean;
 }

@@ -2,8 +2,9 @@
  * Finds the parts of the input that did not become simulated objects. The readers say what they leave out, but this
  * does not rely on that: it compares the documents with the objects, and the folders with the files that were read.
  */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../base/check/result.js";
+import type { Omission } from "../base/problem.js";
 import { groupedBy } from "../base/units/lists.js";
 import { itemsOf } from "../kube/read/api-rules/rule.js";
 import { encryptionOf } from "../kube/read/encrypted-files.js";
@@ -28,23 +29,23 @@ export function unreadObjects({
   documents,
   objects,
   omissions,
-}: Pick<FoundManifests, "documents" | "objects" | "omissions">): Unchecked[] {
+}: Pick<FoundManifests, "documents" | "objects" | "omissions">): Omission[] {
   const kept = new Set(objects.map(subjectOf));
   const noted = groupedBy(omissions, ({ subject }) => subject);
-  const missing = new Map<string, Unchecked>();
+  const missing = new Map<string, Omission>();
   for (const manifest of documents.flatMap((document) => manifestsIn(Field.root(document, new Problems())))) {
     const { subject, kind } = identityOf(manifest);
     const isRelevant = ["Service", "Pod", "CronJob"].includes(kind) || workloadKindOf(kind) !== undefined;
     if (!isRelevant || isCustomGroup(groupOf(manifest.at("apiVersion").value)) || kept.has(subject)) continue;
     const entry = omissionAt(
       manifest.in("metadata", "name"),
-      noted.get(subject)?.[0]?.reason ?? "it could not be read",
+      noted.get(subject)?.[0]?.message ?? "it could not be read",
       kind === "Service" ? "service" : "workload",
     );
     if (kind === "Job" || kind === "CronJob")
-      missing.set(subject, { ...entry, reason: RUNS_TO_COMPLETION, affectsVerdict: false });
+      missing.set(subject, { ...entry, message: RUNS_TO_COMPLETION, affectsVerdict: false });
     else if (transientKindOf(manifest, kind) !== undefined)
-      missing.set(subject, { ...entry, reason: "it is a hook or test of a release", affectsVerdict: false });
+      missing.set(subject, { ...entry, message: "it is a hook or test of a release", affectsVerdict: false });
     else missing.set(subject, entry);
   }
   return [...missing.values(), ...omissions.filter(({ subject }) => !missing.has(subject))];
@@ -72,7 +73,7 @@ export function unreadFiles(
   inputs: readonly string[],
   found: Pick<FoundManifests, "otherFiles" | "ignoredFolders"> & { isRead(file: string): boolean },
   from: FileSource,
-): Unchecked[] {
+): Omission[] {
   const files = new Set([...found.otherFiles, ...inputs.flatMap((input) => filesBelow(input, from))]);
   // Seatrial's own output is in results/. Elsewhere, such a folder may hold an application that has that name.
   const folders = found.ignoredFolders.filter(

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { CheckResult, ImportanceLevel } from "../../src/base/check/result.js";
+import { newOmission } from "../../src/base/problem.js";
 import { annotatedAcceptances } from "../../src/check/annotations.js";
 import { compareWithBaseline } from "../../src/check/baseline.js";
 import { describeCluster } from "../../src/check/cluster.js";
@@ -316,7 +317,7 @@ describe("a worker", () => {
         baselineOf({ findings: [], workloads: ["deployment/default/web"], ...earlier }, { file: "b" }),
       ).states.get("single-replica:deployment/default/app")?.state;
     const unchecked = [
-      { type: "workload", subject: "deployment/default/app", reason: "", affectsVerdict: true } as const,
+      newOmission({ type: "workload", subject: "deployment/default/app", message: "", affectsVerdict: true }),
     ];
     expect([stateWith({ unchecked }), stateWith({}), stateWith({ unchecked, workers: [] })]).toEqual([
       "known",

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Unchecked } from "../../src/base/check/result.js";
+import type { Omission } from "../../src/base/problem.js";
 import { describeCluster } from "../../src/check/cluster.js";
 import { inspectManifests } from "../../src/check/detection/inspect.js";
 import { groupsOf } from "../../src/check/groups.js";
@@ -131,7 +131,7 @@ describe("a PodDisruptionBudget", () => {
 
   it("is not taken for the only workload's while a chart that may have it is missing", async () => {
     const input = inputOf(web(2) + selecting("grafana", { app: "grafana" }));
-    const severityWith = async (unread: Unchecked[]) => {
+    const severityWith = async (unread: Omission[]) => {
       const { findings } = await assess({ ...input, unread });
       return findings.find(({ rule }) => rule === "budget-without-pods")?.severity;
     };

@@ -97,7 +97,7 @@ describe("the pods of another scheduler", () => {
     expect(services).toEqual(isPlaced ? ["service/default/web"] : []);
     expect(findings.length > 0).toBe(isPlaced);
     expect(JSON.stringify([unchecked, assumptions]).toLowerCase()).toContain(name);
-    if (!isPlaced) expect(unchecked.filter(({ reason }) => !reason.includes(name))).toEqual([]);
+    if (!isPlaced) expect(unchecked.filter(({ message }) => !message.includes(name))).toEqual([]);
   });
 
   it("are replaced in a snapshot which shows that it runs", async () => {
@@ -114,7 +114,7 @@ describe("the pods of another scheduler", () => {
     expect(findings.map(({ rule, figures }) => [rule, figures.untilRepair])).toEqual([
       ["single-replica", false],
     ]);
-    expect(unchecked).toMatchObject([{ affectsVerdict: true, reason: expect.stringContaining("stork") }]);
+    expect(unchecked).toMatchObject([{ affectsVerdict: true, message: expect.stringContaining("stork") }]);
   });
 });
 
@@ -163,7 +163,7 @@ describe("an Argo Rollout", () => {
     expect(listUnchecked(cluster, groupsOf(cluster.model), [], [])).toContainEqual(
       expect.objectContaining({
         subject: "rollout/default/shop",
-        reason: expect.stringContaining("no rollout trial"),
+        message: expect.stringContaining("no rollout trial"),
       }),
     );
   });

@@ -52,7 +52,7 @@ describe("a check of Istio's subsets", () => {
     expect(unchecked).toMatchObject([
       {
         subject: "service/default/api",
-        reason: expect.stringContaining("match conditions"),
+        message: expect.stringContaining("match conditions"),
         affectsVerdict: true,
       },
     ]);
@@ -61,7 +61,7 @@ describe("a check of Istio's subsets", () => {
   it("blames no trial for a small subset that never has pods", async () => {
     const { findings, unchecked } = await routed([{ route: [to("v1", 99), to("v2", 1)] }], 0);
     expect(findings).toEqual([]);
-    expect(unchecked.find(({ type }) => type === "service")?.reason).toContain("v2 had 0 replicas");
+    expect(unchecked.find(({ type }) => type === "service")?.message).toContain("v2 had 0 replicas");
   });
 });
 

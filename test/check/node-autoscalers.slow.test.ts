@@ -189,7 +189,7 @@ describe("a check of full nodes", () => {
 describe("a check of NodePools without nodes", () => {
   const gaps = (pool: Mapping): string =>
     describeCluster(inputOf([application("web", 2).deployment, pool]), [])
-      .omissions.map(({ reason }) => reason)
+      .omissions.map(({ message }) => message)
       .join();
 
   it("says if the estimated nodes are more than the NodePools allow", () => {

@@ -64,7 +64,7 @@ describe("a StatefulSet with an unknown image", () => {
     ["--port=70", []],
   ])("with %s keeps the verdict from PASS: %j", async (argument, expected) => {
     const { unchecked } = await assessed(workload("StatefulSet", 3, `args: ["${argument}"]`));
-    const doubts = unchecked.filter(({ reason }) => reason.includes("may need a quorum"));
+    const doubts = unchecked.filter(({ message }) => message.includes("may need a quorum"));
     expect(doubts.map(({ affectsVerdict }) => affectsVerdict)).toEqual(expected);
   });
 });

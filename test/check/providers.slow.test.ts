@@ -202,7 +202,7 @@ describe("the upgrade settings of a pool", () => {
     expect(findingOf(result, "drain-outage")?.why).toContain("AKS drains 2 nodes at once");
     expect(findingOf(result, "drain-too-slow")?.title).toContain("longer than the 5m that AKS allows");
     expect(textOf(result)).toContain("drains 50% of a pool's nodes at a time");
-    const reasons = result.unchecked.map(({ reason }) => reason);
+    const reasons = result.unchecked.map(({ message }) => message);
     expect(reasons).toEqual([expect.stringMatching(/\baps\b.*\bapps\b/)]);
     expect(reasons).toMatchSnapshot();
   });

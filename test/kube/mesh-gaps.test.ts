@@ -53,7 +53,7 @@ describe("a Service keeps all its pods and is not checked", () => {
     const { unchecked } = await assessed(application("a") + definitions.join(""));
     expect(unchecked[0]).toMatchObject({
       subject: "service/default/a",
-      reason: expect.stringContaining("has different definitions"),
+      message: expect.stringContaining("has different definitions"),
     });
   });
 });
@@ -96,6 +96,6 @@ it("a LimitRange that only the default proxy breaks is a warning", () => {
     const range = document("v1", "LimitRange", "l", { limits: [{ type: "Container", max: { cpu } }] });
     return describeCluster(inputOf(`${application("a")}${range}---\n${namespace}\n`), []);
   };
-  expect(limited("1").omissions).toMatchObject([{ reason: expect.stringContaining("with Istio's proxy") }]);
+  expect(limited("1").omissions).toMatchObject([{ message: expect.stringContaining("with Istio's proxy") }]);
   expect(() => limited("100m")).toThrow();
 });

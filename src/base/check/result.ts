@@ -1,8 +1,10 @@
 /**
- * The result of `seatrial check`, as plain data. Every output format and the report are rendered from it.
+ * The result of `seatrial check`, as plain data. Its review (review.ts) is what every output format is rendered from.
  * Times are in seconds, as in the JSON output.
  */
+
 import type { Assumption } from "../assumption.js";
+import type { Omission } from "../problem.js";
 
 /** From the most to the least severe. */
 export const SEVERITIES = ["critical", "warning", "info"] as const;
@@ -286,35 +288,6 @@ export interface Fix extends Location {
   readonly places?: readonly (Location & { readonly value?: string })[];
 }
 
-/**
- * - `source`: a file or folder that was not read, or an object that stands for manifests, such as a HelmRelease.
- * - `feature`: an object or a field whose effect is not simulated, such as a mesh or an unknown custom resource.
- */
-export const UNCHECKED_TYPES = ["service", "workload", "source", "feature"] as const;
-
-export type UncheckedType = (typeof UNCHECKED_TYPES)[number];
-
-/** A part of the input about which the check can say nothing. */
-export interface Unchecked extends Partial<Location> {
-  readonly type: UncheckedType;
-  /** `kind/namespace/name` with the kind in lower case, or the path of a file or folder. */
-  readonly subject: string;
-  /** The kind as written in the manifest, such as `HelmRelease`. A file or folder has none. */
-  readonly kind?: string;
-  /** The same as `subject`. Only Services have it. */
-  readonly service?: string;
-  /** The workloads that a Service selects. */
-  readonly backends?: readonly string[];
-  /** A clause, such as "its selector matches no workload". */
-  readonly reason: string;
-  /** The mechanism that is not simulated, such as "KEDA's triggers", if the verdict names it. */
-  readonly topic?: string;
-  /** Set for a chart's values that are named after production, if nothing else that was rendered from the chart is. */
-  readonly isOfProduction?: true;
-  /** False if a check of it could not change the verdict, as for an ExternalName Service. Any other makes PASS a WARN. */
-  readonly affectsVerdict: boolean;
-}
-
 export interface CheckResult {
   readonly name: string;
   /** The present state, and then the others, each ranked by harm to users. */
@@ -326,7 +299,7 @@ export interface CheckResult {
   /** Those of them that get no requests, and were checked for the time in which they have no pod. */
   readonly workers?: readonly string[];
   /** Every other Service and workload, the sources that were not read, and what is not simulated. */
-  readonly unchecked: readonly Unchecked[];
+  readonly unchecked: readonly Omission[];
   /** How many zones, nodes or workloads the trials of each kind cover, including the equivalent ones that were skipped. */
   readonly trials: Readonly<Record<TrialKind, number>>;
   /** The number of simulations. */

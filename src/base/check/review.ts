@@ -1,12 +1,6 @@
 /** The result of a check after the accepted findings, the baseline and `--fail-on` have been applied to it. */
-import {
-  type CheckResult,
-  type Finding,
-  type Location,
-  SEVERITIES,
-  type Severity,
-  type Unchecked,
-} from "./result.js";
+import type { UncheckedRecord } from "../released/problems.js";
+import { type CheckResult, type Finding, type Location, SEVERITIES, type Severity } from "./result.js";
 
 export const FAIL_ON = [...SEVERITIES, "never"] as const;
 
@@ -86,7 +80,7 @@ export interface CheckedEnvironment extends Pick<CheckResult, "name" | "services
   /** It is undefined if the user has chosen what is production. If nothing looks like production, everything is. */
   readonly exclusion?: Exclusion;
   readonly sources: readonly RenderedSource[];
-  readonly unchecked: readonly Pick<Unchecked, "subject" | "kind">[];
+  readonly unchecked: readonly Pick<UncheckedRecord, "subject" | "kind">[];
   /** They include the accepted ones. */
   readonly findings: readonly (FormerFinding &
     Pick<Finding, "workloads" | "affected" | "trial" | "figures" | "otherTrials" | "likelihood"> &
@@ -94,7 +88,7 @@ export interface CheckedEnvironment extends Pick<CheckResult, "name" | "services
 }
 
 /** Except for the findings and `environments`, it describes production. */
-export interface CheckReview extends Omit<CheckResult, "findings"> {
+export interface CheckReview extends Omit<CheckResult, "findings" | "unchecked"> {
   /** False if a finding fails the check, or if no Service could be checked. Always true if `failOn` is `never`. */
   readonly passed: boolean;
   readonly failOn: FailOn;
@@ -104,6 +98,8 @@ export interface CheckReview extends Omit<CheckResult, "findings"> {
   /** The findings about the provider's add-ons, which never fail the check. It is undefined if there are none. */
   readonly addOns?: readonly Finding[];
   readonly baseline?: BaselineChanges;
+  /** The omissions of the result in their released form. `omissionsIn` reads them. */
+  readonly unchecked: readonly UncheckedRecord[];
   /** It is undefined if the manifests were read as they are. */
   readonly environments?: readonly CheckedEnvironment[];
   /** The warnings about the input, such as files that were left out. */

@@ -3,7 +3,7 @@
  * a form where it enters data that is stored, printed as JSON or returned by the library. Code that reads such data turns
  * the records back into problems.
  */
-import { type Problem, withoutFolder } from "../problem.js";
+import { newOmission, type Omission, omissionPlace, type Problem, withoutFolder } from "../problem.js";
 
 /** An entry of `unmodelled` in a compiled scenario, a shard, a study's manifest.json or the `answer` of `--json`. */
 export interface UnmodelledRecord {
@@ -39,4 +39,45 @@ export function unmodelledIn(stored: { readonly unmodelled?: readonly Unmodelled
     isUnmodelled: true,
     severity: "warning",
   }));
+}
+
+/** An entry of `unchecked` in findings.json and in the library's `CheckReview`. {@link Omission} explains the fields. */
+export interface UncheckedRecord
+  extends Pick<
+    Omission,
+    "type" | "subject" | "kind" | "topic" | "affectsVerdict" | "backends" | "isOfProduction"
+  > {
+  /** The omission's message. */
+  readonly reason: string;
+  readonly file?: string;
+  readonly line?: number;
+  /** The same as `subject`. Only the Services of an environment that was simulated have it. */
+  readonly service?: string;
+}
+
+export function uncheckedRecord(omission: Omission): UncheckedRecord {
+  const { type, subject, kind, message, topic, affectsVerdict, backends, isOfProduction } = omission;
+  return {
+    type,
+    subject,
+    ...(kind !== undefined && { kind }),
+    reason: message,
+    ...(topic !== undefined && { topic }),
+    affectsVerdict,
+    ...omissionPlace(omission),
+    ...(backends && { backends }),
+    ...(type === "service" && !omission.isOfSkippedEnvironment && { service: subject }),
+    ...(isOfProduction && { isOfProduction }),
+  };
+}
+
+/** The inverse of {@link uncheckedRecord}, for all entries of a review. */
+export function omissionsIn(stored: { readonly unchecked: readonly UncheckedRecord[] }): Omission[] {
+  return stored.unchecked.map(({ reason, service, ...facts }) =>
+    newOmission({
+      ...facts,
+      message: reason,
+      ...(facts.type === "service" && service === undefined && { isOfSkippedEnvironment: true }),
+    }),
+  );
 }

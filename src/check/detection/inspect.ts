@@ -1,5 +1,5 @@
 /** Finds the weaknesses that the manifests show by themselves, and that no trial would. */
-import type { Unchecked } from "../../base/check/result.js";
+import type { Omission } from "../../base/problem.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { PodIndex } from "../../kube/rules/pod-index.js";
 import { serviceClients } from "../../kube/rules/service-clients.js";
@@ -16,7 +16,7 @@ export function inspectManifests(
   { facts: { objects, given, isSnapshot }, fields }: CheckedCluster,
   { backends }: Grouping,
   simulated: readonly Symptom[],
-  unread: readonly Unchecked[] = [],
+  unread: readonly Omission[] = [],
 ): Defect[] {
   const index = new PodIndex(objects);
   const clients = serviceClients(objects);

@@ -1,6 +1,6 @@
 /** Writes the guesses of `seatrial check --init` as a seatrial.yaml, with the reason for each in a comment. */
 
-import type { Unchecked } from "../../base/check/result.js";
+import type { Omission } from "../../base/problem.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { GuessedImportance } from "./importance.js";
 import type { GuessedEnvironment } from "./production.js";
@@ -11,7 +11,7 @@ export interface Guesses {
   /** It is empty if the manifests are read as they are. */
   readonly sources: readonly GuessedSource[];
   /** What looks as if it were deployed, although no source uses it. */
-  readonly unused: readonly Unchecked[];
+  readonly unused: readonly Omission[];
   readonly environments: readonly GuessedEnvironment[];
   readonly importance: readonly GuessedImportance[];
   /** The Services that production does not have. */
@@ -44,7 +44,7 @@ sources:`;
 
 export function settingsText(guesses: Guesses): string {
   const { name, sources, unused } = guesses;
-  const questions = unused.map(({ subject, reason }) => comment(`NOT LISTED: ${subject}: ${reason}.`));
+  const questions = unused.map(({ subject, message }) => comment(`NOT LISTED: ${subject}: ${message}.`));
   const sections = [
     GATE,
     sources.length === 0 ? PLAIN : productionText(guesses),

@@ -1,5 +1,5 @@
 /** Renders a source, and then every source that its deployers name. */
-import type { Unchecked } from "../../base/check/result.js";
+import type { Omission } from "../../base/problem.js";
 import { isDeepEqual, mappingAt } from "../../base/units/plain-data.js";
 import { Field } from "../../kube/read/field.js";
 import { omissionAt } from "../../kube/read/omissions.js";
@@ -103,7 +103,7 @@ const TOO_LARGE: Obstacle = {
 };
 
 /** Describes a deployer as something that was not checked. */
-export function uncheckedDeployer(document: YamlDocument, reason: string): Unchecked {
+export function uncheckedDeployer(document: YamlDocument, reason: string): Omission {
   return omissionAt(Field.root(document, new Problems()).at("kind"), reason, "source");
 }
 
@@ -155,7 +155,7 @@ async function childOf(
   const name = `${namespaceOf(document.data)}/${textAt(document.data, "metadata", "name")}`;
   const rendered = await render(source);
   const { file } = document;
-  const remark = (about: YamlDocument, reason: string): Unchecked => ({
+  const remark = (about: YamlDocument, reason: string): Omission => ({
     ...uncheckedDeployer(about, reason),
     affectsVerdict: false,
   });

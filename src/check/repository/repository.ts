@@ -1,6 +1,7 @@
 /** Renders what a repository deploys, and accounts for the rest. */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../../base/check/result.js";
+import type { Omission } from "../../base/problem.js";
 import { repositoriesIn } from "./deployers/registry.js";
 import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { discover, filesOfRelease } from "./discovery/discover.js";
@@ -47,7 +48,7 @@ export interface RenderedRepository extends Repository {
   /** The folders in which no sources were searched for. */
   readonly testData: readonly string[];
   /** The files that look as if they were deployed, although no source uses them. */
-  readonly unused: readonly Unchecked[];
+  readonly unused: readonly Omission[];
   readonly missedProduction: readonly MissedProduction[];
 }
 
@@ -94,7 +95,7 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   const missed = (accountsForAll ? missedProduction(kept, releases, root, from) : []).map((one) =>
     options.isProductionChosen ? { ...one, releases: [] } : one,
   );
-  const marked = (one: Unchecked): Unchecked =>
+  const marked = (one: Omission): Omission =>
     missed.some((own) => own.values === one.subject && own.releases.length > 0)
       ? { ...one, isOfProduction: true }
       : one;

@@ -3,8 +3,10 @@
  * objects, the deployers, which name further sources. Paths are "/"-separated and normalised, and they are absolute or
  * relative to the current folder like the paths that the user gave.
  */
-import type { Location, Unchecked } from "../../base/check/result.js";
+
+import type { Location } from "../../base/check/result.js";
 import type { Exclusion } from "../../base/check/review.js";
+import type { Omission } from "../../base/problem.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 
@@ -104,7 +106,7 @@ export interface Rendered {
   /** The values of a chart whose absence may be the cause, such as `database.host`. */
   readonly missingValues?: readonly string[];
   /** The parts that are missing from `documents`, such as a dependency that was not downloaded. */
-  readonly gaps: readonly Unchecked[];
+  readonly gaps: readonly Omission[];
   /** The keys that a chart has written twice. Helm uses the last value, but kustomize rejects such output. */
   readonly duplicateKeys?: readonly DuplicateKey[];
 }

@@ -1,5 +1,7 @@
 /** What the reasons for not checking something are derived from. */
-import type { Unchecked, UncheckedType } from "../../base/check/result.js";
+
+import type { Omission, OmissionType } from "../../base/problem.js";
+import { newOmission } from "../../base/problem.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { keepsRunning } from "../../kube/rules/pod-index.js";
@@ -10,10 +12,11 @@ import type { CheckedCluster } from "../cluster.js";
 import type { Grouping } from "../groups.js";
 import type { Coverage } from "../trials/types.js";
 
-export type UncheckedReason = Pick<Unchecked, "reason" | "affectsVerdict">;
+/** Why a subject is not checked, and whether that matters. */
+export type UncheckedReason = Pick<Omission, "message" | "affectsVerdict">;
 
-export const gap = (reason: string): UncheckedReason => ({ reason, affectsVerdict: true });
-export const harmless = (reason: string): UncheckedReason => ({ reason, affectsVerdict: false });
+export const gap = (message: string): UncheckedReason => ({ message, affectsVerdict: true });
+export const harmless = (message: string): UncheckedReason => ({ message, affectsVerdict: false });
 export const unscheduled = (scheduler: string): UncheckedReason =>
   gap(
     `its pods stay Pending, because controlPlane.scheduler.configuration in seatrial.yaml has no profile for their scheduler ${scheduler}`,
@@ -75,14 +78,14 @@ export function entryMaker(cluster: CheckedCluster): EntryOf {
   return (type, object, reason) => {
     const subject = subjectOf(object);
     const field = fields.get(subject)?.in("metadata", "name");
-    return {
+    return newOmission({
       type,
       subject,
       kind: object.kind,
       ...reason,
       ...(field && { file: field.file, line: field.line() }),
-    };
+    });
   };
 }
 
-export type EntryOf = (type: UncheckedType, object: KubernetesObject, reason: UncheckedReason) => Unchecked;
+export type EntryOf = (type: OmissionType, object: KubernetesObject, reason: UncheckedReason) => Omission;

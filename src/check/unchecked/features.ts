@@ -1,6 +1,8 @@
 /** Lists the objects that take part in the trials, but whose behaviour is only partly simulated. */
-import type { Unchecked } from "../../base/check/result.js";
+
 import { qualifiedName } from "../../base/metrics/subject.js";
+import type { Omission } from "../../base/problem.js";
+import { newOmission } from "../../base/problem.js";
 import { ROLES } from "../../cluster/applications/rules/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { ANNOTATION_SCALE_DOWN_DELAY } from "../../kube/api/well-known.js";
@@ -13,10 +15,7 @@ import { suspectedQuorums } from "../../scenario/applications/unrecognised.js";
 import type { CheckedCluster } from "../cluster.js";
 import { type Context, type EntryOf, gap, harmless, unscheduled, usersOfSchedulers } from "./context.js";
 
-export function unknownWebhooks(
-  { model: { objects }, facts }: CheckedCluster,
-  entryOf: EntryOf,
-): Unchecked[] {
+export function unknownWebhooks({ model: { objects }, facts }: CheckedCluster, entryOf: EntryOf): Omission[] {
   return podWebhooks(objects)
     .filter((one) => one.webhook.failurePolicy === "Fail" && isServiceUnknown(one, objects, facts.isSnapshot))
     .map(({ configuration }) =>
@@ -28,7 +27,7 @@ export function unknownWebhooks(
     );
 }
 
-export function partlySimulated(context: Context, entryOf: EntryOf): Unchecked[] {
+export function partlySimulated(context: Context, entryOf: EntryOf): Omission[] {
   const { cluster } = context;
   const { workloads, all } = cluster.facts.applications;
   return [
@@ -68,7 +67,7 @@ export function partlySimulated(context: Context, entryOf: EntryOf): Unchecked[]
 }
 
 /** Lists the settings with which requests fail after a single failure, although the trials do not show it. */
-function riskySettings({ model }: CheckedCluster, entryOf: EntryOf): Unchecked[] {
+function riskySettings({ model }: CheckedCluster, entryOf: EntryOf): Omission[] {
   const events = ["podLoss", "nodeLoss", ...(model.topology.centres.length > 1 ? ["zoneLoss"] : [])];
   return (model.storeRisks ?? []).flatMap(({ of, setting, effect, harms, after, tolerates = 0 }) => {
     if (harms === "data" || tolerates >= lostAtOnce(of, model) || !events.includes(after)) return [];
@@ -88,7 +87,7 @@ function lostAtOnce(
 }
 
 /** Kafka's own default for min.insync.replicas applies, so its absence alone is no gap. */
-function assumedPartitions({ model }: CheckedCluster, entryOf: EntryOf): Unchecked[] {
+function assumedPartitions({ model }: CheckedCluster, entryOf: EntryOf): Omission[] {
   return (model.applications ?? []).flatMap(({ name, partitions }) => {
     const missing = partitions?.assumed.find((one) => one !== "min.insync.replicas");
     if (missing === undefined) return [];
@@ -112,27 +111,27 @@ function blueGreenTargets({ cluster: { model }, servicesOf }: Context): Kubernet
 }
 
 /** In a snapshot, an Argo Rollout is simulated as the ReplicaSets that it owns. */
-function runningRollouts(objects: readonly KubernetesObject[]): Unchecked[] {
-  return objects.flatMap(({ kind: ownKind, metadata }): Unchecked[] => {
+function runningRollouts(objects: readonly KubernetesObject[]): Omission[] {
+  return objects.flatMap(({ kind: ownKind, metadata }): Omission[] => {
     const { kind, name = "" } = controllerOf(metadata) ?? {};
     if (ownKind !== "ReplicaSet" || kind !== "Rollout") return [];
     const subject = subjectOf({ kind, metadata: { namespace: metadata.namespace, name } });
     return [
-      {
+      newOmission({
         type: "feature",
         subject,
         kind,
         ...gap("it gets no rollout trial in a snapshot; check its manifest for that"),
-      },
+      }),
     ];
   });
 }
 
 /** Finds the pods of a snapshot that an operator creates itself, unless their application is recognised. */
-function unknownControllers({ facts, model }: CheckedCluster): Unchecked[] {
+function unknownControllers({ facts, model }: CheckedCluster): Omission[] {
   const members = new Set(model.applications?.flatMap((one) => one.members.map(({ workload }) => workload)));
   const ownerOf = ownerFinder(facts.given);
-  return facts.given.flatMap((pod): Unchecked[] => {
+  return facts.given.flatMap((pod): Omission[] => {
     const { kind = "Node", name = "" } = controllerOf(pod.metadata) ?? {};
     if (pod.kind !== "Pod" || kind === "Node" || workloadKindOf(kind) !== undefined) return [];
     if (members.has(ownerOf(pod)) || !keepsRunning({ object: pod, owner: pod })) return [];
@@ -140,6 +139,6 @@ function unknownControllers({ facts, model }: CheckedCluster): Unchecked[] {
     const reason = gap(
       "its operator is not simulated, so a lost pod is assumed to be replaced by an identical one",
     );
-    return [{ type: "feature", subject, kind, ...reason }];
+    return [newOmission({ type: "feature", subject, kind, ...reason })];
   });
 }

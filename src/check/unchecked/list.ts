@@ -3,7 +3,7 @@
  * that the trials covered. `reasons.ts` only explains them, so a case that it does not know is still listed.
  */
 
-import type { Unchecked } from "../../base/check/result.js";
+import type { Omission } from "../../base/problem.js";
 import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { ownerFinder } from "../../remedies/manifests/owners.js";
@@ -19,12 +19,12 @@ export function listUnchecked(
   cluster: CheckedCluster,
   grouping: Grouping,
   covered: readonly Coverage[],
-  unread: readonly Unchecked[],
-): Unchecked[] {
+  unread: readonly Omission[],
+): Omission[] {
   const { objects } = cluster.model;
   const context = contextOf(cluster, grouping, covered);
   const entryOf = entryMaker(cluster);
-  const others = topLevelObjects(objects).flatMap((object): Unchecked[] => {
+  const others = topLevelObjects(objects).flatMap((object): Omission[] => {
     if (context.checked.has(subjectOf(object))) return [];
     if (object.kind === "Service") {
       const entry = entryOf("service", object, serviceReason(object, context));
@@ -41,19 +41,18 @@ export function listUnchecked(
     ...ofTopLevelObjects([...unread, ...cluster.omissions], cluster),
     ...partlySimulated(context, entryOf),
   ];
-  const distinct = new Map(all.map((entry) => [`${entry.subject} ${entry.reason}`, entry]));
+  const distinct = new Map(all.map((entry) => [`${entry.subject} ${entry.message}`, entry]));
   const { addOns } = cluster;
   // The findings of an add-on could not change the verdict either.
-  const isAddOn = ({ subject, backends = [] }: Unchecked): boolean =>
+  const isAddOn = ({ subject, backends = [] }: Omission): boolean =>
     addOns.has(subject) || (backends.length > 0 && backends.every((one) => addOns.has(one)));
   return [...distinct.values()]
     .map((entry) => (isAddOn(entry) ? { ...entry, affectsVerdict: false } : entry))
-    .map((entry) => (entry.type === "service" ? { ...entry, service: entry.subject } : entry))
     .sort((a, b) => Number(b.affectsVerdict) - Number(a.affectsVerdict));
 }
 
 /** A note about a pod counts for its workload. The fields of a Job cannot matter, because it gets no trials. */
-function ofTopLevelObjects(omissions: readonly Unchecked[], { facts }: CheckedCluster): Unchecked[] {
+function ofTopLevelObjects(omissions: readonly Omission[], { facts }: CheckedCluster): Omission[] {
   if (omissions.length === 0) return [];
   const ownerOf = ownerFinder(facts.given);
   const given = new Map(facts.given.map((object) => [subjectOf(object), object]));

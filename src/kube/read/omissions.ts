@@ -1,5 +1,6 @@
 /** Names the objects and files that a reader leaves out, so that a check can list them as not checked. */
-import type { Unchecked, UncheckedType } from "../../base/check/result.js";
+import type { Omission, OmissionType, Problem } from "../../base/problem.js";
+import { newOmission } from "../../base/problem.js";
 import { VOLCANO_SCHEDULER } from "../api/gangs.js";
 import type { Field } from "./field.js";
 import { isEncryptedValue } from "./sops.js";
@@ -8,23 +9,23 @@ import { isEncryptedValue } from "./sops.js";
 export const CLUSTER_SCOPED =
   /^(?:Namespace|Node|NodePool|NodeClaim|DeviceClass|IngressClass|GatewayClass|ResourceSlice|Cluster.+|.+WebhookConfiguration)$/;
 
-/** Describes the object that `field` belongs to, at the position of `field`. */
-export function omissionAt(field: Field, reason: string, type: UncheckedType = "feature"): Unchecked {
+/** Describes the object that `field` belongs to, at the position of `field`. `message` is a clause about that object. */
+export function omissionAt(field: Field, message: string, type: OmissionType = "feature"): Omission {
   const manifest = field.manifest();
   // Without its kind and name, an object can only be found by its file.
   if ([manifest.at("kind"), manifest.in("metadata", "name")].some(({ value }) => isEncryptedValue(value)))
-    return { ...omittedPath(field.file, reason), line: field.line() };
+    return { ...omittedPath(field.file, message), line: field.line() };
   const identity = identityOf(manifest);
   const topic = topicOf(field);
-  return {
+  return newOmission({
     type,
     ...identity,
-    reason,
+    message,
     ...(topic && { topic }),
     affectsVerdict: true,
     file: field.file,
     line: field.line(),
-  };
+  });
 }
 
 const VOLCANO_QUEUES = "Volcano's queues";
@@ -50,8 +51,15 @@ export function passesStrict(field: Field): boolean {
   return field.value === VOLCANO_SCHEDULER || topicOf(field) === CONTROL_PLANE_LOAD;
 }
 
-export function omittedPath(path: string, reason: string): Unchecked {
-  return { type: "source", subject: path, reason, affectsVerdict: true, file: path };
+/** Describes a file or folder that is not read. */
+export function omittedPath(path: string, message: string): Omission {
+  return newOmission({ type: "source", subject: path, message, affectsVerdict: true, file: path });
+}
+
+/** The warning about a file that is not read, for the commands that print no list of omissions. */
+export function skippedFileWarning(omission: Omission): Problem {
+  const { file, message } = omission;
+  return { file, path: "", message: `skipped: ${message}`, severity: "warning", omissions: [omission] };
 }
 
 /** Works on any manifest, also on an invalid one. */

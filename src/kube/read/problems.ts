@@ -4,8 +4,7 @@
  */
 
 import type { Assumption } from "../../base/assumption.js";
-import type { Unchecked } from "../../base/check/result.js";
-import type { Problem } from "../../base/problem.js";
+import type { Omission, Problem } from "../../base/problem.js";
 import { type UnmodelledRecord, unmodelledRecords } from "../../base/released/problems.js";
 import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
 
@@ -79,7 +78,7 @@ export class Problems {
   }
 
   /** Returns what the warnings say is left out. It is complete only after a read with `listsOmissions`. */
-  omissions(): Unchecked[] {
+  omissions(): Omission[] {
     return this.list().flatMap(({ omissions = [] }) => omissions);
   }
 

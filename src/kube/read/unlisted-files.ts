@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { listText } from "../../base/words.js";
 import { expandPaths, type FileSource, kustomizationsAt } from "./files.js";
-import { omittedPath } from "./omissions.js";
+import { omittedPath, skippedFileWarning } from "./omissions.js";
 import type { Problems } from "./problems.js";
 import { howToRender, readKustomization } from "./unrendered-sources.js";
 
@@ -18,10 +18,8 @@ export function deployedFiles(paths: readonly string[], from: FileSource, proble
   const files = expandPaths(paths, from, problems);
   const { unlisted, unread } = listingOf(paths, files, from);
   const reason = `${UNLISTED}; pass it as a path to read it too`;
-  for (const file of unlisted) {
-    const omissions = [{ ...omittedPath(file, reason), affectsVerdict: false }];
-    problems.add({ file, path: "", message: `skipped: ${reason}`, severity: "warning", omissions });
-  }
+  for (const file of unlisted)
+    problems.add(skippedFileWarning({ ...omittedPath(file, reason), affectsVerdict: false }));
   for (const [file, entries] of unread) {
     const message = `a kustomization is read without ${listText(entries)}: ${howToRender(file)}`;
     problems.add({ file, path: "", message, severity: "warning" });

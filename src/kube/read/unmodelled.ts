@@ -4,8 +4,7 @@
  * other kind gets its own warning.
  */
 
-import type { Unchecked, UncheckedType } from "../../base/check/result.js";
-import type { Problem } from "../../base/problem.js";
+import type { Omission, OmissionType, Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import type { Field } from "./field.js";
 import { isHarmless } from "./harmless-kinds.js";
@@ -167,7 +166,7 @@ function targetTypeEffect(parameters: Field): string | undefined {
 }
 
 interface Effect {
-  readonly type: UncheckedType;
+  readonly type: OmissionType;
   /** What happens instead. */
   readonly text: string;
 }
@@ -223,7 +222,7 @@ export class IgnoredObjects {
   /** By their message. */
   readonly #effects = new Map<
     string,
-    { readonly first: Field; readonly omissions: Unchecked[]; count: number }
+    { readonly first: Field; readonly omissions: Omission[]; count: number }
   >();
   /** The first field of each message. */
   readonly #mentions = new Map<string, Field>();
@@ -252,7 +251,7 @@ export class IgnoredObjects {
    * Records a warning. It is reported at its first occurrence, with the number of occurrences. `type` and `reason`
    * describe the object in a check's list of what was not checked.
    */
-  note(field: Field, message: string, type: UncheckedType = "feature", reason = message): void {
+  note(field: Field, message: string, type: OmissionType = "feature", reason = message): void {
     const seen = this.#effects.get(message) ?? { first: field, omissions: [], count: 0 };
     this.#effects.set(message, seen);
     seen.count += 1;

@@ -3,8 +3,10 @@
  * by its suite, `classname` and `name`, so these hold no figures, and it shows only the text of an element, so
  * the text repeats the `message`.
  */
+
 import type { Finding, Location } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
+import { omissionPlace } from "../../base/problem.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { lacksIntent, NO_INTENT } from "./gate.js";
 import { OUTSIDE_TITLE, placedTitle } from "./production.js";
@@ -91,10 +93,15 @@ function testCases(review: CheckReview, pathOf: (file: string) => string): TestC
     ...[...groupedBy([...gaps, ...harmless], (one) => `${one.type} ${one.subject}`).values()].flatMap(
       ([first, ...others]): TestCase[] => {
         if (first === undefined) return [];
-        const message = `Not checked: ${[first, ...others].map(({ reason }) => reason).join("; ")}`;
+        const message = `Not checked: ${[first, ...others].map((omission) => omission.message).join("; ")}`;
         const name = first.type === "feature" ? "fully simulated" : "no findings";
         return [
-          { classname: first.subject, name, ...fileOf(first), outcome: { element: "skipped", message } },
+          {
+            classname: first.subject,
+            name,
+            ...fileOf(omissionPlace(first)),
+            outcome: { element: "skipped", message },
+          },
         ];
       },
     ),

@@ -1,7 +1,9 @@
 /** Words which environments a verdict is about. */
+
 import { PRODUCTION } from "../../base/check/production-name.js";
-import type { Finding, Unchecked } from "../../base/check/result.js";
+import type { Finding } from "../../base/check/result.js";
 import type { CheckedEnvironment, CheckReview, Exclusion } from "../../base/check/review.js";
+import type { Omission } from "../../base/problem.js";
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { gapsText } from "./unchecked.js";
@@ -31,7 +33,7 @@ export function placeText({ environments = [] }: CheckReview): string {
 }
 
 /** The first sentence of the verdict on a repository, with a space after it. It is empty if no source is missing. */
-export function missingText(review: CheckReview, gaps: readonly Unchecked[]): string {
+export function missingText(review: CheckReview, gaps: readonly Omission[]): string {
   const { environments } = review;
   if (environments === undefined || !gaps.some(({ type }) => type === "source")) return "";
   const unchecked = environments.flatMap((one) => (one.isProduction && !isChecked(one) ? one.name : []));

@@ -1,7 +1,8 @@
 /** A check as SARIF 2.1.0, with the properties that GitHub code scanning requires. */
 
-import type { Finding, Location, Severity, Unchecked } from "../../base/check/result.js";
+import type { Finding, Location, Severity } from "../../base/check/result.js";
 import type { AcceptedFinding, CheckReview, LostSubject, ReviewedFinding } from "../../base/check/review.js";
+import type { Omission } from "../../base/problem.js";
 import { RULE_NAMES, RULES, type RuleName } from "../../check/rules/list.js";
 import { lacksIntent } from "./gate.js";
 import { codeBlock } from "./markdown.js";
@@ -153,11 +154,12 @@ function lostResult(lost: LostSubject, location: Location, pathOf: PathOf): obje
   };
 }
 
-function uncheckedNotice({ subject, reason, affectsVerdict, file, line }: Unchecked, pathOf: PathOf): object {
+function uncheckedNotice(omission: Omission, pathOf: PathOf): object {
+  const { subject, affectsVerdict, file, line } = omission;
   return {
     level: affectsVerdict ? "warning" : "note",
-    message: message(`${subject} was not checked: ${reason}.`),
-    ...(file !== undefined && line !== undefined && { locations: [locationOf({ file, line }, pathOf)] }),
+    message: message(`${subject} was not checked: ${omission.message}.`),
+    ...(line !== undefined && { locations: [locationOf({ file, line }, pathOf)] }),
   };
 }
 

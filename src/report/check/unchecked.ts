@@ -1,8 +1,9 @@
 /** Words what a check has not covered, and what has lost its coverage since the baseline. */
 
-import { UNCHECKED_TYPES, type Unchecked } from "../../base/check/result.js";
 import type { CheckReview, LostSubject } from "../../base/check/review.js";
+import type { Omission, OmissionType } from "../../base/problem.js";
 import { topicsText } from "../../base/problem.js";
+import { omissionsIn } from "../../base/released/problems.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText, subjectText } from "../../base/words.js";
@@ -17,15 +18,17 @@ const NAMES_MIN = 2;
 export interface UncheckedParts {
   readonly lost: readonly LostSubject[];
   /** The entries that make PASS a WARN. */
-  readonly gaps: readonly Unchecked[];
-  readonly harmless: readonly Unchecked[];
+  readonly gaps: readonly Omission[];
+  readonly harmless: readonly Omission[];
 }
 
-/** A subject that is lost is not listed a second time. */
-export function uncheckedParts({ unchecked, baseline }: CheckReview): UncheckedParts {
-  const lost = baseline?.lost ?? [];
-  const subjects = new Set(lost.map(({ subject }) => subject));
-  const others = unchecked.filter(({ subject, type }) => type === "feature" || !subjects.has(subject));
+/** Divides the omissions of a review into its three lists. A subject that is lost is not listed a second time. */
+export function uncheckedParts(review: CheckReview): UncheckedParts {
+  const lost = review.baseline?.lost ?? [];
+  const lostSubjects = new Set(lost.map(({ subject }) => subject));
+  const others = omissionsIn(review).filter(
+    ({ subject, type }) => type === "feature" || !lostSubjects.has(subject),
+  );
   return {
     lost,
     gaps: others.filter(({ affectsVerdict }) => affectsVerdict),
@@ -34,48 +37,52 @@ export function uncheckedParts({ unchecked, baseline }: CheckReview): UncheckedP
 }
 
 /** For example `1 Service and 3 HelmReleases could not be checked`. It is empty if there are no gaps. */
-export function gapsText(gaps: readonly Unchecked[]): string {
-  const [services, workloads, sources, features] = UNCHECKED_TYPES.map((type) =>
-    distinct(gaps.filter((entry) => entry.type === type)),
-  );
+export function gapsText(gaps: readonly Omission[]): string {
+  const ofType = (type: OmissionType): Omission[] => onePerSubject(gaps.filter((gap) => gap.type === type));
   const skipped = [
-    ...countOf(services, "Service"),
-    ...countOf(workloads, "workload"),
-    ...sourceCount(sources),
+    ...countOf(ofType("service"), "Service"),
+    ...countOf(ofType("workload"), "workload"),
+    ...sourceCount(ofType("source")),
   ];
+  const features = ofType("feature");
+  const verb = features.length === 1 ? "is" : "are";
   return [
     ...(skipped.length === 0 ? [] : [`${listText(skipped)} could not be checked`]),
-    ...countOf(features, "object").map(
-      (count) => `${count} ${features?.length === 1 ? "is" : "are"} not fully simulated${topicsText(gaps)}`,
-    ),
+    ...countOf(features, "object").map((count) => `${count} ${verb} not fully simulated${topicsText(gaps)}`),
   ].join(", and ");
 }
 
-function countOf(entries: readonly Unchecked[] = [], noun: string): string[] {
-  return entries.length === 0 ? [] : [counted(entries.length, noun)];
+function countOf(omissions: readonly Omission[], noun: string): string[] {
+  return omissions.length === 0 ? [] : [counted(omissions.length, noun)];
 }
 
-function sourceCount(sources: readonly Unchecked[] = []): string[] {
-  const [kind, ...others] = new Set(sources.map((one) => one.kind));
-  return countOf(sources, others.length === 0 && kind !== undefined ? kind : "manifest source");
+/** Sources are called by their kind if they all have the same one. */
+function sourceCount(sources: readonly Omission[]): string[] {
+  const [kind, ...otherKinds] = new Set(sources.map((source) => source.kind));
+  return countOf(sources, otherKinds.length === 0 && kind !== undefined ? kind : "manifest source");
 }
 
-function distinct(entries: readonly Unchecked[]): Unchecked[] {
-  return [...new Map(entries.map((entry) => [entry.subject, entry])).values()];
+function onePerSubject(omissions: readonly Omission[]): Omission[] {
+  return [...new Map(omissions.map((omission) => [omission.subject, omission])).values()];
 }
 
-/** Groups the entries by their reason, as `Service shop/a and shop/b: REASON.` `max` limits the names for a reason. */
-export function uncheckedTexts(entries: readonly Unchecked[], max: number): string[] {
-  return [...groupedBy(entries, ({ reason }) => reason)].map(([reason, alike]) => {
-    const kinds = [...groupedBy(alike, ({ kind }) => kind)];
-    const namesMax = alike.length <= max ? max : Math.max(NAMES_MIN, Math.floor(max / kinds.length));
-    const shown = kinds.slice(0, max).map(([kind, own]) => {
-      const names = own.map(({ subject }) => (kind === undefined ? subject : objectName(subject)));
-      return `${kind ?? ""} ${listText(names, namesMax)}`.trim();
-    });
-    const rest = kinds.length > max ? [`and ${counted(kinds.length - max, "more kind")}`] : [];
-    return `${[...shown, ...rest].join("; ")}: ${reason}.`;
+/** Groups the omissions by their message, as `Service shop/a and shop/b: MESSAGE.` `max` limits the names in a group. */
+export function uncheckedTexts(omissions: readonly Omission[], max: number): string[] {
+  return [...groupedBy(omissions, ({ message }) => message)].map(
+    ([message, group]) => `${subjectsText(group, max)}: ${message}.`,
+  );
+}
+
+/** Lists the subjects by kind. If there are more than `max`, the kinds share that number of names equally. */
+function subjectsText(omissions: readonly Omission[], max: number): string {
+  const kinds = [...groupedBy(omissions, ({ kind }) => kind)];
+  const namesMax = omissions.length <= max ? max : Math.max(NAMES_MIN, Math.floor(max / kinds.length));
+  const shown = kinds.slice(0, max).map(([kind, ofKind]) => {
+    const names = ofKind.map(({ subject }) => (kind === undefined ? subject : objectName(subject)));
+    return `${kind ?? ""} ${listText(names, namesMax)}`.trim();
   });
+  const rest = kinds.length > max ? [`and ${counted(kinds.length - max, "more kind")}`] : [];
+  return [...shown, ...rest].join("; ");
 }
 
 /** A cluster-scoped object has no namespace, and one with `generateName` has no name. */

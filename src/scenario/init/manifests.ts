@@ -1,15 +1,14 @@
 /** Finds the usable Kubernetes manifests among a project's files. */
 
 import { relative } from "node:path";
-import type { Unchecked } from "../../base/check/result.js";
-import type { Problem } from "../../base/problem.js";
+import type { Omission, Problem } from "../../base/problem.js";
 import { isMapping } from "../../base/units/plain-data.js";
 import type { ProviderName } from "../../kube/providers/table.js";
 import { encryptionOf } from "../../kube/read/encrypted-files.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { type NodeGroup, NodeGroupReader } from "../../kube/read/node-groups.js";
-import { omittedPath } from "../../kube/read/omissions.js";
+import { omittedPath, skippedFileWarning } from "../../kube/read/omissions.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { failsStrict, formatProblem, Problems } from "../../kube/read/problems.js";
 import type { ReadOptions } from "../../kube/read/read-options.js";
@@ -43,7 +42,7 @@ export interface FoundManifests extends Snapshot {
   /** The notes about what is not simulated although it may change the results, worded as errors. */
   readonly unmodelled: readonly string[];
   /** The objects, fields and files that the notes say are left out. */
-  readonly omissions: readonly Unchecked[];
+  readonly omissions: readonly Omission[];
   /** The notes that `omissions` does not cover. */
   readonly otherNotes: readonly string[];
   /** The files that the paths match, but that have no manifests. */
@@ -95,10 +94,8 @@ export function findManifests(
     const snapshot = readWithGroups(read, problems, { ...options, listsOmissions: paths.length === 1 });
     const reason =
       problems.hasErrors && !inputs.includes(file) && whyNoManifest(from.readFile(file), problems);
-    if (reason) {
-      const omissions = [omittedPath(file, reason)];
-      notes.add({ file, path: "", message: `skipped: ${reason}`, severity: "warning", omissions });
-    } else if (problems.hasErrors) rejected.set(file, errorsOf(problems));
+    if (reason) notes.add(skippedFileWarning(omittedPath(file, reason)));
+    else if (problems.hasErrors) rejected.set(file, errorsOf(problems));
     else if (read.length > 0) documents.set(file, read);
     // A single file cannot conflict with another, so a large snapshot is read only once.
     if (paths.length === 1 && !problems.hasErrors) return found(snapshot, problems);

@@ -1,7 +1,7 @@
 /** Converts a cluster snapshot to a scenario for capacity planning: similar nodes of a zone become one node pool. */
 
 import { present } from "../../base/assert.js";
-import type { Unchecked } from "../../base/check/result.js";
+import type { Omission } from "../../base/problem.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { formatQuantity } from "../../base/units/quantity.js";
@@ -56,7 +56,7 @@ export function snapshotPlanSpec(facts: ClusterFacts): ScenarioSpec {
  * They lack the pods that controllers create again.
  */
 export function pooledCluster(
-  given: Snapshot & { readonly omissions: readonly Unchecked[] },
+  given: Snapshot & { readonly omissions: readonly Omission[] },
   facts: ClusterFacts,
   // The plan injects its own failures, and those of the scenario can name nodes that no longer exist.
   { failures, workload: { objects, ...workload } = {}, ...spec }: ScenarioSpec,

@@ -1,5 +1,5 @@
 /** Finds the objects of an input that add pods or requests, although they are not simulated. */
-import type { Unchecked } from "../../base/check/result.js";
+import type { Omission } from "../../base/problem.js";
 import { listText } from "../../base/words.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { ANNOTATION_POD_ADDITIONS } from "../../kube/api/well-known.js";
@@ -16,7 +16,7 @@ const JOB_SOURCES = ["CronJob", "ScaledJob"];
 /** Each text is a phrase such as `no pods of cronjob/shop/backup`. */
 export function unreadAssumptions(
   { objects, resized = [] }: Snapshot,
-  omissions: readonly Unchecked[],
+  omissions: readonly Omission[],
 ): { readonly field: typeof UNREAD_FIELD; readonly text: string }[] {
   // A snapshot has the pods that operators and deployers have created.
   const types = isSnapshot(objects) ? [] : ["workload", "source"];

@@ -1,6 +1,12 @@
 import { expect, it } from "vitest";
 import type { Problem } from "../../../src/base/problem.js";
-import { unmodelledIn, unmodelledRecords } from "../../../src/base/released/problems.js";
+import { newOmission } from "../../../src/base/problem.js";
+import {
+  omissionsIn,
+  uncheckedRecord,
+  unmodelledIn,
+  unmodelledRecords,
+} from "../../../src/base/released/problems.js";
 
 const WARNING: Problem = { file: "apps/a.yaml", path: "kind", message: "m", severity: "warning" };
 
@@ -18,4 +24,20 @@ it("reads stored records of what is not simulated without loss", () => {
   ] as const;
   expect(JSON.stringify(unmodelledRecords(unmodelledIn({ unmodelled })))).toBe(JSON.stringify(unmodelled));
   expect(unmodelledIn({})).toEqual([]);
+});
+
+it.each([
+  '{"type":"feature","subject":"cluster","reason":"r","affectsVerdict":true}',
+  '{"type":"feature","subject":"q/a/b","kind":"Q","reason":"r","topic":"t","affectsVerdict":true,"file":"f","line":2}',
+  '{"type":"source","subject":"","reason":"r","affectsVerdict":true,"file":"","isOfProduction":true}',
+  '{"type":"service","subject":"s","kind":"Service","reason":"r","affectsVerdict":false,"file":"f","line":2,"backends":[],"service":"s"}',
+  '{"type":"service","subject":"s","kind":"Service","reason":"r","affectsVerdict":true,"file":"f","line":2}',
+])("reads and writes an entry of findings.json without changing it: %s", (json) => {
+  const records = omissionsIn({ unchecked: [JSON.parse(json)] }).map(uncheckedRecord);
+  expect(JSON.stringify(records)).toBe(`[${json}]`);
+});
+
+it("repeats the subject of a Service under its released key", () => {
+  const omission = newOmission({ type: "service", subject: "s", message: "m", affectsVerdict: true });
+  expect(uncheckedRecord(omission).service).toBe("s");
 });

@@ -27,7 +27,7 @@ async function openedOnDisk(files: Files, links: Files = {}, paths = ["."]) {
     warnings,
     read: JSON.stringify(inputs.flatMap(({ documents }) => documents.map(({ data }) => data))),
     reasons: Object.fromEntries(
-      inputs.flatMap(({ unread = [] }) => unread.map((one) => [one.subject, one.reason])),
+      inputs.flatMap(({ unread = [] }) => unread.map((one) => [one.subject, one.message])),
     ),
   };
 }

@@ -24,7 +24,7 @@ export async function opened(files: Files, options: SourceOptions = {}, paths: r
       ]),
     ),
     deployed: releases.flatMap(({ deployer, source }) => (deployer ? [source] : [])),
-    reasons: Object.fromEntries(unread.map(({ subject, reason }) => [subject, reason])),
+    reasons: Object.fromEntries(unread.map(({ subject, message }) => [subject, message])),
     objects: environments.flatMap(({ input }) => input.documents.map(({ data }) => data)),
   };
 }

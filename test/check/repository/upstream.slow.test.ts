@@ -81,7 +81,7 @@ async function rendered(files: Files) {
       .map((one) => `${valueAt(one, ["metadata", "name"])} ${valueAt(one, ["spec", "replicas"])}`)
       .join(),
     unread: inputs
-      .flatMap(({ unread = [] }) => unread.map(({ subject, reason }) => `${subject}: ${reason}`))
+      .flatMap(({ unread = [] }) => unread.map(({ subject, message }) => `${subject}: ${message}`))
       .join("\n"),
   };
 }

@@ -263,7 +263,7 @@ describe("the parameters of a StorageClass", () => {
     const text = objectsOf(portworx("2", "x,y"), ["a"])
       .map((one) => JSON.stringify(one))
       .join("\n---\n");
-    expect(describeCluster(inputOf(text), []).omissions[0]?.reason).toContain("match no centre");
+    expect(describeCluster(inputOf(text), []).omissions[0]?.message).toContain("match no centre");
   });
 
   it("only cause a warning if their zones match no centre", () => {

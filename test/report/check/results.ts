@@ -1,5 +1,8 @@
 /** Hand-made results of a check, for the tests of everything that comes after the trials. */
-import type { CheckResult, Figures, Finding, Fix, Unchecked } from "../../../src/base/check/result.js";
+
+import type { CheckResult, Figures, Finding, Fix } from "../../../src/base/check/result.js";
+import type { Omission } from "../../../src/base/problem.js";
+import { newOmission } from "../../../src/base/problem.js";
 
 export function figures(changes: Partial<Figures> = {}): Figures {
   return {
@@ -74,6 +77,12 @@ export function configText(spec: string): string {
   return `apiVersion: seatrial.dev/v1alpha1\nkind: Check\nspec:\n${spec}\n`;
 }
 
-export function uncheckedService(service: string, reason: string): Unchecked {
-  return { type: "service", subject: service, kind: "Service", service, reason, affectsVerdict: true };
+export function uncheckedService(service: string, reason: string): Omission {
+  return newOmission({
+    type: "service",
+    subject: service,
+    kind: "Service",
+    message: reason,
+    affectsVerdict: true,
+  });
 }

@@ -1,6 +1,7 @@
 /** Names what looks as if it were deployed, although no source uses it. */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
 import type { Tree } from "../expand.js";
@@ -15,7 +16,7 @@ type IsUsed = (file: string) => boolean;
 const WAY_OUT = "pass it as a path to check it too";
 
 /** Lists something that is most likely not deployed, and so leaves a PASS as it is. */
-export function remarkOn(path: string, reason: string): Unchecked {
+export function remarkOn(path: string, reason: string): Omission {
   return { ...omittedPath(path, reason), affectsVerdict: false };
 }
 
@@ -24,7 +25,7 @@ export function unusedFiles(
   trees: readonly Tree[],
   isUsed: IsUsed,
   from: FileSource,
-): Unchecked[] {
+): Omission[] {
   const unused = (files: readonly string[]): string[] => [...new Set(files)].filter((file) => !isUsed(file));
   const paired = scanned.charts.flatMap((chart) => valuesFilesOf(chart, scanned, from));
   // A render reads all files in the chart's folder, so those in it count as used only if a source names them.
@@ -84,7 +85,7 @@ export function unusedPart(scanned: Scan, isUsed: IsUsed): Scan {
   };
 }
 
-export function unlistedSources({ charts, kustomizations, manifests }: Scan, from: FileSource): Unchecked[] {
+export function unlistedSources({ charts, kustomizations, manifests }: Scan, from: FileSource): Omission[] {
   return [
     ...[...charts, ...kustomizations].map(({ folder }) => folder),
     ...manifests.filter((file) => !isOtherJson(file, from)),

@@ -1,6 +1,7 @@
 /** Reads the files of one chart from a folder or an archive. */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
 import { unpackChart } from "./archive.js";
 import { missingPath, RenderFailure } from "./failure.js";
@@ -17,7 +18,7 @@ export type ChartFiles = ReadonlyMap<string, ChartFile>;
 
 const FILES_MAX = 20_000;
 
-export function chartInFolder(folder: string, from: RepositoryFiles, gaps: Unchecked[]): ChartFiles {
+export function chartInFolder(folder: string, from: RepositoryFiles, gaps: Omission[]): ChartFiles {
   const archive = from.readBytes(folder);
   if (archive !== undefined) return chartInArchive(archive, folder);
   const definition = posix.join(folder, "Chart.yaml");

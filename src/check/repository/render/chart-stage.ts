@@ -3,8 +3,9 @@
  * not available is replaced by an empty chart with one marker template. Helm then evaluates its conditions and tags,
  * and the marker is in the output only if the dependency is enabled.
  */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import { textAt } from "../../../base/units/plain-data.js";
 import { decodeText } from "../../../base/units/text.js";
 import { encryptionOf } from "../../../kube/read/encrypted-files.js";
@@ -31,11 +32,11 @@ const CHARTS_MAX = 500;
 
 export class ChartStage {
   readonly stage: Stage = new Map();
-  readonly gaps: Unchecked[] = [];
+  readonly gaps: Omission[] = [];
   /** By the name that Helm gives them, such as `shop/charts/db/templates/service.yaml`. */
   readonly templates = new Map<string, ChartFile>();
   /** By the name of their marker. */
-  readonly missing = new Map<string, Unchecked>();
+  readonly missing = new Map<string, Omission>();
   readonly #from: RepositoryFiles;
   readonly #download: Download;
   #charts = 0;

@@ -1,5 +1,5 @@
 /** Reads the files of a source, and gives rendered objects their positions in those files. */
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import { isMapping, textAt, valueAt } from "../../../base/units/plain-data.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { readDocuments } from "../../../kube/read/json-documents.js";
@@ -11,7 +11,7 @@ import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
 import { RenderFailure } from "./failure.js";
 
 /** A file with an error has no documents, and is added to `gaps`. */
-export function readPlainFile(file: string, from: FileSource, gaps: Unchecked[]): YamlDocument[] {
+export function readPlainFile(file: string, from: FileSource, gaps: Omission[]): YamlDocument[] {
   const problems = new Problems();
   const documents = [...readDocuments(file, from, problems)];
   const error = problems.list().find(({ severity }) => severity === "error");

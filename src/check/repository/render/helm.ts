@@ -1,7 +1,7 @@
 /** Renders a chart with `helm template`. */
 
 import { createHash } from "node:crypto";
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import { mappingAt, textAt } from "../../../base/units/plain-data.js";
 import { decodeText } from "../../../base/units/text.js";
 import { listText } from "../../../base/words.js";
@@ -97,7 +97,7 @@ function valuesArgument(values: Values, name: string, chart: ChartStage, from: R
 }
 
 function readOutput(output: string, chart: ChartStage): Output {
-  const gaps = new Set<Unchecked>(chart.gaps);
+  const gaps = new Set<Omission>(chart.gaps);
   const documents: YamlDocument[] = [];
   const duplicateKeys: DuplicateKey[] = [];
   for (const part of output.split(/^---\r?\n# Source: /m).slice(1)) {
@@ -140,7 +140,7 @@ function failureOf(error: string, { values }: ChartSource, chart: ChartStage): R
   const missing = [...new Set(chart.missing.values())];
   if (missing[0] !== undefined && /no template "/.test(error)) {
     const names = listText(missing.map(({ subject }) => subject.replace(/.*\//, "")));
-    return new RenderFailure(`it needs templates of a missing dependency (${names}): ${missing[0].reason}`);
+    return new RenderFailure(`it needs templates of a missing dependency (${names}): ${missing[0].message}`);
   }
   const advice = error.includes("chart requires kubeVersion")
     ? "correct that, or set kubernetesVersion in seatrial.yaml"
@@ -148,7 +148,7 @@ function failureOf(error: string, { values }: ChartSource, chart: ChartStage): R
   const more =
     missing[0] === undefined || !error.includes("nil pointer")
       ? ""
-      : `; it may also need a dependency: ${missing[0].reason}`;
+      : `; it may also need a dependency: ${missing[0].message}`;
   return new RenderFailure(`helm failed (${message}); ${advice}${more}`, missingValuesIn(error, texts));
 }
 

@@ -1,6 +1,7 @@
 /** Reads the kustomization of a folder, for both the renderer that runs kustomize and the one that does not. */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import { isMapping, textAt } from "../../../base/units/plain-data.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
@@ -21,7 +22,7 @@ export interface Kustomization {
 export function topKustomization(
   { folder, overrides, ignored = [] }: KustomizationSource,
   from: FileSource,
-  gaps: Unchecked[],
+  gaps: Omission[],
 ): Kustomization {
   if (from.list(folder) === undefined) throw missingPath(folder);
   const own = kustomizationIn(folder, from) ?? {
@@ -54,14 +55,14 @@ export function includedKustomization(
 }
 
 /** Returns the entries of `resources` that are not URLs, and adds the others to `gaps`. */
-export function localResources(own: Kustomization, gaps: Unchecked[]): string[] {
+export function localResources(own: Kustomization, gaps: Omission[]): string[] {
   const { file, fields } = own;
   const entries = [...entriesOf(fields, "resources", file), ...entriesOf(fields, "bases", file)];
   gaps.push(...entries.filter(isRemoteReference).map((entry) => remoteResource(entry, own)));
   return entries.filter((entry) => !isRemoteReference(entry));
 }
 
-export function remoteResource(entry: string, { file }: Kustomization): Unchecked {
+export function remoteResource(entry: string, { file }: Kustomization): Omission {
   const reason = "it is a remote resource, which is never downloaded; copy it into the repository";
   return { ...omittedPath(withoutCredentials(entry), reason), file };
 }
@@ -94,7 +95,7 @@ function kustomizationIn(folder: string, from: FileSource): Kustomization | unde
 }
 
 /** Hides the files from listings. They are read all the same, so that they do not become sources of their own. */
-function withoutFiles(from: FileSource, ignored: readonly string[], gaps: Unchecked[]): FileSource {
+function withoutFiles(from: FileSource, ignored: readonly string[], gaps: Omission[]): FileSource {
   const hidden = new Set(ignored);
   for (const file of hidden) {
     from.readFile(file);
@@ -111,7 +112,7 @@ function withoutFiles(from: FileSource, ignored: readonly string[], gaps: Unchec
 const DEPTH_MAX = 20;
 
 /** Follows `scanManifests` of fluxcd/pkg/kustomize, but skips the files that are not manifests instead of failing. */
-function manifestsBelow(folder: string, from: FileSource, gaps: Unchecked[], depth = 0): string[] {
+function manifestsBelow(folder: string, from: FileSource, gaps: Omission[], depth = 0): string[] {
   const names = (from.list(folder) ?? []).filter((name) => !name.startsWith("."));
   if (depth === DEPTH_MAX) throw new RenderFailure(`${folder} is nested too deeply; remove the link cycle`);
   if (depth > 0 && names.some(isKustomization)) return ["."];

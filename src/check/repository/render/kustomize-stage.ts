@@ -3,8 +3,9 @@
  * downloading, so it gets no path that the repository wrote: each kustomization is written again from its parsed
  * fields into a folder of its own, and each reference in it is replaced by the generated name of a copy.
  */
+
 import { posix } from "node:path";
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import { textAt } from "../../../base/units/plain-data.js";
 import { encryptionOf } from "../../../kube/read/encrypted-files.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
@@ -58,7 +59,7 @@ interface Place {
 
 export class KustomizeStage {
   readonly stage: Stage = new Map();
-  readonly gaps: Unchecked[] = [];
+  readonly gaps: Omission[] = [];
   /** By the names of the staged files and folders. */
   readonly origins = new Map<string, Origin>();
   /** The kustomizations that lack some of their resources, and those that include them. */
@@ -149,7 +150,7 @@ export class KustomizeStage {
     };
   }
 
-  #doubt(what: "component" | "configuration" | "patch", gap: Unchecked, { own, chain }: Place): void {
+  #doubt(what: "component" | "configuration" | "patch", gap: Omission, { own, chain }: Place): void {
     this.gaps.push(gap);
     this.doubts.set(scopeOf(chain) ?? own, `the ${what} ${gap.subject}`);
   }
@@ -280,7 +281,7 @@ export function scopeOf(chain: readonly Kustomization[]): Kustomization | undefi
 }
 
 /** Describes a file that kustomize cannot use. SOPS leaves the keys readable, and a Secret or ConfigMap has no spec. */
-function encryptedManifest(path: string, from: FileSource): Unchecked | undefined {
+function encryptedManifest(path: string, from: FileSource): Omission | undefined {
   const text = from.readFile(path) ?? "";
   if (/^kind: ENC\[/m.test(text))
     return {

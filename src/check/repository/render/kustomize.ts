@@ -78,6 +78,6 @@ function failureOf(error: string, { origins, gaps }: KustomizeStage): RenderFail
     (_, name: string) => origins.get(name)?.file ?? name,
   );
   const [gap] = gaps;
-  const advice = gap === undefined ? "correct that" : `the cause may be ${gap.subject}: ${gap.reason}`;
+  const advice = gap === undefined ? "correct that" : `the cause may be ${gap.subject}: ${gap.message}`;
   return new RenderFailure(`kustomize failed (${message}); ${advice}`);
 }

@@ -1,5 +1,5 @@
 /** Renders the sources that need no program: manifests, and kustomizations that only list them. */
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import { textAt, valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
@@ -27,7 +27,7 @@ export function plainRenderer(from: FileSource, missing = missingProgram): Rende
 }
 
 export function renderPlain(source: Source, from: FileSource, missing = missingProgram): Output {
-  const gaps: Unchecked[] = [];
+  const gaps: Omission[] = [];
   switch (source.kind) {
     case "chart":
       throw missing("helm", "a chart");
@@ -48,7 +48,7 @@ function resourcesOf(
   kustomization: Kustomization,
   parents: readonly Kustomization[],
   from: FileSource,
-  gaps: Unchecked[],
+  gaps: Omission[],
   missing: typeof missingProgram,
 ): YamlDocument[] {
   const { file, fields } = kustomization;

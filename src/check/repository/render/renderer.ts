@@ -1,7 +1,7 @@
 /** Renders the sources of a repository, which is untrusted input, with the user's own programs. */
 
 import { resolve } from "node:path";
-import type { Unchecked } from "../../../base/check/result.js";
+import type { Omission } from "../../../base/problem.js";
 import { textAt, valueAt } from "../../../base/units/plain-data.js";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
@@ -83,7 +83,7 @@ async function renderSource(source: Source, context: RenderContext): Promise<Out
   const { from, programs } = context;
   if (source.kind === "manifests" || kustomizeProgram(programs) === undefined)
     return renderPlain(source, from);
-  const gaps: Unchecked[] = [];
+  const gaps: Omission[] = [];
   const output = await build(
     topKustomization({ ...source, folder: from.canonical(source.folder) }, from, gaps),
     context,

@@ -106,7 +106,7 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
     expect((await render(chart("web"))).gaps).toEqual([]);
     for (const file of ["db/values.yaml", "db/templates/new.yaml"])
       expect((await render(chart("web"), new Map([[file, "replicas: 3"]]))).gaps, file).toMatchObject([
-        { subject: "db", reason: expect.stringContaining("web/charts/db-1.2.3.tgz"), affectsVerdict: true },
+        { subject: "db", message: expect.stringContaining("web/charts/db-1.2.3.tgz"), affectsVerdict: true },
       ]);
   });
 
@@ -138,7 +138,7 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
     const rendered = await offline(chart("web"));
     expect(summary(rendered)).toEqual(["shop/web 1 web/templates/app.yaml:6"]);
     expect(rendered.gaps).toMatchObject([
-      { subject: "web/charts/db", reason: expect.stringContaining("--fetch") },
+      { subject: "web/charts/db", message: expect.stringContaining("--fetch") },
     ]);
     const disabled = chart("web", { values: [{ type: "set", assignment: "store.enabled=false" }] });
     expect((await offline(disabled)).gaps).toEqual([]);

@@ -79,7 +79,7 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("building a kust
     );
     const rendered = await rendererIn(root)(PROD);
     expect(summary(rendered)).toEqual(["/web 1 base/all.yaml:6", "/web-admin 1 base/all.yaml:13"]);
-    expect(rendered.gaps).toMatchObject([{ reason: expect.stringContaining("base/.env") }]);
+    expect(rendered.gaps).toMatchObject([{ message: expect.stringContaining("base/.env") }]);
   });
 
   it("runs no exec plugin", async () => {
@@ -95,7 +95,7 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("building a kust
     const root = overlay({ generators: ["plugin.yaml"], validators: ["plugin.yaml"] }, files);
     const rendered = await rendererIn(root)(PROD);
     expect(rendered.documents).toHaveLength(2);
-    expect(rendered.gaps).toMatchObject([{ reason: expect.stringContaining("plugins are never run") }]);
+    expect(rendered.gaps).toMatchObject([{ message: expect.stringContaining("plugins are never run") }]);
     expect(existsSync(join(root, "prod/plugin.sh.ran"))).toBe(false);
     const { failure } = await rendererIn(overlay({ transformers: ["plugin.yaml"] }, files))(PROD);
     expect(failure).toContain("plugin Exec");
@@ -127,7 +127,7 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("building a kust
     const { url, requests } = await serve({ "a/b.yaml": deployment("remote") });
     for (const fields of references(`${url}/a/b.yaml`)) {
       const { failure, gaps } = await rendererIn(overlay(fields), { fetch: true })(PROD);
-      expect(failure ?? gaps[0]?.reason, JSON.stringify(fields)).toMatch(/never (downloaded|run)/);
+      expect(failure ?? gaps[0]?.message, JSON.stringify(fields)).toMatch(/never (downloaded|run)/);
     }
     const merged = builtin("PatchTransformer", { "<<": { path: `${url}/a/b.yaml` } });
     expect((await rendererIn(overlay({ transformers: [merged] }))(PROD)).failure).toBeDefined();
@@ -147,7 +147,7 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("building a kust
         PROD,
         new Map([["prod/kustomization.yaml", JSON.stringify(fields)]]),
       );
-      expect(failure ?? gaps[0]?.reason, JSON.stringify(fields)).toMatch(
+      expect(failure ?? gaps[0]?.message, JSON.stringify(fields)).toMatch(
         /outside the repository|relative path|never run/,
       );
     }

@@ -37,7 +37,7 @@ describe("rendering without a program", () => {
 
   it("says that it leaves out a prefix of all names, and fails if only some names get it", async () => {
     expect((await build("resources: [../base]\nnamePrefix: x-")).gaps).toMatchObject([
-      { reason: expect.stringContaining("without namePrefix"), affectsVerdict: false },
+      { message: expect.stringContaining("without namePrefix"), affectsVerdict: false },
     ]);
     const inner = { "prod/x/kustomization.yaml": "resources: [../../base]\nnamePrefix: x-" };
     expect((await build("resources: [../base, x]", inner)).failure).toMatch(/has namePrefix/);
@@ -60,8 +60,8 @@ describe("rendering without a program", () => {
 
   it("says that a file which cannot be read may be a link", async () => {
     const { gaps } = await plainRenderer(memorySource({}))({ kind: "manifests", files: ["a.yaml"] });
-    expect(gaps).toMatchObject([{ reason: expect.stringContaining("link") }]);
-    expect(gaps[0]?.reason).toMatchSnapshot();
+    expect(gaps).toMatchObject([{ message: expect.stringContaining("link") }]);
+    expect(gaps[0]?.message).toMatchSnapshot();
   });
 
   it("names a file with a syntax error and a remote base, and reads the rest", async () => {
