@@ -33,11 +33,7 @@ export type {
   Evaluation,
 } from "./capacity/bisection.js";
 export { findCapacity } from "./capacity/bisection.js";
-export type { DesignPlan } from "./capacity/designs/plan-designs.js";
-export type { MultiPoolPlan, MultiPoolReport } from "./capacity/multi-pool-report.js";
-export type { CapacityPlan } from "./capacity/plan-capacity.js";
 export { type PlanOptions, PlanStopped } from "./capacity/plan-options.js";
-export type { SinglePoolPlan, SinglePoolReport } from "./capacity/single-pool.js";
 export { checkJsonSchema } from "./check/config.js";
 export type { PolicyModel, RunOptions } from "./cluster/model/model.js";
 export type { EtcdReplication } from "./etcd/standalone/results.js";
@@ -95,6 +91,11 @@ export {
   type PlanExecution,
   parseScenario,
   planCapacity,
+  type ReleasedCapacityPlan as CapacityPlan,
+  type ReleasedMultiPoolPlan as MultiPoolPlan,
+  type ReleasedMultiPoolReport as MultiPoolReport,
+  type ReleasedSinglePoolPlan as SinglePoolPlan,
+  type ReleasedSinglePoolReport as SinglePoolReport,
   runEtcdExperiment,
   runEtcdVariant,
   runExperiment,
@@ -107,7 +108,13 @@ export {
   writeEtcdResult,
   writeResult,
 } from "./library/calls.js";
-export { compareDrill, type DrillOptions, planDesign, writeDrillSheet } from "./library/decisions.js";
+export {
+  compareDrill,
+  type DrillOptions,
+  planDesign,
+  type ReleasedDesignPlan as DesignPlan,
+  writeDrillSheet,
+} from "./library/decisions.js";
 export type { Divergence } from "./outages/divergence.js";
 export type { ClusterOptions, PlacedPod } from "./placement/cluster.js";
 export { PlacementCluster } from "./placement/cluster.js";

@@ -1,8 +1,7 @@
 /** Makes the label of every answer about a scenario or a plan. Only one that had its whole challenge is a PASS. */
 
-import type { ChallengeOmission } from "./challenge/risks.js";
 import { type Judgement, statusOf, type VerdictStatus } from "./judgement/judge.js";
-import type { ReasonKind } from "./judgement/reasons.js";
+import type { Reason, ReasonKind } from "./judgement/reasons.js";
 
 export interface Label {
   /** Without the challenge, it is that of the scenario's own runs. */
@@ -17,7 +16,7 @@ const MET = "MET";
 
 export function labelOf(
   judgement: Pick<Judgement, "result">,
-  omission: ChallengeOmission | undefined,
+  omission: Reason<"unchallenged"> | undefined,
 ): Label {
   const status = statusOf(judgement);
   const challenged = omission === undefined;

@@ -18,9 +18,10 @@ import type { RecoveryTable } from "../outages/types.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
 import { findingsUnder } from "./challenge/risk-reasons.js";
-import type { ChallengeOmission, PlacementFindings } from "./challenge/risks.js";
+import type { PlacementFindings } from "./challenge/risks.js";
 import type { TriedPolicy } from "./choice/loss-trials.js";
 import type { PolicyNeed } from "./choice/policies/policy-needs.js";
+import type { Reason } from "./judgement/reasons.js";
 import { recoveryTable, worstTable } from "./judgement/recovery-table.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
@@ -112,7 +113,7 @@ export interface ScenarioResults extends StoreTraits {
   readonly recovery?: readonly RecoveryTable[];
   /** Set if the placements were challenged. */
   readonly placements?: PlacementFindings | undefined;
-  readonly omission?: ChallengeOmission | undefined;
+  readonly omission?: Reason<"unchallenged"> | undefined;
   /** The name that `--failure` gave, if the scenario has other failures. */
   readonly onlyFailure?: string;
   /** Set if the scenario's loss could occur in other places: the policies that were tried under those. */

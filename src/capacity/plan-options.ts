@@ -1,6 +1,6 @@
 /** The options of `planCapacity`, and the callbacks through which it reports progress. */
 
-import type { ChallengeOmission } from "../assessment/challenge/risks.js";
+import { missingChallenge, type Reason } from "../assessment/judgement/reasons.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
@@ -137,12 +137,12 @@ export interface PlanResult<Kind, Report> {
   readonly planned: PlannedFile | undefined;
   /** What other placements on the planned nodes show. It is undefined if no loss was simulated. */
   readonly placements?: PlanRisks | undefined;
-  readonly omission?: ChallengeOmission | undefined;
+  readonly omission?: Reason<"unchallenged"> | undefined;
 }
 
-export function omissionIn({ simulate, challenge }: PlanOptions): ChallengeOmission | undefined {
-  if (simulate === false) return { kind: "unsimulated" };
-  return challenge === false ? { kind: "declined" } : undefined;
+export function omissionIn({ simulate, challenge }: PlanOptions): Reason<"unchallenged"> | undefined {
+  if (simulate === false) return missingChallenge({ cause: "unsimulated" });
+  return challenge === false ? missingChallenge({ cause: "declined" }) : undefined;
 }
 
 export interface BestSoFar {

@@ -8,7 +8,7 @@ import { canChallenge, lacksFixedTimes } from "../assessment/challenge/scope.js"
 import { choose } from "../assessment/choice/choose.js";
 import type { FailureSummaryRow, Undecided } from "../assessment/judgement/certainty.js";
 import { fails, type Judgement } from "../assessment/judgement/judge.js";
-import type { Reason } from "../assessment/judgement/reasons.js";
+import { missingChallenge, type Reason } from "../assessment/judgement/reasons.js";
 import { unmetHarms } from "../assessment/plan/loss.js";
 import { distinctWarnings } from "../assessment/plan/reasons.js";
 import { present } from "../base/assert.js";
@@ -186,7 +186,7 @@ export async function planSinglePool(
     kind: "singlePool",
     planned: enough ? await fileOf(enough) : undefined,
     placements,
-    omission: enough && lacksFixedTimes(base) ? { kind: "randomTimes" } : undefined,
+    omission: enough && lacksFixedTimes(base) ? missingChallenge({ cause: "randomTimes" }) : undefined,
     isFeasible: enough !== null && placements?.inNewCluster !== "missed",
     folder,
     report: {

@@ -9,7 +9,17 @@ import * as scenarioFiles from "../app/experiments/scenario-files.js";
 import * as worst from "../assessment/worst-case/worst.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { type WithTwoLists, withTwoLists } from "../base/released-assumptions.js";
+import {
+  andThen,
+  type Former,
+  returning,
+  taking,
+  withCurrentNames,
+  withFormerNames,
+} from "../base/translation.js";
+import type * as multiPool from "../capacity/multi-pool-report.js";
 import type * as planOptions from "../capacity/plan-options.js";
+import type * as singlePool from "../capacity/single-pool.js";
 import type * as model from "../cluster/model/model.js";
 import * as simulation from "../cluster/simulate.js";
 import type * as etcdModel from "../etcd/standalone/model.js";
@@ -30,7 +40,6 @@ import type * as schema from "../scenario/schema/scenario.js";
 import * as runState from "../snapshot/queries/run-state.js";
 import { type ReleasedCompilation, releasedCompilation, withReleasedDetails } from "./assumption-lists.js";
 import * as NAMES from "./former-names.js";
-import { andThen, type Former, returning, taking, withCurrentNames, withFormerNames } from "./translation.js";
 
 export type Scenario = Former<schema.Scenario, typeof NAMES.SCENARIO>;
 export type ScenarioFile = Former<parser.ScenarioFile, typeof NAMES.SCENARIO_FILE>;
@@ -50,6 +59,11 @@ export type Execution<Details> = Former<execution.Execution<Details>, typeof NAM
 export type AssessedFiles = Former<assessment.AssessedFiles, typeof NAMES.EXECUTION>;
 export type ExperimentDetails = Former<open.ExperimentDetails, typeof NAMES.EXECUTION.details>;
 export type WorstCase = Former<worst.WorstCaseResult, typeof NAMES.WORST_CASE>;
+export type ReleasedSinglePoolPlan = Former<singlePool.SinglePoolPlan, typeof NAMES.CAPACITY_PLAN>;
+export type ReleasedSinglePoolReport = ReleasedSinglePoolPlan["report"];
+export type ReleasedMultiPoolPlan = Former<multiPool.MultiPoolPlan, typeof NAMES.CAPACITY_PLAN>;
+export type ReleasedMultiPoolReport = ReleasedMultiPoolPlan["report"];
+export type ReleasedCapacityPlan = ReleasedSinglePoolPlan | ReleasedMultiPoolPlan;
 export type EtcdVariant = Former<etcdModel.EtcdVariant, typeof NAMES.ETCD_VARIANT>;
 export type EtcdStudyModel = Former<etcdModel.EtcdStudyModel, typeof NAMES.ETCD_STUDY>;
 export type LoadedEtcdStudy = Former<etcdStudy.LoadedEtcdStudy, typeof NAMES.WITH_ETCD_STUDY>;
@@ -125,11 +139,15 @@ export interface PlanExecution extends Omit<planOptions.PlanHooks, "onSearch"> {
   readonly onSearch?: (range: compiler.PlanRange, compiled: ScenarioModel) => void;
 }
 
-export async function planCapacity(file: string, options: planOptions.PlanOptions, hooks: PlanExecution) {
+export async function planCapacity(
+  file: string,
+  options: planOptions.PlanOptions,
+  hooks: PlanExecution,
+): Promise<ReleasedCapacityPlan & { readonly verdict: Headline }> {
   const plan = await planning.planCapacity(file, options, {
     ...hooks,
     onSearch: (range, compiled) =>
       hooks.onSearch?.(range, withFormerNames(withTwoLists(compiled), NAMES.WITH_MODEL)),
   });
-  return { verdict: planning.planVerdict(plan), ...plan };
+  return { verdict: planning.planVerdict(plan), ...withFormerNames(plan, NAMES.CAPACITY_PLAN) };
 }

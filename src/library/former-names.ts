@@ -1,4 +1,12 @@
 /** The former names that the library's objects keep, and where they are. */
+import {
+  DESIGN_TRIAL,
+  PLAN_REPORT,
+  REASON,
+  WITH_JUDGEMENT,
+  WITH_OMISSION,
+  WITH_REASONS,
+} from "../assessment/released-reasons.js";
 import { RECORDED_KINDS } from "../base/failures/failure-kinds.js";
 import { RECORDED_ACTIONS } from "../etcd/standalone/model.js";
 
@@ -59,7 +67,7 @@ export const PARSED = { scenario: SCENARIO_FILE } as const;
 export const WITH_MODEL = { model: MODEL } as const;
 export const COMPILED = { ...PARSED, compiled: { $: "study", ...WITH_MODEL } } as const;
 export const RESULT = { header: "study" } as const;
-export const WORST_CASE = { failures: { kind: RECORDED_KINDS } } as const;
+export const WORST_CASE = { failures: { kind: RECORDED_KINDS }, simplifications: REASON } as const;
 
 export const ETCD_VARIANT = {
   etcd: ETCD,
@@ -68,4 +76,31 @@ export const ETCD_VARIANT = {
 export const ETCD_STUDY = { cells: ETCD_VARIANT } as const;
 export const WITH_ETCD_STUDY = { study: ETCD_STUDY } as const;
 
-export const EXECUTION = { details: { ...WITH_MODEL, result: { ...RESULT, ...WITH_ETCD_STUDY } } } as const;
+export const EXECUTION = {
+  details: {
+    ...WITH_MODEL,
+    result: { ...RESULT, ...WITH_ETCD_STUDY },
+    answer: WITH_JUDGEMENT,
+    report: { ...WITH_OMISSION, planned: WITH_OMISSION },
+    view: { layouts: { cells: { result: WITH_OMISSION } } },
+  },
+} as const;
+
+export const CAPACITY_PLAN = { ...WITH_OMISSION, report: PLAN_REPORT, results: WITH_JUDGEMENT } as const;
+
+const DESIGN = { trials: DESIGN_TRIAL } as const;
+const WITH_DESIGN = { assessment: DESIGN } as const;
+export const CHOSEN_DESIGN = { ...WITH_OMISSION, ...WITH_REASONS, designs: DESIGN, best: DESIGN } as const;
+export const DESIGN_PLAN = {
+  ...CHOSEN_DESIGN,
+  shown: WITH_DESIGN,
+  tradeOffs: { looser: WITH_DESIGN, stricter: WITH_DESIGN },
+  conflict: { relaxed: WITH_DESIGN, metBy: DESIGN },
+  otherCapacity: { best: DESIGN },
+  improvement: { base: DESIGN, reached: WITH_DESIGN },
+} as const;
+
+const WITH_PREDICTION = { prediction: { results: WITH_OMISSION } } as const;
+export const DRILL = {
+  comparison: { ...WITH_JUDGEMENT, ...WITH_PREDICTION, calibrated: WITH_PREDICTION },
+} as const;

@@ -7,6 +7,7 @@ import type { PlacementFindings } from "../../src/assessment/challenge/risks.js"
 import { stepFamilies } from "../../src/assessment/challenge/step-families.js";
 import { isWitness, witnessOf } from "../../src/assessment/challenge/witness-scenario.js";
 import { joinedFindings } from "../../src/assessment/choice/candidates.js";
+import { missingChallenge } from "../../src/assessment/judgement/reasons.js";
 import { present } from "../../src/base/assert.js";
 import { PolicyRunError } from "../../src/base/policy-run-error.js";
 import type { PolicyModel } from "../../src/cluster/model/model.js";
@@ -37,7 +38,7 @@ describe("a run with the file's own failures", () => {
   it("is not challenged as a single replication", async () => {
     const details = await resultOf(luckyWith({}), { replication: 0 });
     const { answer } = details;
-    const omission = omissionSentence({ kind: "oneReplication" });
+    const omission = omissionSentence(missingChallenge({ cause: "oneReplication" }));
     expect(runReport(details).verdict.detail).toContain(omission);
     expect([answer.verdict.challenged, answer.placements]).toEqual([false, undefined]);
     expect(answer.verdict.text).toContain(omission);

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import type { PlanReasonKind } from "../../src/assessment/judgement/reasons.js";
+import { missingChallenge, type PlanReasonKind } from "../../src/assessment/judgement/reasons.js";
 import { labelOf, planLabelOf } from "../../src/assessment/label.js";
 
-const DECLINED = { kind: "declined" } as const;
+const DECLINED = missingChallenge({ cause: "declined" });
 
 it("gives a PASS only with the challenge, and keeps the status without it", () => {
   expect(labelOf({ result: "met" }, undefined)).toEqual({ status: "pass", challenged: true });

@@ -7,8 +7,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll } from "vitest";
 import { statusOf } from "../../src/assessment/judgement/judge.js";
-import { assess } from "../../src/index.js";
-import type { Answer } from "../../src/report/summary/types.js";
+import { assess, type ExperimentDetails } from "../../src/index.js";
 import { Workspace } from "../app/cli/harness.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";
 import { testLaw } from "./law.js";
@@ -97,7 +96,7 @@ function writeInputs(seed: number): boolean {
 function summaryOf(
   command: string,
   code: number,
-  { verdict, judgement }: Pick<Answer, "verdict" | "judgement">,
+  { verdict, judgement }: Pick<ExperimentDetails["answer"], "verdict" | "judgement">,
 ) {
   const { status, challenged } = verdict;
   if (status !== statusOf(judgement)) throw new Error(`${command} has a label of its own`);

@@ -121,7 +121,12 @@ describe("spec.requirements", () => {
   it("of a plan has a doubt about the loss of a rack, if there are no racks", async () => {
     const file = fileWith(undefined, 1);
     const { report } = await planOf(file, { survive: ["anyRack", "anyCentre"] });
-    expect(report.doubts).toContainEqual({ kind: "untriedRecovery", of: "cluster", failures: ["anyRack"] });
+    expect(report.doubts).toContainEqual({
+      kind: "untriedRequirement",
+      about: "recovery",
+      of: "cluster",
+      failures: ["anyRack"],
+    });
   });
 
   it("gives a plan a warning if it names a failure that the plan does not try", async () => {

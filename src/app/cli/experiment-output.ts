@@ -1,8 +1,10 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
 
 import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
+import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
+import { withFormerNames } from "../../base/translation.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { Execution } from "../../experiments/execution/execute.js";
@@ -92,7 +94,7 @@ export function jsonDocument({
         ...header,
         ...times,
         complete,
-        answer: details.answer,
+        answer: withFormerNames(details.answer, WITH_JUDGEMENT),
         objectives: verdicts,
         summary: summary.map(withoutRuns),
         comparison,
@@ -111,7 +113,14 @@ export function jsonDocument({
         tornado,
         ...(details.tuning && { tuning: details.tuning }),
       };
-      return { ...identity, answer: details.answer, ...tables, ...variantVerdicts, folder, files };
+      return {
+        ...identity,
+        answer: withFormerNames(details.answer, WITH_JUDGEMENT),
+        ...tables,
+        ...variantVerdicts,
+        folder,
+        files,
+      };
     }
     case "EtcdStudy": {
       const { study, complete, summary, comparison } = details.result;
@@ -132,7 +141,7 @@ export function jsonDocument({
         axes,
         cells: cells.map((variant) => variant.name),
         complete,
-        answer: details.answer,
+        answer: withFormerNames(details.answer, WITH_JUDGEMENT),
         summary: summary.map(withoutRuns).map(byVariant),
         comparison: comparison.map(byVariant),
         failed: details.result.failed,
@@ -153,7 +162,7 @@ export function jsonDocument({
       // may depend on it.
       return {
         ...layoutsTable(details.view, "a write takes"),
-        answer: details.answer,
+        answer: withFormerNames(details.answer, WITH_JUDGEMENT),
         ...variantVerdicts,
         ...(yearly.length > 0 && { yearly }),
         ...(requestLatencies.length > 0 && { requestLatencies }),

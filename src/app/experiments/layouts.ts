@@ -9,7 +9,6 @@ import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import { numberedRuns } from "../../assessment/challenge/chosen-runs.js";
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { findingsUnder, openMisses } from "../../assessment/challenge/risk-reasons.js";
-import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
 import { asCandidate, joinedEvidence } from "../../assessment/choice/candidates.js";
 import { choose, chooseFrom } from "../../assessment/choice/choose.js";
@@ -25,12 +24,15 @@ import {
   interruptionReasons,
   RUN_ERROR,
 } from "../../assessment/judgement/judge-scenario.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
+import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
 import type { UnmodelledRecord } from "../../base/released/problems.js";
 import { unmodelledIn } from "../../base/released/problems.js";
+import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type {
@@ -106,7 +108,7 @@ interface Setup {
   readonly variants: readonly LayoutVariant[];
   /** By the name of the layout. It is absent if no placement can change the answer, or with `omission`. */
   readonly assessed?: readonly (readonly [string, ChallengeRecord])[];
-  readonly omission?: ChallengeOmission;
+  readonly omission?: Reason<"unchallenged">;
 }
 
 type Kind = "clusterSummary" | "commitLatency";
@@ -115,6 +117,10 @@ type LayoutsExperiment = Experiment<LayoutsDetails, Setup, LayoutRun>;
 type Assessor = (runner: FollowUpOptions) => Promise<ChallengeRecord | undefined>;
 
 export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
+  storedSetup: {
+    write: (setup) => withFormerNames(setup, SHARD_SETUP),
+    read: (stored: Former<Setup, typeof SHARD_SETUP>) => withCurrentNames(stored, SHARD_SETUP),
+  },
   evaluate(setup, outcomes, { inputs }) {
     const evaluateWith = layoutsEvaluator(setup, outcomes, inputs);
     const stored = new Map(setup.assessed);
@@ -134,7 +140,8 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
         return own ? asCandidate(own, name, name) : [];
       }),
     );
-    const omission = setup.omission ?? (isComplete ? evidence?.omission : { kind: "stopped" });
+    const omission =
+      setup.omission ?? (isComplete ? evidence?.omission : missingChallenge({ cause: "stopped" }));
     // Layouts usually share their manifests.
     const unmodelled = new Map(
       setup.layouts
@@ -155,7 +162,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       setup.layouts.some(
         (one) => one.combinesFailures && judged.some(({ name }) => name === one.header.name),
       );
-    const gap = omission ?? (isSplit ? { kind: "splitFailures" } : undefined);
+    const gap = omission ?? (isSplit ? missingChallenge({ cause: "splitFailures" }) : undefined);
     // A layout can have placeholders of its own, and those of the recommended one matter most.
     const best = setup.layouts.filter(({ header }) => header.name === ranking.ranked[0]?.name);
     const caveats = [...best, ...setup.layouts].flatMap(({ placeholders }) => placeholders ?? []).slice(0, 1);
@@ -282,7 +289,7 @@ export async function openLayoutsExperiment(
     warnings: [...new Set(warnings)],
   };
   if (options.challenge === false)
-    return { ...experiment, setup: { layouts, variants, omission: { kind: "declined" } } };
+    return { ...experiment, setup: { layouts, variants, omission: missingChallenge({ cause: "declined" }) } };
   if (!versions.some((one) => needsAssessment(one, options.eachFailure))) return experiment;
   return {
     ...experiment,

@@ -1,7 +1,9 @@
 /** Finds the cheapest design, and writes `planned.yaml`, `designs.csv`, `plan.json`, the report and the replay of a failure. */
 
 import { join, resolve } from "node:path";
+import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
 import { selects } from "../../base/failures/failure-selectors.js";
+import { withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
 import { type DesignExecution, type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.js";
@@ -92,7 +94,7 @@ export function designJson(plan: DesignPlan): string {
     status,
     challenged,
     verdict: verdict.text,
-    answer: { verdict, judgement },
+    answer: withFormerNames({ verdict, judgement }, WITH_JUDGEMENT),
     warnings,
     chosen: best ? designRow(best, plan) : null,
     changes,

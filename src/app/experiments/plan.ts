@@ -1,6 +1,8 @@
 /** Plans a cluster's capacity, and writes `plan.json`, `planned.yaml`, the report and its CSV files. */
 
+import { PLAN_REPORT, WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
+import { withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
 import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import { type CapacityExecution, type CapacityPlan, findPlan } from "../../capacity/plan-capacity.js";
@@ -90,8 +92,8 @@ export function planJson(plan: CapacityPlan): string {
   return JSON.stringify(
     {
       ...head,
-      answer: { verdict, judgement },
-      ...report,
+      answer: withFormerNames({ verdict, judgement }, WITH_JUDGEMENT),
+      ...withFormerNames(report, PLAN_REPORT),
       placements: placements && placementsJson(placements),
     },
     omitReasons,

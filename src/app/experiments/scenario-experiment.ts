@@ -3,7 +3,6 @@
  * for a single variant of a Study.
  */
 
-import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
 import { isWitness } from "../../assessment/challenge/witness-scenario.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
@@ -14,6 +13,7 @@ import {
 } from "../../assessment/choice/policies/assess-policies.js";
 import type { Purpose } from "../../assessment/depth.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
 import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { withRepairWaits } from "../../base/metrics/repair-waits.js";
@@ -227,11 +227,11 @@ function summarySoFar(setup: Setup, outcomes: readonly RunOutcome<RenderedRun>[]
 function omissionOf(
   { parsed }: OpenedScenario,
   options: ExperimentInputOptions,
-): ChallengeOmission | undefined {
-  if (options.challenge === false) return { kind: "declined" };
-  if (options.replication !== undefined) return { kind: "oneReplication" };
+): Reason<"unchallenged"> | undefined {
+  if (options.challenge === false) return missingChallenge({ cause: "declined" });
+  if (options.replication !== undefined) return missingChallenge({ cause: "oneReplication" });
   const asksForMore = options.eachFailure === true || options.survive !== undefined;
-  return isWitness(parsed.scenario) && !asksForMore ? { kind: "witness" } : undefined;
+  return isWitness(parsed.scenario) && !asksForMore ? missingChallenge({ cause: "witness" }) : undefined;
 }
 
 /** Every run is recorded, because which runs the report plays back is known only when all have ended. */

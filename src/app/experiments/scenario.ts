@@ -2,7 +2,6 @@
 
 import { Assessment } from "../../assessment/assessment.js";
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
 import type { TriedPolicy } from "../../assessment/choice/loss-trials.js";
 import { evidenceOf, withTrials } from "../../assessment/choice/policies/assess-policies.js";
@@ -10,11 +9,14 @@ import { choosePolicy } from "../../assessment/choice/policies/policy-choice.js"
 import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
 import { gainOf } from "../../assessment/choice/policies/policy-reliability.js";
 import { policyTableOf } from "../../assessment/choice/policies/policy-table.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import type { Margins } from "../../assessment/margins/types.js";
+import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { commandLine } from "../../base/command-line.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import { withOneList, withTwoLists } from "../../base/released-assumptions.js";
+import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { ExperimentKind } from "../../experiments/execution/kind.js";
@@ -96,7 +98,7 @@ export interface Setup {
   readonly until?: number;
   /** It is absent if no placement can change the answer, or with `omission`. */
   readonly assessed?: readonly ChallengeRecord[];
-  readonly omission?: ChallengeOmission | undefined;
+  readonly omission?: Reason<"unchallenged"> | undefined;
   /** Whether the policies were given with `--policy`. */
   readonly namesPolicies?: boolean;
   /** It is absent if there are no other losses to try, and in older shards. */
@@ -186,8 +188,9 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   describeFailure: ({ scenario, repeat, nodes }, run) =>
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
   storedSetup: {
-    write: (setup) => withTranslatedAssumptions(setup, withTwoLists),
-    read: (stored) => withTranslatedAssumptions(stored, withOneList),
+    write: (setup) => withFormerNames(withTranslatedAssumptions(setup, withTwoLists), SHARD_SETUP),
+    read: (stored: Former<Setup, typeof SHARD_SETUP>) =>
+      withTranslatedAssumptions(withCurrentNames(stored, SHARD_SETUP), withOneList),
   },
 };
 
@@ -223,7 +226,8 @@ export function assessedResults(setup: Setup, result: CompactResult) {
   const { evidence, isComplete = true } = assessed
     ? evidenceOf(result.header.policies, assessed, (some) => resultsWith(setup, result, some).results)
     : {};
-  const omission = setup.omission ?? (isComplete ? evidence?.omission : ({ kind: "stopped" } as const));
+  const omission =
+    setup.omission ?? (isComplete ? evidence?.omission : missingChallenge({ cause: "stopped" }));
   const { verdicts, results } = resultsWith(setup, result, evidence);
   return { verdicts, evidence, report: { ...results, question, settingLines, needs, planned, omission } };
 }

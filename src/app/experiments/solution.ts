@@ -6,7 +6,7 @@ import { reasonsWithOtherSeeds } from "../../assessment/fixes/other-seeds.js";
 import { isMiss } from "../../assessment/fixes/problems.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { labelOf } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
@@ -58,7 +58,7 @@ function outcomeOf(
   const after = present(found.results, "a solution was simulated");
   const { judgement, opening, explanation, objectives } = summaryOf(after.whole, () => "");
   const isDeclined = candidate.files.opened.options.challenge === false;
-  const omission = isDeclined ? ({ kind: "declined" } as const) : found.assessment?.omission;
+  const omission = isDeclined ? missingChallenge({ cause: "declined" }) : found.assessment?.omission;
   const { status, label = status.toUpperCase() } = labelOf(judgement, omission);
   const [unlucky] = reasonsWithOtherSeeds(trials.filter((trial) => trial.candidate.key === candidate.key));
   const isConfirmed = unlucky === undefined || !isMiss(unlucky);

@@ -3,6 +3,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ChallengedVariant } from "../../assessment/choice/variants/assess-variants.js";
+import { WITH_OMISSION } from "../../assessment/released-reasons.js";
+import { withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { ResultFile } from "../../experiments/results/results-folder.js";
 import { PLACEMENTS_FILE } from "../../experiments/results/study-tables.js";
@@ -10,7 +12,12 @@ import { PLACEMENTS_FILE } from "../../experiments/results/study-tables.js";
 export function challengeFiles(challenged: readonly ChallengedVariant[]): ResultFile[] {
   return challenged.length === 0
     ? []
-    : [{ file: PLACEMENTS_FILE, chunks: [`${JSON.stringify(challenged)}\n`] }];
+    : [
+        {
+          file: PLACEMENTS_FILE,
+          chunks: [`${JSON.stringify(withFormerNames(challenged, WITH_OMISSION))}\n`],
+        },
+      ];
 }
 
 /** The shards of earlier versions have no such file. */
@@ -19,7 +26,7 @@ export function readChallenges(folder: string): ChallengedVariant[] {
   if (!existsSync(file)) return [];
   try {
     const stored: unknown = JSON.parse(readFileSync(file, "utf8"));
-    if (Array.isArray(stored)) return stored;
+    if (Array.isArray(stored)) return withCurrentNames(stored, WITH_OMISSION);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }

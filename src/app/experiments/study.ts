@@ -4,7 +4,6 @@
  */
 
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
-import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import {
   assessVariants,
   type ChallengedVariant,
@@ -26,6 +25,7 @@ import {
 } from "../../assessment/choice/variants/summarise-study.js";
 import { combined, withReasons } from "../../assessment/judgement/judge.js";
 import { inputReasons, interruptionReasons } from "../../assessment/judgement/judge-scenario.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { unconditional } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
 import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failure.js";
@@ -225,12 +225,14 @@ function omissionOf(
   head: StudyHead,
   { isAssessed }: Setup,
   unchallenged: readonly UnchallengedVariant[],
-): ChallengeOmission | undefined {
-  if (isChallengeDeclined(head)) return { kind: "declined" };
+): Reason<"unchallenged"> | undefined {
+  if (isChallengeDeclined(head)) return missingChallenge({ cause: "declined" });
   // Shards do not say whether they had anything to challenge, but their runs do.
   if (isAssessed === undefined)
-    return unchallenged.some(({ mayHaveFailed }) => mayHaveFailed) ? { kind: "notStored" } : undefined;
-  return isAssessed && unchallenged.length > 0 ? { kind: "stopped" } : undefined;
+    return unchallenged.some(({ mayHaveFailed }) => mayHaveFailed)
+      ? missingChallenge({ cause: "notStored" })
+      : undefined;
+  return isAssessed && unchallenged.length > 0 ? missingChallenge({ cause: "stopped" }) : undefined;
 }
 
 export async function openStudyExperiment(

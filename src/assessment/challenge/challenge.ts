@@ -14,9 +14,10 @@ import type { AssessedScenario, AssessOptions } from "../assessed-scenario.js";
 import type { TriedPolicy } from "../choice/loss-trials.js";
 import type { ChallengeDepth } from "../depth.js";
 import { doubtsAbout } from "../doubts/table.js";
+import { missingChallenge, type Reason } from "../judgement/reasons.js";
 import type { ChosenRun } from "./chosen-runs.js";
 import { policyErrorOf } from "./policy-errors.js";
-import type { ChallengeOmission, PlacementFindings } from "./risks.js";
+import type { PlacementFindings } from "./risks.js";
 import { canChallenge, coverageOf, lacksFixedTimes } from "./scope.js";
 import { type WitnessBases, witnessBases } from "./witness-scenario.js";
 
@@ -27,7 +28,7 @@ export interface ChallengeRecord {
   readonly chosenRuns: readonly ChosenRun[];
   readonly bases: WitnessBases;
   /** Set if some of the challenge was not possible. */
-  readonly omission?: ChallengeOmission;
+  readonly omission?: Reason<"unchallenged">;
 }
 
 /** Returns undefined if it was interrupted. An error of ours is thrown, because no verdict may rest on it. */
@@ -43,7 +44,7 @@ export async function challengeScenario(
     findings: { samples: 0, simulations: 0, risks: [], untried: [], searches: [{ policy: policy.name }] },
     chosenRuns: [],
     bases: {},
-    ...(lacksFixedTimes(version) && { omission: { kind: "randomTimes" } }),
+    ...(lacksFixedTimes(version) && { omission: missingChallenge({ cause: "randomTimes" }) }),
   };
   const hasDoubts = doubtsAbout(opened.parsed.scenario.spec, version.compiled.model).length > 0;
   if (!canChallenge(version) && !hasDoubts) return empty;
@@ -71,11 +72,11 @@ export async function challengeScenario(
   } catch (error) {
     // A plan has no results of its own runs to keep.
     if (subject.purpose === "plan") throw error;
-    const omission = {
-      kind: "policyError",
+    const omission = missingChallenge({
+      cause: "policyError",
       policy: policy.name,
       error: policyErrorOf(error, policy),
-    } as const;
+    });
     return { ...empty, findings: { ...empty.findings, searches: [] }, omission };
   }
 }

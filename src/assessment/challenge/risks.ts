@@ -79,24 +79,6 @@ export interface RiskSearch {
   readonly missed?: readonly (Objective | typeof REQUIREMENTS)[];
 }
 
-/** Why an answer lacks the challenge, or a part of it. */
-export type ChallengeOmission =
-  | {
-      readonly kind:
-        | "declined"
-        | "unsimulated"
-        | "oneReplication"
-        | "witness"
-        | "notStored"
-        | "stopped"
-        | "randomTimes";
-    }
-  /** A comparison of layouts has tried each failure alone, although a file has several in one run. */
-  | { readonly kind: "splitFailures" }
-  /** `--failure` has left out the other failures. */
-  | { readonly kind: "oneFailure"; readonly failure: string }
-  | { readonly kind: "policyError"; readonly policy: string; readonly error: string };
-
 export interface Challenge extends PlacementFindings {
   /** The runs on placements of a new cluster that went worse than the scenario's own. */
   readonly chosenRuns: readonly ChosenRun[];

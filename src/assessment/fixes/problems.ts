@@ -6,7 +6,7 @@ import type { Wanted } from "../../remedies/fixes/fix.js";
 import { isChosen } from "../challenge/chosen-runs.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
 import { fails } from "../judgement/judge.js";
-import { REASONS, type Reason } from "../judgement/reasons.js";
+import { fullKindOf, REASONS, type Reason } from "../judgement/reasons.js";
 import { comparedAs, sizeOfRpo, sizeOfRto, type VersionResults } from "./effects.js";
 import { type HarmToFix, needsOf } from "./needs.js";
 import type { OperationHarm } from "./ordinary-operation.js";
@@ -28,7 +28,7 @@ export function isMiss({ kind }: Reason): boolean {
 
 /** Names what is harmed, rather than the reason's kind. Whether a run is too short to decide an objective can change with a fix. */
 export function harmNameOf(reason: Reason): string {
-  return "metric" in reason ? reason.metric : "harm" in reason ? reason.harm.kind : reason.kind;
+  return "metric" in reason ? reason.metric : "harm" in reason ? reason.harm.kind : fullKindOf(reason);
 }
 
 /** Only the user can say whether such a harm is too large, with an objective. No change is made for it. */

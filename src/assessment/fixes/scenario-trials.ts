@@ -131,7 +131,7 @@ export class ScenarioTrials {
         ? this.#assessment
         : undefined;
     if (needsOwn && assessment === undefined) return undefined;
-    if (assessment?.omission?.kind === "policyError") throw new BadInput([assessment.omission.error]);
+    if (assessment?.omission?.cause === "policyError") throw new BadInput([assessment.omission.error]);
     const results = versionResults(subject, ended, this.#isEachFailure, assessment);
     if (isRanking) return { results, assessment, problems: harmsOf(results) };
     const witnessed = await unlessStopped(() => witnessedNeeds(subject, assessment, options));

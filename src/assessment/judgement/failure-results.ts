@@ -252,7 +252,7 @@ function withRequirements(judged: FailureOutcome, { runs, verdicts, facts }: Fai
   if (!hasRequirement(outcome, recovery)) return judged;
 
   const misses = unmetRequirements(outcome, { objectives: [], recovery }).filter(failsRequirement);
-  const areAllOpen = misses.every(({ kind }) => kind === "openRequirement");
+  const areAllOpen = misses.every(({ kind }) => kind === "runTooShort");
   const harmed = misses.map(({ of }) => of);
   const missesAllRows = harmed.some((of) => !judged.rows.some((row) => row.of === of));
   const rows = judged.rows.map((row) =>

@@ -6,12 +6,14 @@ import type { Reason } from "./reasons.js";
 export function harmKindOf(reason: Reason): "requests" | "data" | "state" | undefined {
   switch (reason.kind) {
     case "objective":
-    case "runTooShort":
     case "missedRuns":
-      if (DATA_METRICS.includes(reason.metric)) return "data";
-      return REQUEST_METRICS.includes(reason.metric) ? "requests" : "state";
     case "requirement":
-    case "openRequirement":
+    case "runTooShort":
+      if ("metric" in reason) {
+        if (DATA_METRICS.includes(reason.metric)) return "data";
+        return REQUEST_METRICS.includes(reason.metric) ? "requests" : "state";
+      }
+      if (!("harm" in reason)) return undefined;
       if (reason.harm.kind === "data") return "data";
       return ["service", "down", "quorum"].includes(reason.harm.kind) ? "requests" : "state";
     case "dataLoss":

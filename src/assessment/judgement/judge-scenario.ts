@@ -5,7 +5,6 @@ import type { Problem } from "../../base/problem.js";
 import { unmodelledIn } from "../../base/released/problems.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
-import type { ChallengeOmission } from "../challenge/risks.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
 import {
   combined,
@@ -54,8 +53,8 @@ export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
 export const DOUBTFUL_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
 
 /** A challenge that was interrupted must not look like one that found nothing. */
-export function interruptionReasons(omission: ChallengeOmission | undefined): Reason[] {
-  return omission?.kind === "stopped" ? [{ kind: "unchallenged", of: "cluster" }] : [];
+export function interruptionReasons(omission: Reason<"unchallenged"> | undefined): Reason[] {
+  return omission?.cause === "stopped" ? [omission] : [];
 }
 
 export function unmodelledReasons(unmodelled: readonly Problem[]): Reason[] {
@@ -95,7 +94,7 @@ export function judgeObjective(
           ({ kind, of }) =>
             kind === "simplification" ||
             kind === "doubt" ||
-            kind === "openLoss" ||
+            kind === "runTooShort" ||
             kind === "atRisk" ||
             (!hasValue && NO_TEST.includes(kind)) ||
             (kind === "wasDown" && hasRtoOf(of, own, results)),

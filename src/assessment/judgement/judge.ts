@@ -168,7 +168,9 @@ function reasonOf(
   const mayStillHold =
     isCutShort &&
     (metric === "rto" ? course === "unknown" : ![course, capacityCourse].includes("untilRepair"));
-  return { kind: mayStillHold ? "runTooShort" : "objective", of, metric };
+  return mayStillHold
+    ? { kind: "runTooShort", about: "objective", of, metric }
+    : { kind: "objective", of, metric };
 }
 
 /** Harm that an objective bounds is that objective's business. A simplification matters only to what it can flatter. */
@@ -184,7 +186,8 @@ function counts(doubt: Reason, outcome: PolicyOutcome, { objectives, recovery }:
       return !verdicts.some(
         ({ of, objective }) => of === doubt.of && DATA_METRICS.includes(objective.metric),
       );
-    case "openLoss":
+    case "runTooShort":
+      // Only the loss of data is found without an objective, and it matters only to one that seems to be met.
       return verdicts.some(
         ({ of, objective, met }) => met && of === doubt.of && DATA_METRICS.includes(objective.metric),
       );

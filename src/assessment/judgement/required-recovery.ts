@@ -23,13 +23,16 @@ export function unmetRequirements(outcome: PolicyOutcome, { recovery }: Requirem
     .flatMap((harm) => (isExcused(harm) ? [] : (excessOf(harm, outcome, recovery) ?? [])))
     .map((harm) => {
       if (harm.isLate) return { kind: "lateHarm", of: harm.of, harm };
-      const kind = !harm.isOpen ? "requirement" : harm.atRepair ? "earlyRepair" : "openRequirement";
-      return { kind, of: harm.of, harm };
+      if (!harm.isOpen) return { kind: "requirement", of: harm.of, harm };
+      if (harm.atRepair) return { kind: "earlyRepair", of: harm.of, harm };
+      return { kind: "runTooShort", about: "requirement", of: harm.of, harm };
     });
 }
 
-export function failsRequirement(reason?: Reason): reason is Reason<"requirement" | "openRequirement"> {
-  return reason?.kind === "requirement" || reason?.kind === "openRequirement";
+export function failsRequirement(
+  reason?: Reason,
+): reason is Extract<Reason<"requirement" | "runTooShort">, { harm: JudgedHarm }> {
+  return reason?.kind === "requirement" || (reason?.kind === "runTooShort" && reason.about === "requirement");
 }
 
 /** Returns a doubt for each requirement whose failure none of the outcomes had. */
@@ -45,7 +48,7 @@ export function untriedRequirements(
   const places = sites.flatMap((site) => (measured.some((one) => one.sites?.includes(site)) ? [] : { site }));
   return [
     ...untriedRecoveries(outcomes, recoverFrom),
-    ...doubt("untriedCapacity", needsLoss && !hasLoss ? ["anyCentre", "anySite"] : untried(places, outcomes)),
+    ...doubt("capacity", needsLoss && !hasLoss ? ["anyCentre", "anySite"] : untried(places, outcomes)),
   ];
 }
 
@@ -53,7 +56,7 @@ export function untriedRecoveries(
   outcomes: readonly PolicyOutcome[],
   required: readonly FailureSelector[],
 ): Reason[] {
-  return doubt("untriedRecovery", untried(required, outcomes));
+  return doubt("recovery", untried(required, outcomes));
 }
 
 function untried(
@@ -63,8 +66,8 @@ function untried(
   return selectors.filter((one) => !outcomes.some((outcome) => isUnder([one], outcome)));
 }
 
-function doubt(kind: "untriedRecovery" | "untriedCapacity", failures: FailureSelector[]): Reason[] {
-  return failures.length === 0 ? [] : [{ kind, of: "cluster", failures }];
+function doubt(about: "recovery" | "capacity", failures: FailureSelector[]): Reason[] {
+  return failures.length === 0 ? [] : [{ kind: "untriedRequirement", about, of: "cluster", failures }];
 }
 
 /** `capacityWithout` applies to the loss of its sites, even if no recovery from that is required. */

@@ -73,7 +73,7 @@ export function quorumReasons(runs: readonly OutageRun[]): Reason[] {
 
 function storeReasons(store: StoreOutcome): Reason[] {
   const of = store.store;
-  const open: Reason[] = store.rpo?.isOpen ? [{ kind: "openLoss", of }] : [];
+  const open: Reason[] = store.rpo?.isOpen ? [{ kind: "runTooShort", about: "data", of }] : [];
   if (hasLostData(store)) return [...open, { kind: "dataLoss", of }];
   return store.rpo === null && !store.isCache ? [{ kind: "untestedStore", of }] : open;
 }

@@ -14,7 +14,7 @@ import type { RequiredRecovery } from "../../outages/trial-facts.js";
 import { objectiveKey } from "../../scenario/objectives.js";
 import { fails, type PolicyOutcome } from "../judgement/judge.js";
 import { judgeOutcomes } from "../judgement/outcomes.js";
-import { REASONS, type Reason, ranked } from "../judgement/reasons.js";
+import { fullKindOf, REASONS, type Reason, ranked } from "../judgement/reasons.js";
 
 export function reasonsOfTrials(
   outcomes: readonly PolicyOutcome[],
@@ -43,7 +43,7 @@ export function reasonsOfTrials(
 export function distinctWarnings(reasons: readonly Reason[]): Reason[] {
   const warnings = ranked(reasons).filter(({ kind }) => !fails(REASONS[kind]));
   const alike = groupedBy(warnings, (reason) =>
-    [reason.kind, reason.of, "name" in reason && reason.name].join(),
+    [fullKindOf(reason), reason.of, "name" in reason && reason.name].join(),
   );
   return [...alike.values()].flatMap((group) => group.slice(0, 1));
 }

@@ -130,7 +130,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
         if (reason.kind === "simplification") simplifications.set(reason.name, reason);
       const unmet = reasons
         .filter(failsRequirement)
-        .map(({ kind, harm }) => ({ detail: harmText(harm), isUndecided: kind === "openRequirement" }));
+        .map(({ kind, harm }) => ({ detail: harmText(harm), isUndecided: kind === "runTooShort" }));
       const missed = verdicts.filter(isMissed).map((verdict) => ({
         ...verdict,
         isUndecided: judge({ ...outcome, verdicts: [verdict] }, { objectives }).result === "undecided",

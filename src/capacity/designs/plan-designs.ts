@@ -1,6 +1,5 @@
 /** The entry point of `seatrial plan --layouts`, which finds the cheapest design that meets a scenario's objectives. */
 
-import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { reasonsAgainstDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.js";
 import { present } from "../../base/assert.js";
@@ -46,8 +45,7 @@ import {
   type TradeOff,
   tradeOffsOf,
 } from "./trade-offs.js";
-import type { DesignTrial } from "./trial.js";
-import { STAGES, TrialRunner } from "./trial-runner.js";
+import { STAGES, type StoredTrial, TrialRunner } from "./trial-runner.js";
 
 export interface DesignPlan {
   readonly basis: DesignBasis;
@@ -72,7 +70,7 @@ export interface DesignPlan {
   readonly planned: PlannedDesign | undefined;
   /** What other placements in the answer show. */
   readonly placements: PlanRisks | undefined;
-  readonly omission: ChallengeOmission | undefined;
+  readonly omission: Reason<"unchallenged"> | undefined;
   /** What the known fixes reach on the answer, or on the nearest design, and the file that has them. */
   readonly improvement: DesignImprovement | undefined;
   readonly improved: PlannedDesign | undefined;
@@ -119,7 +117,7 @@ export async function findDesign(
   const objectives = await objectivesOf(basis);
   return withPlanFolder({ file, options, execution, isOfDesigns: true }, async (folder) => {
     folder.claim(basis.model.name, basis.opened.read);
-    const journal = folder.openJournal<DesignTrial>(
+    const journal = folder.openJournal<StoredTrial>(
       basis.opened,
       (await compileAndValidate(basis.opened)).compiled,
     );

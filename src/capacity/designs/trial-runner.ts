@@ -6,9 +6,11 @@
 
 import { assess } from "../../assessment/assess.js";
 import { type RunsToSimulate, wholeRun } from "../../assessment/own-runs.js";
+import { DESIGN_TRIAL } from "../../assessment/released-reasons.js";
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
+import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { sumOf } from "../../base/units/lists.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
@@ -28,6 +30,9 @@ import { needsIn } from "./fixes.js";
 import { type Goal, isAmong } from "./goal.js";
 import { compileAsWritten, roundsOf, usesEachFailure } from "./planned-design.js";
 import { type DesignTrial, NO_FAILURE, trialOf } from "./trial.js";
+
+/** The journal has the trials in their released form. */
+export type StoredTrial = Former<DesignTrial, typeof DESIGN_TRIAL>;
 
 type TrialGroup = "none" | "centres" | "sites" | "network" | "machines";
 
@@ -81,11 +86,11 @@ export class TrialRunner {
   readonly #basis: DesignBasis;
   readonly #execution: PlanHooks;
   readonly #folder: string;
-  readonly #journal: Journal<DesignTrial>;
-  readonly #ended: ReadonlyMap<number, EndedRun<DesignTrial>>;
+  readonly #journal: Journal<StoredTrial>;
+  readonly #ended: ReadonlyMap<number, EndedRun<StoredTrial>>;
   #compiled: { readonly scenario: Scenario; readonly key: string; readonly compiled: ScenarioModel }[] = [];
 
-  constructor(basis: DesignBasis, execution: PlanHooks, folder: string, journal: Journal<DesignTrial>) {
+  constructor(basis: DesignBasis, execution: PlanHooks, folder: string, journal: Journal<StoredTrial>) {
     this.#basis = basis;
     this.#execution = execution;
     this.#folder = folder;
@@ -151,7 +156,9 @@ export class TrialRunner {
 
   #storedTrial(trialCase: TrialCase): DesignTrial | undefined {
     const stored = this.#ended.get(idOf(trialCase));
-    return stored?.status === "done" ? stored.read() : undefined;
+    return stored?.status === "done"
+      ? withCurrentNames<DesignTrial, typeof DESIGN_TRIAL>(stored.read(), DESIGN_TRIAL)
+      : undefined;
   }
 
   /** Returns undefined if it was aborted, or if a run ended in an error. */
@@ -181,7 +188,13 @@ export class TrialRunner {
     }
     const trial = trialOf(assessment, this.#basis, trialCase.goal);
     if (retrials) retrials.set(trialCase, { trial, needs: needsIn(compiled, ended) });
-    else this.#journal.add(heldRun({ variant: idOf(trialCase), policyIndex: 0, replication: 0 }, trial));
+    else
+      this.#journal.add(
+        heldRun(
+          { variant: idOf(trialCase), policyIndex: 0, replication: 0 },
+          withFormerNames(trial, DESIGN_TRIAL),
+        ),
+      );
     return trial;
   }
 

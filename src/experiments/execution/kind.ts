@@ -107,8 +107,8 @@ export interface ExperimentKind<Details = unknown, Setup = unknown, Result = unk
   describeFailure(setup: Setup, run: FailedRun, head: ExperimentHead): RunError;
   /** Present if a shard stores the setup in another form than the code uses. */
   readonly storedSetup?: {
-    write(setup: Setup): Setup;
-    read(stored: Setup): Setup;
+    write(setup: Setup): unknown;
+    read(stored: unknown): Setup;
   };
   /**
    * Present if the result tables of this kind of experiment contain all the data of every run, as those of a

@@ -1,6 +1,6 @@
 /** The answer of `seatrial plan` in words. The terminal and the report both show it, whichever search found it. */
 
-import type { Reason } from "../../assessment/judgement/reasons.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import type { TextTable } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
@@ -71,13 +71,13 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
       : "";
   const unchallenged = plan.omission && plan.isFeasible ? ` ${omissionSentence(plan.omission)}` : "";
   // With --no-simulate, that is a reason.
-  const checked = confirmation ?? (plan.omission?.kind === "unsimulated" ? "" : NOT_SIMULATED);
+  const checked = confirmation ?? (plan.omission?.cause === "unsimulated" ? "" : NOT_SIMULATED);
   const check: Note = {
     text: (checked + exception + unchallenged + headroomText(plan)).trimStart(),
     health: isConfirmed && exception + unchallenged === "" ? "ok" : "degraded",
   };
   const isOfPools = plan.kind === "multiPool";
-  const omission = isOfPools && plan.report.stopped ? ({ kind: "stopped" } as const) : plan.omission;
+  const omission = isOfPools && plan.report.stopped ? missingChallenge({ cause: "stopped" }) : plan.omission;
   const wording = {
     sentences,
     conditions: conditionsOf(plan),

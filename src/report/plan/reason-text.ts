@@ -49,7 +49,7 @@ function poolsSentence(
       return `The plan was stopped before finishing ${PHASE_TEXTS[unfinished]}; to continue, repeat the command with --resume.`;
     case "unsimulated":
       // A month that does not get its nodes in time is not simulated.
-      return omission?.kind !== "unsimulated" && byMonth?.months.some(({ missing }) => missing)
+      return omission?.cause !== "unsimulated" && byMonth?.months.some(({ missing }) => missing)
         ? lateText(byMonth)
         : "This result is based on placement only; drop --no-simulate to test it.";
     case "setAside":

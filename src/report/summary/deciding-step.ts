@@ -20,8 +20,6 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
       : `Add ${what} to spec.failures, or run with --each-failure.`;
   switch (reason.kind) {
     case "runTooShort":
-    case "openLoss":
-    case "openRequirement":
     case "openOutage":
     case "lateFailure":
     case "pendingRunbook":
@@ -33,8 +31,7 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
     case "noFailure":
     case "noSuchFailure":
       return inject("such a failure");
-    case "untriedRecovery":
-    case "untriedCapacity":
+    case "untriedRequirement":
       return inject(`the loss of ${selectorsText(reason.failures, input?.terms)}`);
     case "unmeasured":
       return `Add a failure or traffic that affects ${name}, or remove the objective.`;

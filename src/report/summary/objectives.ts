@@ -69,7 +69,7 @@ function resultOf(
   const [first] = judgement.reasons;
   const open = group.filter(
     ({ of, failure = first?.failure }) =>
-      first?.kind === "openLoss" && of === first.of && failure === first.failure,
+      first?.kind === "runTooShort" && first.about === "data" && of === first.of && failure === first.failure,
   );
   const worst = worstVerdict(open.length > 0 ? open : group);
   if (worst === undefined) return [];

@@ -1,56 +1,64 @@
 /** Gives an answer its label, and says so if it lacks the challenge. */
 
-import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
-import { labelOf } from "../../assessment/label.js";
+import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
+import { type Label, labelOf } from "../../assessment/label.js";
 import { unreachable } from "../../base/assert.js";
 import { verdictOf } from "./prose.js";
+import { reasonSentence } from "./reason-text.js";
 import type { Answer } from "./types.js";
 
-/** `failure` is set if the others were not run. */
+/** `onlyFailure` is set if the other failures were not run. */
 export function withLabel<Result extends Answer>(
   answer: Result,
-  omission: ChallengeOmission | undefined,
-  failure?: string,
+  omission: Reason<"unchallenged"> | undefined,
+  onlyFailure?: string,
 ): Result {
   const { verdict, judgement } = answer;
-  const others: ChallengeOmission[] = failure === undefined ? [] : [{ kind: "oneFailure", failure }];
-  const label = labelOf(judgement, omission ?? others[0]);
-  // A WARN for the missing challenge has its own sentence. Without a label, a single run needs no reservation.
-  const isSilent =
-    omission === undefined ||
-    judgement.reasons.some(({ kind }) => kind === "unchallenged") ||
-    (label.status === "none" && ["oneReplication", "stopped"].includes(omission.kind));
-  const unchallenged = [...others, ...(isSilent ? [] : [omission])].map(omissionSentence).join(" ");
-  if (unchallenged === "") return { ...answer, verdict: { ...verdict, ...label } };
-  const worded = verdictOf(label.status, [...verdict.sentences, unchallenged]);
-  return { ...answer, verdict: { ...verdict, ...worded, ...label }, unchallenged };
+  const otherFailures =
+    onlyFailure === undefined ? undefined : missingChallenge({ cause: "oneFailure", onlyFailure });
+  const label = labelOf(judgement, omission ?? otherFailures);
+  const stated = [otherFailures, omission && needsSentence(omission, answer, label) ? omission : undefined];
+  const reservation = stated.flatMap((reason) => (reason ? omissionSentence(reason) : [])).join(" ");
+  if (reservation === "") return { ...answer, verdict: { ...verdict, ...label } };
+  const worded = verdictOf(label.status, [...verdict.sentences, reservation]);
+  return { ...answer, verdict: { ...verdict, ...worded, ...label }, unchallenged: reservation };
 }
 
-export function omissionSentence(omission: ChallengeOmission): string {
-  if (omission.kind === "splitFailures")
-    return "Each failure was tried alone, whereas seatrial run combines those without separateRuns.";
-  if (omission.kind === "oneFailure") return `Only ${omission.failure} was run, and not the other failures.`;
-  return `Not challenged on other placements of the pods, because ${causeOf(omission)}.`;
+function needsSentence({ cause }: Reason<"unchallenged">, { judgement }: Answer, { status }: Label): boolean {
+  // A WARN for the missing challenge has its own sentence.
+  if (judgement.reasons.some(({ kind }) => kind === "unchallenged")) return false;
+  // Without a label, a single run or an interrupted command claims nothing that needs a reservation.
+  return status !== "none" || (cause !== "oneReplication" && cause !== "stopped");
 }
 
-function causeOf(omission: Exclude<ChallengeOmission, { kind: "splitFailures" | "oneFailure" }>): string {
-  switch (omission.kind) {
+export function omissionSentence(omission: Reason<"unchallenged">): string {
+  const because = (cause: string): string =>
+    `Not challenged on other placements of the pods, because ${cause}.`;
+  switch (omission.cause) {
     case "declined":
-      return "of --no-challenge";
+      return because("of --no-challenge");
     case "unsimulated":
-      return "of --no-simulate";
+      return because("of --no-simulate");
     case "oneReplication":
-      return "this is a single replication";
+      return because("this is a single replication");
     case "witness":
-      return "this file repeats a single placement; run the original scenario to test a fix";
+      return because("this file repeats a single placement; run the original scenario to test a fix");
     case "notStored":
-      return "the shards have no challenge; run them again";
+      return because("the shards have no challenge; run them again");
     case "stopped":
-      return "the runs did not finish";
+      return because("the runs did not finish");
     case "randomTimes":
-      return "a failure has random times; add --each-failure";
+      return because("a failure has random times; add --each-failure");
     case "policyError":
-      return `${omission.policy} failed on one of them: ${omission.error.replace(/^\w*Error: |\.$/g, "")}`;
+      return because(
+        `${omission.policy} failed on one of them: ${omission.error.replace(/^\w*Error: |\.$/g, "")}`,
+      );
+    case "splitFailures":
+      return "Each failure was tried alone, whereas seatrial run combines those without separateRuns.";
+    case "oneFailure":
+      return `Only ${omission.onlyFailure} was run, and not the other failures.`;
+    case "skippedVariant":
+      return reasonSentence(omission);
     default:
       return unreachable(omission);
   }

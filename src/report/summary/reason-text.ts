@@ -79,21 +79,21 @@ function clauseOf(reason: Reason): string {
       return `${objective} is missed${when}`;
     case "requirement":
       return `A requirement is missed${when}: ${harmText(reason.harm)}`;
-    case "openRequirement":
-      return `The run is too short to decide a requirement${when} (${harmText(reason.harm)}); raise the horizon`;
     case "lateHarm":
       return `A random failure came too late in its run to be judged (${harmText(reason.harm)})`;
     case "earlyRepair":
       return `The repair came too soon to show whether the pods of ${name} are replaced${when}`;
-    case "untriedCapacity":
-      return `The required capacity was not tested by the loss of ${selectorsText(reason.failures)}`;
-    case "untriedRecovery":
-      return `The recovery from ${selectorsText(reason.failures)} is required, but no such failure occurred`;
+    case "untriedRequirement":
+      return reason.about === "capacity"
+        ? `The required capacity was not tested by the loss of ${selectorsText(reason.failures)}`
+        : `The recovery from ${selectorsText(reason.failures)} is required, but no such failure occurred`;
     case "runTooShort":
+      if (reason.about === "objective") return `${objective} is not decided${when}`;
+      return reason.about === "data"
+        ? `The RPO of ${name} is not decided${when}, because a runbook can still restore or promote it`
+        : `The run is too short to decide a requirement${when} (${harmText(reason.harm)}); raise the horizon`;
     case "sharedRuns":
       return `${objective} is not decided${when}`;
-    case "openLoss":
-      return `The RPO of ${name} is not decided${when}, because a runbook can still restore or promote it`;
     case "runError":
     case "noRun":
       return "Some runs did not finish";
@@ -130,7 +130,7 @@ function clauseOf(reason: Reason): string {
     case "untriedPlacement":
       return `${name} can have a worse placement than was simulated${when}; require its spread`;
     case "unchallenged":
-      return reason.variant === undefined
+      return reason.cause !== "skippedVariant"
         ? "The search for a worse placement did not finish"
         : `The placements were not challenged; add --variant ${reason.variant} to look for a worse one`;
     case "missedRuns":

@@ -154,7 +154,7 @@ describe("a required capacity of 60 % within an RTO of 120s", () => {
   it.each([
     [{ fraction: 0.6 }, []],
     [{ atRepair: true }, ["requirement"]],
-    [{ isOpen: true }, ["openRequirement"]],
+    [{ isOpen: true }, ["runTooShort"]],
     [{ isOpen: true, atRepair: true }, ["earlyRepair"]],
     [{ isOpen: true, isLate: true }, ["lateHarm"]],
   ] as const)("gives a capacity with %j the reasons %j", (fields, reasons) => {

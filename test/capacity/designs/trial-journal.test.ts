@@ -1,8 +1,7 @@
 import { afterAll, expect, it } from "vitest";
 import { TODAY } from "../../../src/capacity/designs/design.js";
 import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
-import type { DesignTrial } from "../../../src/capacity/designs/trial.js";
-import { TrialRunner } from "../../../src/capacity/designs/trial-runner.js";
+import { type StoredTrial, TrialRunner } from "../../../src/capacity/designs/trial-runner.js";
 import type { EndedRun } from "../../../src/experiments/runner/runs.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { rto, searchOf } from "./support.js";
@@ -14,8 +13,8 @@ it("a resumed search finds its trials in the journal, also if it asks for them i
   const { basis, goal, runner } = await searchOf(workspace, { objectives: [rto("5m", "anyCentre")] });
   const scenario = scenarioOf(TODAY, { standing: {}, added: {} }, basis, goal);
   const cases = await runner.casesOf({ scenario, goal, stage: "centres" });
-  const ended: EndedRun<DesignTrial>[] = [];
-  const add = (run: EndedRun<DesignTrial>): EndedRun<DesignTrial> => {
+  const ended: EndedRun<StoredTrial>[] = [];
+  const add = (run: EndedRun<StoredTrial>): EndedRun<StoredTrial> => {
     ended.push(run);
     return run;
   };

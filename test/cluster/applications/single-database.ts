@@ -1,6 +1,7 @@
 /** A database with one pod, on two nodes in each of the zones a and b (the city) and c. It starts in the zone a. */
 
 import { judgeRuns } from "../../../src/assessment/judgement/outcomes.js";
+import { releasedKindOf } from "../../../src/assessment/released-reasons.js";
 import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectiveContext } from "../../../src/experiments/runner/objective-context.js";
@@ -113,7 +114,7 @@ export function runDatabase(database: Database, { objectives = [NO_LOSS], ...spe
   return {
     model,
     result,
-    reasons: reasons.map(({ kind }) => kind),
+    reasons: reasons.map(releasedKindOf),
     rpo: rpo?.censored ? Infinity : rpo?.value,
     lostSeconds: present(find("requestsLost", "service/default/db"), "db has users").value / 10,
     refusals: run.runbooks?.flatMap(({ steps }) => steps.flatMap(({ refusal }) => refusal ?? [])),

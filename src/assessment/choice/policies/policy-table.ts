@@ -1,4 +1,5 @@
 /** The table of a comparison of policies, as values. The terminal, the report and policies.csv all show this one table. */
+
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import type { Ranking } from "../../../base/metrics/ranking.js";
 import { contestOf } from "../../../experiments/results/rankings.js";
@@ -10,6 +11,7 @@ import { brokenRulesIn } from "../../judgement/isolation.js";
 import { judgePolicy, requirementsIn } from "../../judgement/judge-scenario.js";
 import { type JudgedResult, REASONS } from "../../judgement/reasons.js";
 import { requiresAnything } from "../../judgement/requirements.js";
+import { releasedKindOf } from "../../released-reasons.js";
 import { resultsUnder, type ScenarioResults } from "../../scenario-results.js";
 import { type FaultRuns, faultRunsOf } from "./fault-runs.js";
 import { resultsOfPolicy, worstLossOf } from "./planned-results.js";
@@ -69,7 +71,7 @@ export function policyTableOf(input: ScenarioResults, choice: PolicyChoice): Pol
       policy,
       isChosen: choice.passes && choice.chosen.includes(policy),
       result,
-      ...(first && { reason: "name" in first ? first.name : first.kind }),
+      ...(first && { reason: "name" in first ? first.name : releasedKindOf(first) }),
       isAtRisk: result === "warn" && reasons.some(({ kind }) => !REASONS[kind].isHarm),
       missedObjectives,
       ...(hasRules && { brokenRules: [...new Set(broken)] }),

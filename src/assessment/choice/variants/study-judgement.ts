@@ -1,6 +1,7 @@
 /** Judges the variants of a study as `seatrial run` judges a scenario, from the outcome that each run has stored. */
 
 import type { CompactRun } from "../../../base/metrics/replication.js";
+import { withCurrentNames, withFormerNames } from "../../../base/translation.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { isJudged, objectivesOf, valueIndicesOf } from "../../../experiments/execution/study-plan.js";
 import type { OpenedStudy } from "../../../experiments/input/open-study.js";
@@ -17,6 +18,7 @@ import {
 import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../judgement/outcomes.js";
 import type { Reason } from "../../judgement/reasons.js";
 import { type Requirements, requirementsOf, requiresAnything } from "../../judgement/requirements.js";
+import { WITH_REASONS } from "../../released-reasons.js";
 import { areObjectivesAssumed } from "../../scenario-results.js";
 
 export interface JudgedHead extends StudyHead {
@@ -41,15 +43,15 @@ export function variantRequirements(
 
 export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, facts: TrialFacts): string {
   const outcomes = outcomesOf({ ...facts, runs: [run], verdicts: [] }, run.policy);
-  return JSON.stringify(outcomes.map(({ verdicts: _none, ...outcome }) => outcome));
+  return JSON.stringify(
+    withFormerNames(outcomes, WITH_REASONS).map(({ verdicts: _none, ...outcome }) => outcome),
+  );
 }
 
 export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): PolicyOutcome[] | undefined {
   if (outcomeJson === undefined) return undefined;
-  return (JSON.parse(outcomeJson) as Omit<PolicyOutcome, "verdicts">[]).map((one) => ({
-    ...one,
-    verdicts: [],
-  }));
+  const stored: Omit<PolicyOutcome, "verdicts">[] = withCurrentNames(JSON.parse(outcomeJson), WITH_REASONS);
+  return stored.map((outcome) => ({ ...outcome, verdicts: [] }));
 }
 
 /** `runs` and `verdicts` are those of one policy. */

@@ -115,7 +115,9 @@ export function summariseStudy(
         if (challenge === undefined) {
           unchallenged.push({ variant, policy, mayHaveFailed: ofVariant.some(mayHaveFailed) });
           if (plan.eachFailure !== undefined && !isChallengeDeclined(plan))
-            judgement = withReasons(judgement, [{ kind: "unchallenged", of: "cluster", variant }]);
+            judgement = withReasons(judgement, [
+              { kind: "unchallenged", of: "cluster", cause: "skippedVariant", variant },
+            ]);
         } else {
           challenged.push(challenge);
           counted.push(...challenge.chosenRuns);

@@ -1,0 +1,132 @@
+/** Translates plain data between the current names and the former names, which the library and the released formats keep. */
+
+/**
+ * The renamed parts of some data. An entry maps the current name of a key or a string value to its former name, or
+ * a key to the names inside its value. There, `$` is the former name of the key itself. The names of a list or a
+ * `Map` apply to its items.
+ */
+export interface Names {
+  readonly [current: string]: string | Names | AnyConversion;
+}
+
+/** The entry for an object that differs from its former form in more than names. */
+export class Conversion<Current, Old> {
+  readonly toFormer: (current: Current) => Old;
+  readonly toCurrent: (former: Old) => Current;
+
+  constructor(toFormer: (current: Current) => Old, toCurrent: (former: Old) => Current) {
+    this.toFormer = toFormer;
+    this.toCurrent = toCurrent;
+  }
+}
+
+interface AnyConversion {
+  readonly toFormer: (current: never) => unknown;
+  readonly toCurrent: (former: never) => unknown;
+}
+
+/** The type `T` with the former names of `N`. */
+export type Former<T, N> = T extends string
+  ? FormerName<T, N>
+  : T extends readonly unknown[]
+    ? { [Index in keyof T]: Former<T[Index], N> }
+    : T extends Promise<infer Value>
+      ? Promise<Former<Value, N>>
+      : T extends ReadonlyMap<infer Key, infer Item>
+        ? ReadonlyMap<Key, Former<Item, N>>
+        : [T, N] extends [object, { readonly toFormer: (current: never) => infer Old }]
+          ? Old
+          : { [Key in keyof T as FormerName<Key, N>]: Key extends keyof N ? Inside<T[Key], N[Key]> : T[Key] };
+
+type Inside<T, Entry> = Entry extends string ? T : Former<T, Entry>;
+
+type FormerName<Name, N> = Name extends keyof N
+  ? N[Name] extends (infer Old extends string) | { readonly $: infer Old extends string }
+    ? Old
+    : Name
+  : Name;
+
+/** Wraps a function so that its first argument has the former names. */
+export function taking<First, Rest extends unknown[], Result, N extends Names>(
+  call: (first: First, ...rest: Rest) => Result,
+  names: N,
+): (first: Former<First, N>, ...rest: Rest) => Result {
+  return (first, ...rest) => call(withCurrentNames(first, names), ...rest);
+}
+
+/** Wraps a function so that its result has the former names. */
+export function returning<Args extends unknown[], Result, N extends Names>(
+  call: (...args: Args) => Result,
+  names: N,
+): (...args: Args) => Former<Result, N> {
+  return (...args) => withFormerNames(call(...args), names);
+}
+
+/** Wraps a function whose result differs from the released one in more than names. */
+export function andThen<Args extends unknown[], Result, Released>(
+  call: (...args: Args) => Result,
+  translate: (result: Result) => Released,
+): (...args: Args) => Released {
+  return (...args) => translate(call(...args));
+}
+
+export function withFormerNames<T, N extends Names>(data: T, names: N): Former<T, N> {
+  return renamed(data, names) as Former<T, N>;
+}
+
+/** Data that already has the current names passes unchanged. */
+export function withCurrentNames<T, N extends Names>(data: Former<NoInfer<T>, N>, names: N): T {
+  return renamed(data, inverse(names)) as T;
+}
+
+/** The copies that one translation has made with each table. */
+type Copies = Map<Names, Map<object, unknown>>;
+
+/** Copies only the parts that `names` leads to. An object that the data has in several places gets a single copy. */
+function renamed(data: unknown, names: Names | AnyConversion, copies: Copies = new Map()): unknown {
+  if (typeof data === "string") return isConversion(names) ? data : nameIn(names, data);
+  if (typeof data !== "object" || data === null) return data;
+  if (data instanceof Promise) return data.then((value) => renamed(value, names, copies));
+  if (Array.isArray(data)) return data.map((item) => renamed(item, names, copies));
+  if (data instanceof Map)
+    return new Map([...data].map(([key, item]) => [key, renamed(item, names, copies)]));
+  if (isConversion(names)) return names.toFormer(data as never);
+
+  const known = copies.get(names) ?? new Map<object, unknown>();
+  copies.set(names, known);
+  if (!known.has(data)) {
+    const entries = Object.entries(data).map(([key, value]) => {
+      const inside = names[key];
+      return [nameIn(names, key), typeof inside === "object" ? renamed(value, inside, copies) : value];
+    });
+    known.set(data, Object.fromEntries(entries));
+  }
+  return known.get(data);
+}
+
+function isConversion(entry: Names[string]): entry is AnyConversion {
+  return entry instanceof Conversion;
+}
+
+function nameIn(names: Names, name: string): string {
+  const entry = names[name];
+  const former = typeof entry === "object" && !isConversion(entry) ? entry.$ : entry;
+  return typeof former === "string" ? former : name;
+}
+
+function inverse(names: Names): Names {
+  const inverseEntry = (name: string, entry: Names[string]): Names[string] => {
+    if (typeof entry === "string") return name;
+    return isConversion(entry)
+      ? new Conversion(
+          entry.toCurrent as (former: unknown) => unknown,
+          entry.toFormer as (current: unknown) => unknown,
+        )
+      : { ...inverse(entry), $: name };
+  };
+  return Object.fromEntries(
+    Object.entries(names)
+      .filter(([name]) => name !== "$")
+      .map(([name, entry]) => [nameIn(names, name), inverseEntry(name, entry)]),
+  );
+}
