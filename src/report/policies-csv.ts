@@ -58,13 +58,13 @@ const USER_COLUMNS: readonly PolicyColumn<PolicyRow>[] = [
 /** A column is named like `rto:deployment/shop/web.meanSeconds`. The part before the dot is what `--primary` takes. */
 function metricColumns({ metric, of, unit, rows }: Ranking): PolicyColumn<PolicyRow>[] {
   const suffix = unit === "s" ? "Seconds" : capitalised(unit);
-  const end = ({ mean, halfWidth }: RankedRow, sign: number): TableCell =>
+  const intervalEnd = ({ mean, halfWidth }: RankedRow, sign: number): TableCell =>
     mean === null || halfWidth === undefined ? null : mean + sign * halfWidth;
   const waits: PolicyColumn<RankedRow> = ["untilRepair", ({ untilRepair = 0 }) => untilRepair];
   const columns: PolicyColumn<RankedRow>[] = [
     [`mean${suffix}`, ({ mean }) => mean],
-    [`ci95Low${suffix}`, (row) => end(row, -1)],
-    [`ci95High${suffix}`, (row) => end(row, 1)],
+    [`ci95Low${suffix}`, (row) => intervalEnd(row, -1)],
+    [`ci95High${suffix}`, (row) => intervalEnd(row, 1)],
     [`worst${suffix}`, ({ worst }) => (worst?.censored || worst?.untilRepair ? null : worst?.value)],
     [`difference${suffix}`, ({ difference }) => difference?.mean],
     [`margin${suffix}`, ({ difference }) => difference?.margin],
@@ -76,7 +76,7 @@ function metricColumns({ metric, of, unit, rows }: Ranking): PolicyColumn<Policy
   return columns.map(([name, cellOf]) => [
     `${metric}${of === "cluster" ? "" : `:${of}`}.${name}`,
     ({ policy }) => {
-      const row = rows.find((one) => one.name === policy);
+      const row = rows.find((ranked) => ranked.name === policy);
       return row && cellOf(row);
     },
   ]);

@@ -1,7 +1,11 @@
 /** Tests the reasons for which the best mean does not get a plain recommendation. */
+
 import { describe, expect, it } from "vitest";
+import { policyAdviceOf } from "../../src/assessment/choice/policies/policy-advice.js";
+import type { PolicyChoice } from "../../src/assessment/choice/policies/policy-choice.js";
 import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
+import type { Ranking } from "../../src/base/metrics/ranking.js";
 import type { MetricValue } from "../../src/base/metrics/replication.js";
 import { configurationName } from "../../src/experiments/input/policy-choice.js";
 import { policyRankings } from "../../src/experiments/results/rankings.js";
@@ -9,7 +13,7 @@ import { type Tuning, tuningFiles } from "../../src/experiments/results/tuning.j
 import { pendingRisk, workingAsMuch } from "../../src/experiments/statistics/placed-work.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { Problems } from "../../src/kube/read/problems.js";
-import { adviceOf } from "../../src/report/summary/choice-text.js";
+import { adviceText, meanText } from "../../src/report/summary/choice-text.js";
 import { studyAnswer } from "../../src/report/summary/variants.js";
 import { listAxis } from "../../src/scenario/variants.js";
 
@@ -22,6 +26,12 @@ function rowsOf(policies: Record<string, (replication: number) => MetricValue[]>
     })),
   );
   return summarise(Object.keys(policies), runs).rows;
+}
+
+const NO_TABLE = { rows: [], metrics: [], hasObjectives: false };
+
+function sentencesOf(choice: PolicyChoice, rankings: readonly Ranking[]): readonly string[] {
+  return adviceText(policyAdviceOf(choice, { rankings }, meanText), choice, rankings, NO_TABLE).sentences;
 }
 
 describe("a policy does less work than another", () => {
@@ -43,8 +53,6 @@ describe("a policy does less work than another", () => {
 });
 
 describe("a comparison of policies", () => {
-  const NO_TABLE = { rows: [], metrics: [], hasObjectives: false };
-
   it("doubts a winner that sometimes leaves pods Pending, if another never does", () => {
     const pending = (values: number[]) => (run: number) => [
       measurement("podsPendingAtEnd", "cluster", values[run] ?? 0),
@@ -70,11 +78,7 @@ describe("a comparison of policies", () => {
       steps: [{ merit, removed: ["worst"] }],
       figures: [],
     };
-    const text = adviceOf(
-      choice,
-      policyRankings(["base", "best", "worst"], rows, [merit]),
-      NO_TABLE,
-    ).sentences.join(" ");
+    const text = sentencesOf(choice, policyRankings(["base", "best", "worst"], rows, [merit])).join(" ");
     expect(text).toMatch(/^best .* base,.* 9.8 against 10/);
     expect(text).not.toContain("Choose");
   });
@@ -86,8 +90,8 @@ describe("a comparison of policies", () => {
     const steps = [{ merit, removed: ["base"] }];
     const choice = { chosen: ["own"], passes: true, ranked: ["own", "base"], steps, figures: [] };
     const risk = { name: "own", rival: "base", runsWithPending: 3, runs: 5 };
-    expect(adviceOf(choice, rankings, NO_TABLE).sentences[0]).toMatch(/^Choose own/);
-    expect(adviceOf({ ...choice, risk }, rankings, NO_TABLE).sentences[0]).toMatch(/^Consider own/);
+    expect(sentencesOf(choice, rankings)[0]).toMatch(/^Choose own/);
+    expect(sentencesOf({ ...choice, risk }, rankings)[0]).toMatch(/^Consider own/);
   });
 
   it("tells files of the same name apart by their folder", () => {

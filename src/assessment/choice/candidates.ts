@@ -1,4 +1,7 @@
-/** Joins the assessments of several policies, layouts, variants or months. Their witnesses share a folder. */
+/**
+ * Joins the challenges of several candidates, such as policies, layouts, variants or months, so that they can be reported
+ * as one. Their witnesses are written to the same folder, so each needs a file name of its own.
+ */
 
 import { sumOf } from "../../base/units/lists.js";
 import type { ChallengeRecord } from "../challenge/challenge.js";
@@ -8,53 +11,57 @@ import type { DecidingDoubt } from "../doubts/findings.js";
 
 export { WITNESS_FOLDER };
 
+/** What the challenge of one or more candidates has found. */
 export type CandidateEvidence = Omit<ChallengeRecord, "policy">;
 
-export function joinedFindings(all: readonly PlacementFindings[]): PlacementFindings {
-  const files = new Set<string>();
-  const distinct = <Found extends Risk | DecidingDoubt>(one: Found): Found => ({
-    ...one,
-    witness: { ...one.witness, file: withDistinctFile(one.witness.file, files) },
+export function joinedFindings(parts: readonly PlacementFindings[]): PlacementFindings {
+  const takenFiles = new Set<string>();
+  const withOwnFile = <Witnessed extends Risk | DecidingDoubt>(finding: Witnessed): Witnessed => ({
+    ...finding,
+    witness: { ...finding.witness, file: withDistinctFile(finding.witness.file, takenFiles) },
   });
   return {
-    samples: sumOf(all, ({ samples }) => samples),
-    simulations: sumOf(all, ({ simulations }) => simulations),
-    risks: all.flatMap(({ risks }) => risks).map(distinct),
-    settled: all.flatMap(({ settled = [] }) => settled),
-    open: all.flatMap(({ open = [] }) => open),
-    deciding: all.flatMap(({ deciding = [] }) => deciding).map(distinct),
-    untried: all.flatMap(({ untried }) => untried),
-    searches: all.flatMap(({ searches = [] }) => searches),
+    samples: sumOf(parts, ({ samples }) => samples),
+    simulations: sumOf(parts, ({ simulations }) => simulations),
+    risks: parts.flatMap(({ risks }) => risks).map(withOwnFile),
+    settled: parts.flatMap(({ settled = [] }) => settled),
+    open: parts.flatMap(({ open = [] }) => open),
+    deciding: parts.flatMap(({ deciding = [] }) => deciding).map(withOwnFile),
+    untried: parts.flatMap(({ untried }) => untried),
+    searches: parts.flatMap(({ searches = [] }) => searches),
   };
 }
 
-/** Returns undefined if there is none. */
+/** Returns undefined if no candidate was challenged. The chosen runs are left out, because each caller numbers them itself. */
 export function joinedEvidence<Part extends Omit<CandidateEvidence, "chosenRuns">>(
-  all: readonly Part[],
+  parts: readonly Part[],
 ): Omit<CandidateEvidence, "chosenRuns"> | undefined {
-  if (all.length === 0) return undefined;
-  const omission = all.find((one) => one.omission !== undefined)?.omission;
+  if (parts.length === 0) return undefined;
+  const omission = parts.find((part) => part.omission !== undefined)?.omission;
   return {
-    findings: joinedFindings(all.map(({ findings }) => findings)),
-    bases: Object.fromEntries(all.flatMap(({ bases }) => Object.entries(bases))),
+    findings: joinedFindings(parts.map(({ findings }) => findings)),
+    bases: Object.fromEntries(parts.flatMap(({ bases }) => Object.entries(bases))),
     ...(omission && { omission }),
   };
 }
 
-/** Marks the risks, and the scenario of their witnesses, as those of a layout, variant or month. It has one policy. */
+/**
+ * Marks the risks and doubts as those of a layout, variant or month, and prefixes the file names of their witnesses. Such a
+ * candidate has one policy, so the scenario on which its witnesses are based can be stored under the candidate's name.
+ */
 export function asCandidate<Part extends Pick<CandidateEvidence, "findings" | "bases">>(
   part: Part,
   candidate: string,
   filePrefix: string,
 ): Part {
   const { risks, deciding = [] } = part.findings;
-  const marked = <Found extends Risk | DecidingDoubt>(one: Found): Found => {
-    const file = one.witness.file.replace(`${WITNESS_FOLDER}/`, `${WITNESS_FOLDER}/${filePrefix}.`);
-    return { ...one, candidate, witness: { ...one.witness, file } };
+  const mark = <Witnessed extends Risk | DecidingDoubt>(finding: Witnessed): Witnessed => {
+    const file = finding.witness.file.replace(`${WITNESS_FOLDER}/`, `${WITNESS_FOLDER}/${filePrefix}.`);
+    return { ...finding, candidate, witness: { ...finding.witness, file } };
   };
   return {
     ...part,
-    findings: { ...part.findings, risks: risks.map(marked), deciding: deciding.map(marked) },
+    findings: { ...part.findings, risks: risks.map(mark), deciding: deciding.map(mark) },
     bases: Object.fromEntries(Object.values(part.bases).map((base) => [candidate, base])),
   };
 }

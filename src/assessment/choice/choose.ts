@@ -1,19 +1,38 @@
 /**
  * The loop of every comparison and search: rank the candidates by what is known, assess those that decide the answer, and
- * repeat. An assessment can cost a candidate its place, and the next one then needs its own.
+ * repeat.
+ *
+ * A full assessment is too expensive to give to every candidate. It can also cost the leader its place, and the next
+ * candidate then needs one. The loop ends when every candidate that decides the answer has been assessed.
+ *
+ * For example, the candidates a, b, c and d seem to cost 0, 1, 2 and 3, and the cheapest is wanted:
+ * 1. The leader a is assessed, and turns out to cost 5.
+ * 2. The new leader b is assessed, and costs 2.5.
+ * 3. The new leader c is assessed, and costs 7.
+ * 4. Now b leads again, and has its assessment. It is the answer, and d is never assessed.
+ *
+ * This file knows nothing about what makes a candidate better. That is decided in:
+ * - policies/policy-choice.ts, for the scheduling policies of `seatrial compare`
+ * - layouts/layout-ranking.ts, for several scenario files that `seatrial compare` is given
+ * - variants/variant-choice.ts, for the variants of a study
  */
 
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 
-/** Returns the candidates whose assessment can still change the answer. It may include those that have one. */
+/**
+ * Ranks the candidates by the evidence so far, and returns those that decide the answer. It may return a name twice, and
+ * may include candidates that have been assessed.
+ */
 export type Contenders<Name, Evidence, Result = readonly Name[]> = (
   assessed: ReadonlyMap<Name, Evidence>,
 ) => Result;
 
 /**
- * Returns the evidence in the order in which it was asked for. It ends early if `assess` returns none. With `pool`, the
+ * Returns the evidence in the order in which it was asked for. The caller ranks the candidates by it to get the answer.
+ *
+ * `assess` returns undefined if it was interrupted, and the loop then ends with the evidence that it has. With `pool`, the
  * contenders of one ranking are assessed at the same time.
  */
 export function choose<Name, Evidence>(
@@ -24,40 +43,46 @@ export function choose<Name, Evidence>(
   return keepingWorkers(async () => {
     const assessed = new Map<Name, Evidence>();
     for (;;) {
-      const open = lacking(await contenders(assessed), assessed);
-      if (open.length === 0) return assessed;
-      let isStopped = false;
-      const found = await concurrently(open, pool, async (name) => {
-        const evidence = isStopped ? undefined : await assess(name);
-        isStopped ||= evidence === undefined;
+      const waiting = unassessed(await contenders(assessed), assessed);
+      if (waiting.length === 0) return assessed;
+
+      let isInterrupted = false;
+      const results = await concurrently(waiting, pool, async (name) => {
+        const evidence = isInterrupted ? undefined : await assess(name);
+        isInterrupted ||= evidence === undefined;
         return { name, evidence };
       });
-      for (const { name, evidence } of found) if (evidence !== undefined) assessed.set(name, evidence);
-      if (isStopped) return assessed;
+      // The evidence is added only here, so that its order does not depend on which assessment ends first.
+      for (const { name, evidence } of results) if (evidence !== undefined) assessed.set(name, evidence);
+      if (isInterrupted) return assessed;
     }
   });
 }
 
 /**
- * Repeats {@link choose} with stored evidence. A shard cannot know the winner, so it stores more than is used, and only this
- * makes the merged result that of a single process. `isComplete` is false if a contender has no evidence.
+ * Repeats {@link choose} with stored evidence, and simulates nothing.
+ *
+ * A shard has too few runs to know the leader, so it assesses more candidates than are needed. `seatrial merge` gives the
+ * result of a single process only if it ignores the evidence that such a process would not have asked for.
+ * `isComplete` is false if a contender has no stored evidence.
  */
 export function chooseFrom<Name, Evidence>(
   contenders: Contenders<Name, Evidence>,
-  stored: (name: Name) => Evidence | undefined,
+  storedEvidenceOf: (name: Name) => Evidence | undefined,
 ): { readonly assessed: ReadonlyMap<Name, Evidence>; readonly isComplete: boolean } {
   const assessed = new Map<Name, Evidence>();
   for (;;) {
-    const open = lacking(contenders(assessed), assessed);
-    for (const name of open) {
-      const evidence = stored(name);
+    const waiting = unassessed(contenders(assessed), assessed);
+    if (waiting.length === 0) return { assessed, isComplete: true };
+
+    for (const name of waiting) {
+      const evidence = storedEvidenceOf(name);
       if (evidence !== undefined) assessed.set(name, evidence);
     }
-    const isComplete = open.every((name) => assessed.has(name));
-    if (open.length === 0 || !isComplete) return { assessed, isComplete };
+    if (waiting.some((name) => !assessed.has(name))) return { assessed, isComplete: false };
   }
 }
 
-function lacking<Name>(names: readonly Name[], assessed: ReadonlyMap<Name, unknown>): Name[] {
+function unassessed<Name>(names: readonly Name[], assessed: ReadonlyMap<Name, unknown>): Name[] {
   return [...new Set(names)].filter((name) => !assessed.has(name));
 }

@@ -1,8 +1,7 @@
 /** Says how a policy fares under other losses, and how many nodes it needs to survive them. */
 
-import type { PolicyWeakness } from "../../assessment/choice/loss-trials.js";
-import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
 import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
+import type { PolicyWeakness } from "../../assessment/choice/weakness.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
@@ -13,14 +12,6 @@ import { whenText } from "./objective-text.js";
 
 export const SERVERS_CAVEAT = "Fewer nodes in use need not free a server.";
 export const SERVERS_HINT = `${SERVERS_CAVEAT} To plan the nodes for each policy:`;
-
-export function challengeDoubts({ challenge }: PolicyChoice): string[] {
-  const { weakness, untried } = challenge ?? {};
-  return [
-    ...(weakness ? [weaknessSentence(weakness)] : []),
-    ...(untried ? [untriedSentence(untried.policy, untried.error)] : []),
-  ];
-}
 
 export function untriedSentence(policy: string, error: string): string {
   return `${policy} was not tried under the other losses (${error}).`;

@@ -1,22 +1,21 @@
 /** Puts the choice of a policy into words: which one to choose, its gain and its price, and which to avoid. */
 
 import type { FaultRuns } from "../../assessment/choice/policies/fault-runs.js";
+import type {
+  AdviceByFault,
+  AdviceByGain,
+  ChoiceReservation,
+  PolicyAdvice,
+} from "../../assessment/choice/policies/policy-advice.js";
 import {
   MEAN_WAIT,
   type PolicyChoice,
   type PolicyFault,
-  type PolicyFigures,
-  recoverySeconds,
 } from "../../assessment/choice/policies/policy-choice.js";
-import {
-  figuresOf,
-  type Gain,
-  gainOf,
-  isConfirmed,
-  lastFault,
-  rowsOf,
-  slowerThanRival,
-} from "../../assessment/choice/policies/policy-reliability.js";
+import { figuresOf, type PolicyFigures } from "../../assessment/choice/policies/policy-figures.js";
+import { rowsOf } from "../../assessment/choice/policies/policy-gain.js";
+import { recoverySeconds, type SlowestRecovery } from "../../assessment/choice/policies/policy-harms.js";
+import { slowerThanRival } from "../../assessment/choice/policies/policy-reliability.js";
 import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import { fails } from "../../assessment/judgement/judge.js";
 import { amountText } from "../../base/metrics/metric-text.js";
@@ -33,7 +32,7 @@ import type { SlowerRecovery } from "../../experiments/statistics/slower-recover
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import { lossesText } from "../plan/words.js";
-import { challengeDoubts, needClause } from "./challenge-text.js";
+import { needClause, untriedSentence, weaknessSentence } from "./challenge-text.js";
 import { whenText } from "./objective-text.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, unconfirmedSentence, waitedText } from "./ranking-text.js";
@@ -54,81 +53,80 @@ const MERITS: Readonly<
   podProblems: "has the fewest runs with killed, evicted or failing pods",
 };
 
-export interface Advice {
-  /** The first is the answer. There is none if every policy passes and none is clearly better. */
+export interface AdviceText {
+  /** The first is the answer. There is none if the advice has no ground. */
   readonly sentences: readonly string[];
-  /** The policies that the answer says to choose. */
-  readonly recommended: readonly string[];
-  /** Set if the answer is followed by a reason not to rely on it. */
-  readonly isDoubted?: boolean;
   /** Names the policies that miss an objective, unless all do. */
   readonly miss?: string | undefined;
 }
 
-export const NO_ADVICE: Advice = { sentences: [], recommended: [] };
-
-export function adviceOf(
+export function adviceText(
+  advice: PolicyAdvice,
   choice: PolicyChoice,
   rankings: readonly Ranking[],
   table: PolicyTable,
   terms?: TopologyTerms,
-): Advice {
-  const { chosen, passes, steps, risk, clairvoyant } = choice;
+): AdviceText {
+  if (advice.ground === "none") return { sentences: [] };
+  const { chosen, steps } = choice;
   const avoided = steps.flatMap(({ merit, removed }) =>
     typeof merit === "string" && merit !== "servers" && merit !== "objectives"
       ? avoidSentence(merit, removed, choice, table)
       : [],
   );
-  if (!passes) {
+  if (advice.ground === "nearest") {
     const isOpen = choice.figures.some(({ isUndecided }) => isUndecided);
     const lead = isOpen ? undecidedSentence("policy") : nearestSentence(choice, chosen, "policy");
     const outage = slowerRecoveryText(choice);
     const price = outage === undefined ? [] : [`With ${chosen[0]}, ${outage}.`];
-    return { sentences: [lead, ...price, ...avoided], recommended: [] };
+    return { sentences: [lead, ...price, ...avoided] };
   }
-  const gain = steps.length === 0 ? undefined : gainOf(choice, rankings);
-  const doubts = [
-    ...challengeDoubts(choice),
-    ...(risk ? [riskSentence(risk)] : []),
-    ...(clairvoyant === undefined ? [] : [clairvoyantSentence(clairvoyant)]),
-    ...(gain && !isConfirmed(gain) ? [unconfirmedSentence(gain.best)] : []),
-  ];
-  const isDoubted = doubts.length > 0;
-  const { sentences, recommended } = gain
-    ? adviceByGain(choice, rankings, gain, doubts, terms)
-    : adviceByMerit(choice, rankings, doubts, terms);
-  if (sentences.length === 0) return NO_ADVICE;
+  const sentences =
+    advice.ground === "gain"
+      ? gainSentences(advice, choice, rankings, terms)
+      : faultSentences(advice, choice, rankings, terms);
   const failing = table.rows.flatMap((row) => (fails(row) ? row.policy : []));
   return {
     sentences: [...sentences, ...avoided],
-    recommended: isDoubted ? [] : recommended,
-    isDoubted,
     miss: failing.length === 0 ? undefined : avoidSentence("objectives", failing, choice, table),
   };
 }
 
-function adviceByMerit(
+function reservationSentence(reservation: ChoiceReservation): string {
+  switch (reservation.kind) {
+    case "weakness":
+      return weaknessSentence(reservation.weakness);
+    case "untried":
+      return untriedSentence(reservation.policy, reservation.error);
+    case "pendingPods":
+      return riskSentence(reservation.risk);
+    case "clairvoyant":
+      return clairvoyantSentence(reservation.policy);
+    case "unconfirmedGain":
+      return unconfirmedSentence(reservation.best);
+  }
+}
+
+function faultSentences(
+  { fault, reservations }: AdviceByFault,
   choice: PolicyChoice,
   rankings: readonly Ranking[],
-  doubts: readonly string[],
   terms: TopologyTerms | undefined,
-): Advice {
+): string[] {
   const { chosen } = choice;
-  const merit = lastFault(choice);
-  if (merit === undefined) return NO_ADVICE;
   const figures = chosen.flatMap((name) => figuresOf(name, choice) ?? []);
-  const slowest = Math.max(...figures.map((one) => recoverySeconds(one.slowest)));
-  const tested = merit === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
+  const seconds = Math.max(...figures.map(({ slowest }) => recoverySeconds(slowest)));
+  const tested = fault === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
   const reason =
-    merit === "recovery"
-      ? `recovers${fromAnyLoss(choice, terms)} within ${amountText(slowest, "s")}`
-      : merit === "survival" || merit === "servers"
+    fault === "recovery"
+      ? `recovers${fromAnyLoss(choice, terms)} within ${amountText(seconds, "s")}`
+      : fault === "survival" || fault === "servers"
         ? chosenNeedClause(choice, rankings, terms)
-        : MERITS[merit];
+        : MERITS[fault];
   const outage = choice.challenge?.weakness?.harm.measure === "rto" ? undefined : slowerRecoveryText(choice);
   const price = outage === undefined ? "" : `, but ${outage}`;
-  const lead = `${chooseText(chosen, doubts.length > 0)} ${reason}${tested}${price}.`;
-  return { sentences: [lead, ...doubts], recommended: chosen };
+  const lead = `${chooseText(chosen, reservations.length > 0)} ${reason}${tested}${price}.`;
+  return [lead, ...reservations.map(reservationSentence)];
 }
 
 /** Compares the nodes of the first policy with those of the baseline, or else of the next policy. */
@@ -149,38 +147,31 @@ function fromAnyLoss({ challenge }: PolicyChoice, terms: TopologyTerms | undefin
   return survivals.length === 0 || untried ? "" : ` from the loss of ${lossesText(survivals, terms)}`;
 }
 
-function adviceByGain(
+function gainSentences(
+  { gain, leaders, tiedBaseline: baseline, favoursLeaders, reservations }: AdviceByGain,
   choice: PolicyChoice,
   rankings: readonly Ranking[],
-  { ranking, best, rival }: Gain,
-  doubts: readonly string[],
   terms: TopologyTerms | undefined,
-): Advice {
-  const { chosen } = choice;
-  const equal = rowsOf(ranking, chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
-  const names = equal.map(({ name }) => name);
-  const baseline = rowsOf(ranking, chosen).find((row) => row.isBaseline && !equal.includes(row));
-  const close = chosen.filter((name) => !names.includes(name) && name !== baseline?.name);
+): string[] {
+  const { ranking, best, rival } = gain;
+  const close = choice.chosen.filter((name) => !leaders.includes(name) && name !== baseline?.name);
   const price = priceText(best.name, rival.name, choice, rankings, ranking, terms);
   // Shards of earlier releases have only the mean of the whole run, in which a node that is down is not in use.
   const basis =
     choice.hasFailures && ranking.metric === "nodesUsed" ? " (a mean that includes the failure)" : "";
-  // A gain over a third policy is no reason to replace the baseline.
-  const isAdvised = !choice.isFairByDelay && baseline === undefined;
-  const sentences = [
+  return [
     ...(baseline === undefined
       ? []
       : [
           `${best.name} and the baseline, ${baseline.name}, show no clear difference in ${phraseOf(ranking)}: ${meanText(best, ranking)} against ${meanText(baseline, ranking)}.`,
         ]),
-    `${isAdvised ? chooseText(names, doubts.length > 0) : best.name} ${gainText(best, rival, ranking)}${basis}${price}.`,
+    `${favoursLeaders ? chooseText(leaders, reservations.length > 0) : best.name} ${gainText(best, rival, ranking)}${basis}${price}.`,
     ...(choice.isFairByDelay ? ["Even its worst-served user waits longer, so it is not recommended."] : []),
-    ...doubts,
+    ...reservations.map(reservationSentence),
     ...(close.length === 0
       ? []
       : [`${listText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind.`]),
   ];
-  return { sentences, recommended: isAdvised ? names : [] };
 }
 
 export function clairvoyantSentence(policy: string): string {
@@ -207,12 +198,12 @@ export function riskSentence({ name, rival, runsWithPending, runs }: PendingRisk
 }
 
 /** For example `Choose a or b: each`. */
-export function chooseText(names: readonly string[], isDoubted = false): string {
-  return `${adviceVerb(isDoubted)} ${alternativesText(names)}: ${names.length === 1 ? "it" : "each"}`;
+export function chooseText(names: readonly string[], hasReservations = false): string {
+  return `${adviceVerb(hasReservations)} ${alternativesText(names)}: ${names.length === 1 ? "it" : "each"}`;
 }
 
-export function adviceVerb(isDoubted: boolean): string {
-  return isDoubted ? "Consider" : "Choose";
+export function adviceVerb(hasReservations: boolean): string {
+  return hasReservations ? "Consider" : "Choose";
 }
 
 const NAMES_MAX = 4;
@@ -323,11 +314,11 @@ function lossIn(ranking: Ranking, name: string, rival: string): { text: string; 
 
 /** Describes the slowest recovery of a chosen policy, if that of any other policy is clearly shorter. */
 function slowerRecoveryText(choice: PolicyChoice, name = choice.chosen[0]): string | undefined {
-  const { own, fastest } = slowerThanRival(choice, name) ?? {};
+  const { slowest, fastest } = slowerThanRival(choice, name) ?? {};
   return (
-    own &&
+    slowest &&
     fastest &&
-    `${outageText(own)}; the worst recovery with ${fastest.policy} is ${amountText(fastest.seconds, "s")}`
+    `${outageText(slowest)}; the worst recovery with ${fastest.policy} is ${amountText(fastest.seconds, "s")}`
   );
 }
 
@@ -402,7 +393,7 @@ function inRunsText(faultRuns: FaultRuns | undefined): string {
 }
 
 function outageText(
-  { of, rto, wasDown, failure, isOtherLoss }: NonNullable<PolicyFigures["slowest"]>,
+  { of, rto, wasDown, failure, isOtherLoss }: SlowestRecovery,
   isOfSeveral = false,
 ): string {
   if (rto === null || wasDown) return `${nameText(of)} was down before the failure`;

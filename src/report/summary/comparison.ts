@@ -1,8 +1,10 @@
 /** Puts a comparison of scheduling policies into sentences. */
 
+import { policyAdviceOf, recommendedPolicies } from "../../assessment/choice/policies/policy-advice.js";
 import { challengedChoice } from "../../assessment/choice/policies/policy-challenge.js";
 import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
-import { idleLeader, rowsOf } from "../../assessment/choice/policies/policy-reliability.js";
+import { rowsOf } from "../../assessment/choice/policies/policy-gain.js";
+import { idleLeader } from "../../assessment/choice/policies/policy-reliability.js";
 import { type PolicyTable, policyTableOf } from "../../assessment/choice/policies/policy-table.js";
 import { isJobFailure } from "../../assessment/judgement/run-conditions.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
@@ -14,11 +16,10 @@ import { horizonText } from "../recovery-text.js";
 import { riskGroups } from "../risk-text.js";
 import { needCaveats } from "./challenge-text.js";
 import {
-  adviceOf,
+  adviceText,
   chosenNeedClause,
   clairvoyantSentence,
   meanText,
-  NO_ADVICE,
   unfairSentence,
 } from "./choice-text.js";
 import type { FactSources } from "./facts/fact.js";
@@ -57,15 +58,12 @@ export function comparisonAnswer(
   const areDeclared = declaredMetrics.length > 0;
   const choice = challengedChoice(input);
   const policyTable = policyTableOf(input, choice);
-  const isLenientChosen = lenientPolicies.some(({ policy }) => choice.chosen.includes(policy));
-  const {
-    sentences: chosen,
-    recommended,
-    isDoubted,
-    miss,
-  } = isLenientChosen ? NO_ADVICE : adviceOf(choice, rankings, policyTable, input.terms);
+  const advice = policyAdviceOf(choice, input, meanText);
+  const recommended = recommendedPolicies(choice, advice);
+  const { sentences: chosen, miss } = adviceText(advice, choice, rankings, policyTable, input.terms);
+  // A reservation of the advice already says this about the winner.
   const otherClairvoyant = input.clairvoyantPolicies?.filter(
-    (one) => !isDoubted || one !== choice.clairvoyant,
+    (policy) => !("reservations" in advice) || policy !== choice.clairvoyant,
   );
   const unfinished = rankings
     .slice(0, 1)

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
+import type { LossTrial } from "../../../src/assessment/choice/loss-trials.js";
 import {
   type Contender,
   givenWeaknessOf,
-  type LossTrial,
   luckOf,
   weaknessOf,
-} from "../../../src/assessment/choice/loss-trials.js";
+} from "../../../src/assessment/choice/weakness.js";
 import type { FailureOutcome, RecoveryRow } from "../../../src/outages/types.js";
 import { DB, type Partly, partly, SERVICE, WEB } from "../../hand-made.js";
 

@@ -2,10 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { shortfallOf } from "../../../src/assessment/choice/layouts/layout-outcomes.js";
 import type { PolicyChoice } from "../../../src/assessment/choice/policies/policy-choice.js";
-import {
-  isChoiceUnreliable,
-  isConfirmed,
-} from "../../../src/assessment/choice/policies/policy-reliability.js";
+import { isConfirmed } from "../../../src/assessment/choice/policies/policy-gain.js";
+import { isChoiceUnreliable } from "../../../src/assessment/choice/policies/policy-reliability.js";
 import type { VariantChoice } from "../../../src/assessment/choice/variants/variant-choice.js";
 import { judgeChoice } from "../../../src/assessment/choice/variants/variant-reliability.js";
 import type { ScenarioResults } from "../../../src/assessment/scenario-results.js";
@@ -48,7 +46,7 @@ describe("the choice of a policy", () => {
     ],
     ["a tie", { ...slower, steps: [] }, {}, false],
     ["no policy that passes", { passes: false, risk: {} }, {}, false],
-  ])("with %s", (_, fields, results, isDoubtful) => {
+  ])("with %s", (_, fields, results, isUnreliable) => {
     const choice = partly<PolicyChoice>({
       chosen: ["new"],
       passes: true,
@@ -57,7 +55,7 @@ describe("the choice of a policy", () => {
       ...fields,
     });
     expect(isChoiceUnreliable(choice, partly({ rankings: rankings(true), objectives: [], ...results }))).toBe(
-      isDoubtful,
+      isUnreliable,
     );
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { luckOf, weaknessOf } from "../../../src/assessment/choice/loss-trials.js";
+import { luckOf, weaknessOf } from "../../../src/assessment/choice/weakness.js";
 import { measurement } from "../../../src/base/metrics/metric-table.js";
 import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
 import { workingAsMuch } from "../../../src/experiments/statistics/placed-work.js";

@@ -1,4 +1,18 @@
-/** Assesses a scenario under its policies. With several, the choice among them is also tried under the other losses. */
+/**
+ * Decides what to simulate after the own runs of a scenario with one or more policies.
+ *
+ * Those runs give a first ranking, which can rest on lucky placements or on the place of the failure. Two loops (choose.ts)
+ * test that. Each simulates only the policies that can change the answer, and then ranks all again (policy-choice.ts):
+ * 1. {@link assessPolicies} challenges a policy on other placements.
+ * 2. {@link tryContenders} moves the scenario's failure to the other centres or nodes.
+ *
+ * For example, `FirstFit` leads the baseline `default` when zone c is lost, because it has put every pod in zone a. The second
+ * loop tries `FirstFit` first, and finds an outage of 365 seconds when zone a is lost. That gives the lead to `default`, which
+ * is tried next, and recovers from every loss in 50 seconds. Both contenders have been tried, so the loop ends.
+ *
+ * Each loop returns plain data, which a shard stores. {@link evidenceOf} and {@link withTrials} repeat the loops on that
+ * data, so a merged result equals that of a single process.
+ */
 
 import type { CompactRun } from "../../../base/metrics/replication.js";
 import type { Version } from "../../../experiments/input/derived-scenario.js";
@@ -18,64 +32,65 @@ import type { TriedPolicy } from "../loss-trials.js";
 import { contendersOf, untriedContenders } from "./policy-challenge.js";
 import { choosePolicy } from "./policy-choice.js";
 
-type Policies = AssessedScenario & { readonly outcomes: readonly RunOutcome<CompactRun>[] };
+type ScenarioWithRuns = AssessedScenario & { readonly outcomes: readonly RunOutcome<CompactRun>[] };
 
-/** Judges the scenario's runs together with some evidence. A shard has too few runs for that. */
+/** Judges the scenario's own runs together with the evidence so far. */
 type ResultsWith = (evidence: CandidateEvidence | undefined) => ScenarioResults;
 
+/** A shard has too few runs to rank the policies. It passes no `resultsWith`, and every policy is assessed. */
 export async function assessPolicies(
-  subject: Policies,
+  subject: ScenarioWithRuns,
   resultsWith: ResultsWith | undefined,
-  runner: AssessOptions,
+  options: AssessOptions,
 ): Promise<ChallengeRecord[]> {
-  const names = subject.compiled.policies.map(({ name }) => name);
-  const assessed = await choose(
-    resultsWith ? contendersAmong(names, resultsWith) : () => names,
-    async (policy) => (await assess({ ...subject, policy }, "full", runner))?.challenge,
-    runner,
-  );
+  const policies = subject.compiled.policies.map(({ name }) => name);
+  const contenders = resultsWith ? policiesToChallenge(policies, resultsWith) : () => policies;
+  const challenge = async (policy: string) =>
+    (await assess({ ...subject, policy }, "full", options))?.challenge;
+  const assessed = await choose(contenders, challenge, options);
   return [...assessed.values()];
 }
 
 /** Returns the evidence that counts, from what {@link assessPolicies} has returned in any process. */
 export function evidenceOf(
-  names: readonly string[],
+  policies: readonly string[],
   stored: readonly ChallengeRecord[],
   resultsWith: ResultsWith,
 ): { readonly evidence: CandidateEvidence | undefined; readonly isComplete: boolean } {
-  const { assessed, isComplete } = chooseFrom(contendersAmong(names, resultsWith), (name) =>
-    stored.find(({ policy }) => policy === name),
-  );
-  return { evidence: joinedPolicies(names, assessed), isComplete };
+  const storedFor = (name: string) => stored.find(({ policy }) => policy === name);
+  const { assessed, isComplete } = chooseFrom(policiesToChallenge(policies, resultsWith), storedFor);
+  return { evidence: joinedChallenges(policies, assessed), isComplete };
 }
 
 /**
- * A miss of any policy fails a comparison, so each that passes its own runs is assessed. So are the choice and its rivals,
- * because a policy that was searched would look less safe than one that was not.
+ * A miss of any policy fails a comparison, so each that has not failed yet is challenged. So are the winner and its rivals
+ * even if they have, because a policy whose placements were searched would look less safe than one whose were not.
  */
-function contendersAmong(
-  names: readonly string[],
+function policiesToChallenge(
+  policies: readonly string[],
   resultsWith: ResultsWith,
 ): Contenders<string, ChallengeRecord> {
   return (assessed) => {
-    if (names.length === 1 || assessed.size === names.length) return names;
-    const results = resultsWith(joinedPolicies(names, assessed));
-    const passing = names.filter((name) => !fails(judgePolicy(results, name)));
+    // The ranking cannot change what is challenged in these cases, so it is not computed.
+    if (policies.length === 1 || assessed.size === policies.length) return policies;
+    const results = resultsWith(joinedChallenges(policies, assessed));
+    const passing = policies.filter((policy) => !fails(judgePolicy(results, policy)));
     const choice = choosePolicy(results);
     return [...passing, ...choice.chosen, ...contendersOf(choice, results)];
   };
 }
 
-function joinedPolicies(
-  names: readonly string[],
+/** The evidence is in the order of the policies, whichever was challenged first. */
+function joinedChallenges(
+  policies: readonly string[],
   assessed: ReadonlyMap<string, ChallengeRecord>,
 ): CandidateEvidence | undefined {
-  const all = names.flatMap((name) => assessed.get(name) ?? []);
-  const whole = joinedEvidence(all);
-  return whole && { ...whole, chosenRuns: all.flatMap(({ chosenRuns }) => chosenRuns) };
+  const challenges = policies.flatMap((policy) => assessed.get(policy) ?? []);
+  const evidence = joinedEvidence(challenges);
+  return evidence && { ...evidence, chosenRuns: challenges.flatMap(({ chosenRuns }) => chosenRuns) };
 }
 
-/** A failure that nothing covers decides no choice, wherever it occurs. */
+/** A failure that no objective or requirement covers decides no choice, so it is not moved to other places. */
 export function lossesToTry(version: Version, survive?: readonly Survival[]): LossKind[] {
   const { model } = version.compiled;
   return lossKindsOf({ ...model, failures: model.failures.filter(coverageOf(version)) }, survive);
@@ -83,27 +98,26 @@ export function lossesToTry(version: Version, survive?: readonly Survival[]): Lo
 
 /** A shard has no `results` that name a winner, so it tries every policy. */
 export async function tryContenders(
-  subject: Policies,
+  subject: ScenarioWithRuns,
   kinds: readonly LossKind[],
   results: ScenarioResults | undefined,
-  runner: AssessOptions,
+  options: AssessOptions,
 ): Promise<TriedPolicy[]> {
-  const names = subject.compiled.policies.map(({ name }) => name);
-  const tried = await choose(
-    results ? nextToTry(results) : () => names,
-    (policy) => assessUnderOtherLosses({ ...subject, policy }, kinds, runner),
-    runner,
-  );
+  const policies = subject.compiled.policies.map(({ name }) => name);
+  const contenders = results ? nextPolicyToTry(results) : () => policies;
+  const tryLosses = (policy: string) => assessUnderOtherLosses({ ...subject, policy }, kinds, options);
+  const tried = await choose(contenders, tryLosses, options);
   return [...tried.values()];
 }
 
 /** Adds the trials that count, from what {@link tryContenders} has returned in any process. */
 export function withTrials(results: ScenarioResults, stored: readonly TriedPolicy[]): ScenarioResults {
-  const { assessed } = chooseFrom(nextToTry(results), (name) => stored.find(({ policy }) => policy === name));
+  const storedFor = (name: string) => stored.find(({ policy }) => policy === name);
+  const { assessed } = chooseFrom(nextPolicyToTry(results), storedFor);
   return { ...results, tried: [...assessed.values()] };
 }
 
-/** One at a time, because each trial can change who the winner's rivals are. */
-function nextToTry(results: ScenarioResults): Contenders<string, TriedPolicy> {
+/** The policies are tried one at a time, because each trial can change the winner and its rivals. */
+function nextPolicyToTry(results: ScenarioResults): Contenders<string, TriedPolicy> {
   return (tried) => untriedContenders({ ...results, tried: [...tried.values()] }).slice(0, 1);
 }

@@ -1,4 +1,7 @@
-/** Counts the runs that speak against a policy, because a reader weighs one bad run of eight differently from eight. */
+/**
+ * Counts the runs that show the fault for which a policy is ruled out, because a reader weighs one bad run of eight
+ * differently from eight of eight. Runs on placements that the challenge chose are no random sample, and are not counted.
+ */
 
 import { present } from "../../../base/assert.js";
 import {
@@ -14,85 +17,107 @@ import { factsOf } from "../../judgement/judge-scenario.js";
 import { isJobFailure } from "../../judgement/run-conditions.js";
 import type { ScenarioResults } from "../../scenario-results.js";
 import { otherOutcomes } from "../loss-trials.js";
-import { type PolicyChoice, recoverySeconds } from "./policy-choice.js";
-import { figuresOf } from "./policy-reliability.js";
+import type { PolicyChoice } from "./policy-choice.js";
+import { figuresOf } from "./policy-figures.js";
+import { recoverySeconds } from "./policy-harms.js";
 
 export interface FaultRuns {
-  /** It is 0 if only a sampled placement has the fault. Under another loss than the scenario's, only the worst run is known. */
+  /** It is 0 if only a sampled placement has the fault. It is absent under another loss, of which only the worst run is known. */
   readonly count?: number;
-  /** The runs that could have it, without those on sampled placements. */
+  /** The number of runs that could have the fault. */
   readonly runs: number;
 }
 
 type ResultRun = ScenarioResults["runs"][number];
 
-/** Returns nothing if the policy is not ruled out, or if a mean rules it out. */
+/** Returns undefined if the policy is not ruled out, or if single runs do not show the reason. */
 export function faultRunsOf(
-  input: ScenarioResults,
+  results: ScenarioResults,
   choice: PolicyChoice,
   policy: string,
 ): FaultRuns | undefined {
-  const among = (failure: string | undefined, hasFault: (run: ResultRun) => boolean): FaultRuns => {
-    const runs = input.runs.filter((run) => {
-      const turn = failureOfRun(run.replication, input.separateFailures ?? []);
-      return run.policy === policy && !isChosen(run) && (turn ?? failure) === (failure ?? turn);
-    });
-    return { count: runs.filter(hasFault).length, runs: runs.length };
-  };
-  const [missed] = input.objectives
-    .filter((one) => one.policy === policy && isMissed(one) && one.missedRuns > 0)
-    .sort((a, b) => b.missedRuns - a.missedRuns);
   switch (choice.steps.find(({ removed }) => removed.includes(policy))?.merit) {
     case "objectives":
-      return missed && withoutSampled(missed, input);
+      return missedObjectiveRuns(results, policy);
     case "isolation":
-      return among(undefined, (run) => brokenRulesIn(run).length > 0);
+      return countAmong(ownRunsUnder(results, policy), (run) => brokenRulesIn(run).length > 0);
     case "failedJobs":
-      return among(undefined, ({ conditions = [] }) => conditions.some(isJobFailure));
-    case "recovery": {
-      const [own, best = null] = [policy, choice.chosen[0]].map((name) => figuresOf(name, choice)?.slowest);
-      if (!own?.rto) return undefined;
-      if (own.isSampled) return among(undefined, () => false);
-      if (own.isOtherLoss) {
-        const outcomes = otherOutcomes(input.tried?.find((one) => one.policy === policy));
-        return {
-          runs: present(
-            outcomes.find(({ failure }) => failure === own.failure),
-            "the loss was tried",
-          ).runs,
-        };
-      }
-      return among(own.failure, (run) => {
-        const seconds = recoverySeconds({ ...own, rto: recoveryTimeOf(run, own.of, factsOf(input)) });
-        return (
-          seconds >= recoverySeconds(own) ||
-          isClearlyLower(recoverySeconds(best), seconds, WORST_RTO_RESOLUTION_SECONDS)
-        );
-      });
-    }
+      return countAmong(ownRunsUnder(results, policy), ({ conditions = [] }) =>
+        conditions.some(isJobFailure),
+      );
+    case "recovery":
+      return slowRecoveryRuns(results, choice, policy);
     default:
       return undefined;
   }
 }
 
-/** The verdict also counts the runs on sampled placements, which the table's number of runs does not. */
-function withoutSampled(
-  { policy, objective, of, failure, missedRuns, runs }: ScenarioResults["objectives"][number],
-  { runs: all, separateFailures = [] }: ScenarioResults,
-): FaultRuns {
-  const { metric, atLeast = -Infinity, atMost = Infinity } = objective;
-  const sampled = all
-    .filter(
-      (run) =>
-        run.policy === policy && isChosen(run) && failureOfRun(run.replication, separateFailures) === failure,
-    )
-    .flatMap(({ metrics }) => metrics.filter((one) => one.metric === metric && one.of === of));
-  const missed = sampled.filter(({ value, censored }) => censored || value < atLeast || value > atMost);
-  const own = all.filter(
-    (run) =>
-      run.policy === policy && !isChosen(run) && failureOfRun(run.replication, separateFailures) === failure,
+/** Counts the misses of the objective that is missed most often. */
+function missedObjectiveRuns(results: ScenarioResults, policy: string): FaultRuns | undefined {
+  const [verdict] = results.objectives
+    .filter((candidate) => candidate.policy === policy && isMissed(candidate) && candidate.missedRuns > 0)
+    .sort((a, b) => b.missedRuns - a.missedRuns);
+  if (verdict === undefined) return undefined;
+
+  const { metric, atLeast = -Infinity, atMost = Infinity } = verdict.objective;
+  const runs = results.runs.filter(
+    (run) => run.policy === policy && failureOf(run, results) === verdict.failure,
   );
-  return sampled.length === 0
-    ? { count: missedRuns, runs }
-    : { count: Math.max(0, missedRuns - missed.length), runs: own.length };
+  const sampledValues = runs
+    .filter(isChosen)
+    .flatMap(({ metrics }) => metrics.filter((row) => row.metric === metric && row.of === verdict.of));
+  if (sampledValues.length === 0) return { count: verdict.missedRuns, runs: verdict.runs };
+
+  // The verdict also counts the runs on sampled placements, so they are subtracted.
+  const sampledMisses = sampledValues.filter(
+    ({ value, censored }) => censored || value < atLeast || value > atMost,
+  );
+  return {
+    count: Math.max(0, verdict.missedRuns - sampledMisses.length),
+    runs: runs.filter((run) => !isChosen(run)).length,
+  };
+}
+
+/** Counts the runs that recover as slowly as the policy's worst, or clearly more slowly than the winner's worst. */
+function slowRecoveryRuns(
+  results: ScenarioResults,
+  choice: PolicyChoice,
+  policy: string,
+): FaultRuns | undefined {
+  const slowest = figuresOf(policy, choice)?.slowest;
+  if (!slowest?.rto) return undefined;
+  if (slowest.isSampled) return { count: 0, runs: ownRunsUnder(results, policy).length };
+  if (slowest.isOtherLoss) {
+    const outcomes = otherOutcomes(results.tried?.find((tried) => tried.policy === policy));
+    const outcome = outcomes.find(({ failure }) => failure === slowest.failure);
+    return { runs: present(outcome, "the loss was tried").runs };
+  }
+
+  const winnerSeconds = recoverySeconds(figuresOf(choice.chosen[0], choice)?.slowest ?? null);
+  return countAmong(ownRunsUnder(results, policy, slowest.failure), (run) => {
+    const seconds = recoverySeconds({ ...slowest, rto: recoveryTimeOf(run, slowest.of, factsOf(results)) });
+    return (
+      seconds >= recoverySeconds(slowest) ||
+      isClearlyLower(winnerSeconds, seconds, WORST_RTO_RESOLUTION_SECONDS)
+    );
+  });
+}
+
+function countAmong(runs: readonly ResultRun[], hasFault: (run: ResultRun) => boolean): FaultRuns {
+  return { count: runs.filter(hasFault).length, runs: runs.length };
+}
+
+/** Without `failure`, it returns the runs of all failures. */
+function ownRunsUnder(results: ScenarioResults, policy: string, failure?: string): ResultRun[] {
+  const hasFailure = (run: ResultRun): boolean =>
+    failure === undefined || (failureOf(run, results) ?? failure) === failure;
+  return results.runs.filter((run) => run.policy === policy && !isChosen(run) && hasFailure(run));
+}
+
+/** It is undefined unless the failures take turns. Every run then has all of them. */
+function failureOf(
+  { replication }: ResultRun,
+  { separateFailures = [] }: ScenarioResults,
+): string | undefined {
+  return failureOfRun(replication, separateFailures);
 }

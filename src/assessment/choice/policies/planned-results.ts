@@ -11,52 +11,61 @@ import { isChosen } from "../../challenge/chosen-runs.js";
 import type { ScenarioResults } from "../../scenario-results.js";
 
 /** Returns undefined if no policy has a planned cluster. */
-export function plannedComparison(own: ScenarioResults): ScenarioResults | undefined {
-  const { policies, declaredMetrics = [], placeholders, planned = [] } = own;
-  const [first] = planned;
-  if (first === undefined) return undefined;
-  const { rows, comparison } = summarise(
-    policies,
-    planned.flatMap((one) => runsUnder(one, worstLossOf(one))),
-  );
+export function plannedComparison(results: ScenarioResults): ScenarioResults | undefined {
+  const { policies, declaredMetrics = [], placeholders, planned: clusters = [] } = results;
+  const [firstCluster] = clusters;
+  if (firstCluster === undefined) return undefined;
+  // The clusters have different nodes and racks to lose, so the means of each cover its own worst loss.
+  const worstLossRuns = clusters.flatMap((cluster) => runsUnder(cluster, worstLossOf(cluster)));
+  const { rows, comparison } = summarise(policies, worstLossRuns);
   return {
-    ...first,
+    ...firstCluster,
     policies,
-    needs: own.needs,
-    lenientPolicies: own.lenientPolicies ?? [],
-    clairvoyantPolicies: own.clairvoyantPolicies ?? [],
-    // The clusters have different nodes and racks to lose.
+    needs: results.needs,
+    lenientPolicies: results.lenientPolicies ?? [],
+    clairvoyantPolicies: results.clairvoyantPolicies ?? [],
+    // These two would describe only the first cluster.
     separateFailures: [],
     placements: undefined,
-    runs: planned.flatMap(({ runs }) => runs),
-    objectives: planned.flatMap(({ objectives }) => objectives),
-    recovery: planned.flatMap(({ recovery = [] }) => recovery),
+    runs: clusters.flatMap(({ runs }) => runs),
+    objectives: clusters.flatMap(({ objectives }) => objectives),
+    recovery: clusters.flatMap(({ recovery = [] }) => recovery),
     summary: rows,
     comparison,
     rankings: policyRankings(policies, rows, declaredMetrics, placeholders),
-    apart: planned,
+    apart: clusters,
   };
 }
 
-/** Returns the results by which a policy is judged. */
+/** Returns the results by which a policy is judged, which are those of its planned cluster if it has one. */
 export function resultsOfPolicy(results: ScenarioResults, policy: string): ScenarioResults {
-  return results.apart?.find(({ policies }) => policies.includes(policy)) ?? results;
+  return plannedClusterOf(results, policy) ?? results;
 }
 
-/** It is the loss under which the most requests fail. Without any that do, it is the first of the recovery table. */
-export function worstLossOf(results: ScenarioResults): string | undefined {
-  const losses = results.recovery?.[0]?.failures.map(({ failure }) => failure) ?? [];
-  const successRate = (loss: string): number | undefined =>
-    mean(
-      runsUnder(results, loss).flatMap(({ metrics }) => metrics.filter((one) => isOf(SUCCESS_RATE, one))),
-      ({ value }) => value,
-    );
-  return least(losses, successRate) ?? losses[0];
+export function plannedClusterOf({ apart }: ScenarioResults, policy: string): ScenarioResults | undefined {
+  return apart?.find(({ policies }) => policies.includes(policy));
+}
+
+/** Whether planned clusters are compared, and this policy has none. */
+export function lacksPlannedCluster(results: ScenarioResults, policy: string): boolean {
+  return results.apart !== undefined && plannedClusterOf(results, policy) === undefined;
 }
 
 const SUCCESS_RATE = { metric: "availability", of: "cluster" };
 
-/** The runs are numbered by their rounds, which pairs them with those of another cluster. */
+/** It is the loss under which the most requests fail. Without any that do, it is the first of the recovery table. */
+export function worstLossOf(cluster: ScenarioResults): string | undefined {
+  const losses = cluster.recovery?.[0]?.failures.map(({ failure }) => failure) ?? [];
+  const successRateUnder = (loss: string): number | undefined => {
+    const rates = runsUnder(cluster, loss).flatMap(({ metrics }) =>
+      metrics.filter((row) => isOf(SUCCESS_RATE, row)),
+    );
+    return mean(rates, ({ value }) => value);
+  };
+  return least(losses, successRateUnder) ?? losses[0];
+}
+
+/** The runs are numbered again from 0, which pairs them with those of another cluster. */
 function runsUnder(
   { runs, separateFailures = [] }: ScenarioResults,
   loss: string | undefined,

@@ -1,5 +1,7 @@
+/** The nodes that each policy needs to survive a loss, as `compare --survive` gets them from the planner. */
 import type { Survival } from "../../../outages/survivals.js";
 
+/** `--json` prints it, so its keys are released. */
 export interface PolicyNeed {
   readonly policy: string;
   readonly survive: readonly Survival[];
@@ -17,6 +19,21 @@ export interface PolicyNeed {
   readonly folder: string;
 }
 
+/** Returns undefined without `--survive`. */
+export function needOf(
+  results: { readonly needs?: readonly PolicyNeed[] | undefined },
+  policy: string,
+): PolicyNeed | undefined {
+  return results.needs?.find((need) => need.policy === policy);
+}
+
+/** Policies are compared by the price of their nodes, or by their number if they have no prices. */
 export function costOfNeed(need: PolicyNeed | undefined): number {
   return need?.price?.sum ?? need?.nodes ?? Number.POSITIVE_INFINITY;
+}
+
+/** Confirmed nodes (0) are better than unconfirmed ones (1), and those are better than a plan without any (2). */
+export function unconfirmedCostOf(need: PolicyNeed | undefined): number {
+  if (need === undefined) return 0;
+  return Number(need.isUnconfirmed) + Number(need.nodes === null);
 }

@@ -1,4 +1,7 @@
-/** The table of a comparison of policies, as values. The terminal, the report and policies.csv all show this one table. */
+/**
+ * Collects the result of each policy of a comparison, as values. The terminal, the report and policies.csv all show this
+ * one table, so they cannot disagree.
+ */
 
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import type { Ranking } from "../../../base/metrics/ranking.js";
@@ -12,11 +15,13 @@ import { judgePolicy, requirementsIn } from "../../judgement/judge-scenario.js";
 import { type JudgedResult, REASONS } from "../../judgement/reasons.js";
 import { requiresAnything } from "../../judgement/requirements.js";
 import { releasedKindOf } from "../../released-reasons.js";
-import { resultsUnder, type ScenarioResults } from "../../scenario-results.js";
+import type { ScenarioResults } from "../../scenario-results.js";
 import { type FaultRuns, faultRunsOf } from "./fault-runs.js";
-import { resultsOfPolicy, worstLossOf } from "./planned-results.js";
-import type { PolicyChoice, PolicyFigures } from "./policy-choice.js";
-import { gainOf } from "./policy-reliability.js";
+import { plannedClusterOf, worstLossOf } from "./planned-results.js";
+import type { PolicyChoice } from "./policy-choice.js";
+import { rankedResults } from "./policy-choice.js";
+import type { PolicyFigures } from "./policy-figures.js";
+import { gainOf } from "./policy-gain.js";
 
 export interface PolicyTable {
   /** The best comes first. */
@@ -49,51 +54,59 @@ export interface PolicyRow
 /** Every comparison has these, because a policy can lead by any other metric at their expense. */
 export const STANDARD_METRICS: readonly string[] = ["availability", PENDING_METRIC];
 
+export function policyTableOf(results: ScenarioResults, choice: PolicyChoice): PolicyTable {
+  const { rankedUnder, objectives } = results;
+  return {
+    rows: choice.figures.map((figures) => policyRowOf(results, choice, figures)),
+    metrics: metricsOf(results, choice),
+    ...(rankedUnder !== undefined && { failure: rankedUnder }),
+    hasObjectives: requiresAnything(requirementsIn(results)) || objectives.length > 0,
+  };
+}
+
 export function isOfPlannedClusters(table: PolicyTable | undefined): boolean {
   return table?.rows.some(({ planned }) => planned) === true;
 }
 
-export function policyTableOf(input: ScenarioResults, choice: PolicyChoice): PolicyTable {
-  const { policies, rankings = [], rankedUnder } = input;
-  const { summary } = rankedUnder === undefined ? input : resultsUnder(input, rankedUnder);
-  const deciding = gainOf(choice, rankings)?.ranking;
-  const unranked = STANDARD_METRICS.map((metric) => ({ metric, of: "cluster" })).filter(
-    (name) => !rankings.some((one) => isOf(name, one)),
-  );
-  const hasRules = input.summary.some(({ metric }) => metric === "violation");
-  const rows = choice.figures.map(({ policy, missedObjectives, slowest, need, worstUser }): PolicyRow => {
-    const own = resultsOfPolicy(input, policy);
-    const { result, reasons } = judgePolicy(own, policy);
-    const [first] = reasons;
-    const broken = input.runs.flatMap((run) => (run.policy === policy ? brokenRulesIn(run) : []));
-    const faultRuns = faultRunsOf(input, choice, policy);
-    return {
-      policy,
-      isChosen: choice.passes && choice.chosen.includes(policy),
-      result,
-      ...(first && { reason: "name" in first ? first.name : releasedKindOf(first) }),
-      isAtRisk: result === "warn" && reasons.some(({ kind }) => !REASONS[kind].isHarm),
-      missedObjectives,
-      ...(hasRules && { brokenRules: [...new Set(broken)] }),
-      slowest,
-      ...(need && { need }),
-      ...(own !== input && {
-        planned: {
-          failure: worstLossOf(own),
-          risks: own.placements ? reportedFindings(own.placements).risks : [],
-        },
-      }),
-      ...(worstUser && { worstUser }),
-      ...(faultRuns && { faultRuns }),
-    };
-  });
+function policyRowOf(results: ScenarioResults, choice: PolicyChoice, figures: PolicyFigures): PolicyRow {
+  const { policy, missedObjectives, slowest, need, worstUser } = figures;
+  const plannedCluster = plannedClusterOf(results, policy);
+  const { result, reasons } = judgePolicy(plannedCluster ?? results, policy);
+  const [decidingReason] = reasons;
+  const hasRules = results.summary.some(({ metric }) => metric === "violation");
+  const brokenRules = results.runs.filter((run) => run.policy === policy).flatMap(brokenRulesIn);
+  const faultRuns = faultRunsOf(results, choice, policy);
   return {
-    rows,
-    metrics: [
-      ...rankings.toSorted((a, b) => Number(b === deciding) - Number(a === deciding)),
-      ...rankAll(unranked.flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary))),
-    ],
-    ...(rankedUnder !== undefined && { failure: rankedUnder }),
-    hasObjectives: requiresAnything(requirementsIn(input)) || input.objectives.length > 0,
+    policy,
+    isChosen: choice.passes && choice.chosen.includes(policy),
+    result,
+    ...(decidingReason && {
+      reason: "name" in decidingReason ? decidingReason.name : releasedKindOf(decidingReason),
+    }),
+    isAtRisk: result === "warn" && reasons.some(({ kind }) => !REASONS[kind].isHarm),
+    missedObjectives,
+    ...(hasRules && { brokenRules: [...new Set(brokenRules)] }),
+    slowest,
+    ...(need && { need }),
+    ...(plannedCluster && {
+      planned: { failure: worstLossOf(plannedCluster), risks: risksOf(plannedCluster) },
+    }),
+    ...(worstUser && { worstUser }),
+    ...(faultRuns && { faultRuns }),
   };
+}
+
+function risksOf({ placements }: ScenarioResults): readonly ReportedRisk[] {
+  return placements ? reportedFindings(placements).risks : [];
+}
+
+function metricsOf(results: ScenarioResults, choice: PolicyChoice): Ranking[] {
+  const { policies, rankings = [] } = results;
+  const { summary } = rankedResults(results);
+  const deciding = gainOf(choice, rankings)?.ranking;
+  const decidingFirst = rankings.toSorted((a, b) => Number(b === deciding) - Number(a === deciding));
+  const missingStandard = STANDARD_METRICS.map((metric) => ({ metric, of: "cluster" }))
+    .filter((name) => !rankings.some((ranking) => isOf(name, ranking)))
+    .flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary));
+  return [...decidingFirst, ...rankAll(missingStandard)];
 }

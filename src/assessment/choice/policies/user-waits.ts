@@ -1,4 +1,4 @@
-/** The mean wait of each user of a job log. */
+/** Finds the mean wait of each user of a job log. The user who waits longest shows what a fair policy is worth. */
 import type { ScenarioResults } from "../../scenario-results.js";
 
 export interface UserWait {
@@ -9,14 +9,14 @@ export interface UserWait {
   readonly censored: boolean;
 }
 
-const USER = "user/";
+const USER_PREFIX = "user/";
 
 /** The longest wait comes first. */
 export function userWaits({ summary }: Pick<ScenarioResults, "summary">, policy: string): UserWait[] {
   return summary
-    .filter((row) => row.policy === policy && row.metric === "jobWaitMean" && row.of.startsWith(USER))
+    .filter((row) => row.policy === policy && row.metric === "jobWaitMean" && row.of.startsWith(USER_PREFIX))
     .map(({ of, censored, runs = [] }) => ({
-      user: of.slice(USER.length),
+      user: of.slice(USER_PREFIX.length),
       seconds: runs.reduce((sum, { value }) => sum + value / runs.length, 0),
       censored: censored > 0,
     }))

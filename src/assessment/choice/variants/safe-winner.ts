@@ -10,8 +10,9 @@ import type { Entrant, LessSafe, Tuning } from "../../../experiments/results/tun
 import type { EndedRun } from "../../../experiments/runner/runs.js";
 import { assessUnderOtherLosses } from "../../challenge/challenge.js";
 import { choose } from "../choose.js";
-import { type TriedPolicy, weaknessOf } from "../loss-trials.js";
+import type { TriedPolicy } from "../loss-trials.js";
 import { lossesToTry } from "../policies/assess-policies.js";
+import { weaknessOf } from "../weakness.js";
 import { type ChallengedVariant, variantSubject } from "./assess-variants.js";
 import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
 import { isChallengeDeclined, summariseStudy } from "./summarise-study.js";
