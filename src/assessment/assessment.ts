@@ -13,7 +13,7 @@
 
 import { present } from "../base/assert.js";
 import type { CompactRun } from "../base/metrics/replication.js";
-import { unmodelledIn } from "../base/released/problems.js";
+import { unmodelledIn } from "../base/released-problems.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import type { ExperimentResult } from "../experiments/runner/experiment.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";

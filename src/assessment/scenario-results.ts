@@ -4,7 +4,7 @@ import type { Assumption } from "../base/assumption.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
-import type { UnmodelledRecord } from "../base/released/problems.js";
+import type { UnmodelledRecord } from "../base/released-problems.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import { policyRankings } from "../experiments/results/rankings.js";

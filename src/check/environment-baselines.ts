@@ -7,7 +7,7 @@
 import type { CheckResult } from "../base/check/result.js";
 import type { CheckReview } from "../base/check/review.js";
 import { formatSubject, parseSubject } from "../base/metrics/subject.js";
-import { omissionsIn } from "../base/released/problems.js";
+import { omissionsIn } from "../base/released-problems.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Baseline, BaselineEnvironment, BaselineFinding } from "../scenario/check/baseline.js";
 import { compareWithBaseline } from "./baseline.js";

@@ -8,7 +8,7 @@ import type { CheckReview, LostSubject } from "../base/check/review.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import type { Omission } from "../base/problem.js";
 import { omissionPlace } from "../base/problem.js";
-import { omissionsIn } from "../base/released/problems.js";
+import { omissionsIn } from "../base/released-problems.js";
 import { groupedBy } from "../base/units/lists.js";
 import { nameText, subjectText } from "../base/words.js";
 import { BadInput } from "../experiments/input/bad-input.js";

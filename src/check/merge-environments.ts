@@ -11,7 +11,7 @@ import type {
   RenderedSource,
   ReviewedFinding,
 } from "../base/check/review.js";
-import { omissionsIn, uncheckedRecord } from "../base/released/problems.js";
+import { omissionsIn, uncheckedRecord } from "../base/released-problems.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
 import { compareHarm } from "./findings.js";

@@ -10,7 +10,7 @@ import {
   type ReviewedFinding,
 } from "../base/check/review.js";
 import { namePattern } from "../base/name-pattern.js";
-import { uncheckedRecord } from "../base/released/problems.js";
+import { uncheckedRecord } from "../base/released-problems.js";
 import { closestOf } from "../base/spelling.js";
 import { formatProblem } from "../kube/read/problems.js";
 import type { Baseline } from "../scenario/check/baseline.js";

@@ -32,7 +32,7 @@ import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failu
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
-import { unmodelledIn, unmodelledRecords } from "../../base/released/problems.js";
+import { unmodelledIn, unmodelledRecords } from "../../base/released-problems.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";

@@ -2,7 +2,7 @@
 
 import { assert } from "../../base/assert.js";
 import type { Problem } from "../../base/problem.js";
-import { unmodelledIn } from "../../base/released/problems.js";
+import { unmodelledIn } from "../../base/released-problems.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";

@@ -11,7 +11,7 @@
 
 import { assert } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
-import { unmodelledIn } from "../../base/released/problems.js";
+import { unmodelledIn } from "../../base/released-problems.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import type { LastingOutage } from "../../outages/survivals.js";

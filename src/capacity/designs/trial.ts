@@ -7,7 +7,7 @@ import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
-import { unmodelledIn } from "../../base/released/problems.js";
+import { unmodelledIn } from "../../base/released-problems.js";
 import { MINUTE } from "../../base/units/time.js";
 import { cachesOf } from "../../cluster/model/data.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";

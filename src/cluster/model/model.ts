@@ -8,7 +8,7 @@ import type { Assumption } from "../../base/assumption.js";
 import type { ProviderFault } from "../../base/failures/fault-injector.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { LatencyBound } from "../../base/metrics/state-facts.js";
-import type { UnmodelledRecord } from "../../base/released/problems.js";
+import type { UnmodelledRecord } from "../../base/released-problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { Micros } from "../../base/units/time.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";

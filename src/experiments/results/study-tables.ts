@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Assumption } from "../../base/assumption.js";
-import type { UnmodelledRecord } from "../../base/released/problems.js";
+import type { UnmodelledRecord } from "../../base/released-problems.js";
 import type { ExperimentHead, VariantVerdict } from "../execution/kind.js";
 import { isJudged, labelsOf, type StudyPlan } from "../execution/study-plan.js";
 import { policyFileIfThrownIn } from "../runner/experiment.js";

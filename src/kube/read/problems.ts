@@ -5,7 +5,7 @@
 
 import type { Assumption } from "../../base/assumption.js";
 import type { Omission, Problem } from "../../base/problem.js";
-import { type UnmodelledRecord, unmodelledRecords } from "../../base/released/problems.js";
+import { type UnmodelledRecord, unmodelledRecords } from "../../base/released-problems.js";
 import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
 
 export function failsStrict({ isUnmodelled, passesStrict, isTolerated }: Problem): boolean {

@@ -3,7 +3,7 @@
 import type { CheckReview, LostSubject } from "../../base/check/review.js";
 import type { Omission, OmissionType } from "../../base/problem.js";
 import { topicsText } from "../../base/problem.js";
-import { omissionsIn } from "../../base/released/problems.js";
+import { omissionsIn } from "../../base/released-problems.js";
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText, subjectText } from "../../base/words.js";

@@ -21,7 +21,7 @@ import { fails } from "../../assessment/judgement/judge.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { unmodelledIn } from "../../base/released/problems.js";
+import { unmodelledIn } from "../../base/released-problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Choice } from "../../experiments/statistics/choice.js";

@@ -1,7 +1,7 @@
 /** The next step and the assumptions, with which the first screen of the terminal and of the report ends. */
 
 import { placeholderSentences } from "../../base/assumption.js";
-import { unmodelledIn } from "../../base/released/problems.js";
+import { unmodelledIn } from "../../base/released-problems.js";
 import { hasLeftOut, wasTriedInVain } from "../improvement-text.js";
 import { assumptionsText } from "./prose.js";
 import type { Summary } from "./types.js";

@@ -6,7 +6,7 @@ import { requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
 import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
-import { unmodelledIn } from "../../base/released/problems.js";
+import { unmodelledIn } from "../../base/released-problems.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";

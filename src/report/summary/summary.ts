@@ -13,7 +13,7 @@ import {
   type ScenarioResults,
 } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
-import { unmodelledIn } from "../../base/released/problems.js";
+import { unmodelledIn } from "../../base/released-problems.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { type RankedCause, rankCauses } from "../causes.js";

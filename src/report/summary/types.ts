@@ -12,7 +12,7 @@ import type { Margins } from "../../assessment/margins/types.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
-import type { UnmodelledRecord } from "../../base/released/problems.js";
+import type { UnmodelledRecord } from "../../base/released-problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { RecoveryTable } from "../../outages/types.js";

@@ -1,6 +1,6 @@
 /** Qualifies an answer whose input was not simulated completely. Each function takes the problems with `isUnmodelled`. */
 import { type Problem, topicsText } from "../../base/problem.js";
-import { unmodelledRecords } from "../../base/released/problems.js";
+import { unmodelledRecords } from "../../base/released-problems.js";
 import { capitalised } from "../../base/words.js";
 import { verdictOf } from "./prose.js";
 import type { Answer } from "./types.js";

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import type { Problem } from "../../../src/base/problem.js";
-import { newOmission } from "../../../src/base/problem.js";
+import type { Problem } from "../../src/base/problem.js";
+import { newOmission } from "../../src/base/problem.js";
 import {
   omissionsIn,
   uncheckedRecord,
   unmodelledIn,
   unmodelledRecords,
-} from "../../../src/base/released/problems.js";
+} from "../../src/base/released-problems.js";
 
 const WARNING: Problem = { file: "apps/a.yaml", path: "kind", message: "m", severity: "warning" };
 

@@ -3,7 +3,7 @@
  * a form where it enters data that is stored, printed as JSON or returned by the library. Code that reads such data turns
  * the records back into problems.
  */
-import { newOmission, type Omission, omissionPlace, type Problem, withoutFolder } from "../problem.js";
+import { newOmission, type Omission, omissionPlace, type Problem, withoutFolder } from "./problem.js";
 
 /** An entry of `unmodelled` in a compiled scenario, a shard, a study's manifest.json or the `answer` of `--json`. */
 export interface UnmodelledRecord {
