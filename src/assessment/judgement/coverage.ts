@@ -1,22 +1,33 @@
-/** Decides which failures the user has asked about. The others are reported, but do not change the label. */
+/**
+ * Decides which failures the user has asked about. The others are reported, but do not change the label.
+ *
+ * `--each-failure` tries failures that no design is meant to survive, and those must not turn every answer into a WARN. A
+ * failure is therefore covered only if an objective or a requirement applies to it. For example, the only objective of a
+ * cluster in one site applies to the loss of a centre. The loss of the site takes everything down until the repair. The table
+ * shows that, and the label is still PASS.
+ */
 
 import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.js";
+import type { Objective } from "../../scenario/objectives.js";
 import type { PolicyOutcome } from "./judge.js";
 import { hasRequirement } from "./required-recovery.js";
 import type { Requirements } from "./requirements.js";
 
 type OutcomeFailures = Pick<PolicyOutcome, "failure" | "hasOwnRuns" | "occurred" | "absent">;
 
-/** A failure that shares its runs cannot be judged apart from the others, and so is always covered. */
 export function isCovered(
   { failure, hasOwnRuns, occurred = [], absent }: OutcomeFailures,
   requirements: Requirements,
 ): boolean {
-  const failures = [...occurred, ...(absent ? [absent] : [])];
-  return !hasOwnRuns || !failures.some(({ name }) => name === failure) || coversAny(failures, requirements);
+  // A failure that shares its runs cannot be judged apart from the others.
+  if (!hasOwnRuns) return true;
+  const failures = absent ? [...occurred, absent] : occurred;
+  // Without the failure's classes, nothing shows that no objective applies to it.
+  const isClassified = failures.some(({ name }) => name === failure);
+  return !isClassified || coversAny(failures, requirements);
 }
 
 /** `failures` are those of one run. If nothing is required, every run is covered. */
@@ -24,30 +35,33 @@ export function coversAny(
   failures: readonly ClassifiedFailure[],
   { objectives, recovery }: Requirements,
 ): boolean {
+  if (objectives.length === 0 && recovery === undefined) return true;
+  const applies = ({ under }: Objective): boolean =>
+    under === undefined || under.some((selector) => failures.some((failure) => selects(selector, failure)));
   return (
-    (objectives.length === 0 && recovery === undefined) ||
-    objectives.some(({ under }) => under?.some((one) => failures.some((own) => selects(one, own))) ?? true) ||
+    objectives.some(applies) ||
     hasRequirement({ failure: failures[0]?.name ?? "", occurred: failures }, recovery)
   );
 }
 
-/** Describes what failed in the runs of `failure`. `turns` are the failures that have runs of their own. */
+/** Describes what failed in the runs of `failure`. `separateFailures` take turns if there are several. */
 export function failuresIn(
   failure: string,
   runs: readonly OutageRun[],
-  facts: ReadonlyMap<string, FailureFacts>,
-  turns: readonly string[],
+  factsByFailure: ReadonlyMap<string, FailureFacts>,
+  separateFailures: readonly string[],
 ): OutcomeFailures {
   const injected = injectedIn(runs);
-  const absent = turns.length > 1 && !injected.includes(failure) && facts.get(failure)?.classified;
+  const hasOwnRuns = separateFailures.length > 1;
+  const absent = hasOwnRuns && !injected.includes(failure) && factsByFailure.get(failure)?.classified;
   return {
     failure,
-    ...(turns.length > 1 && { hasOwnRuns: true }),
-    occurred: injected.flatMap((name) => facts.get(name)?.classified ?? []),
+    ...(hasOwnRuns && { hasOwnRuns }),
+    occurred: injected.flatMap((name) => factsByFailure.get(name)?.classified ?? []),
     ...(absent && { absent }),
   };
 }
 
 export function failureFactsByName({ failures = [] }: TrialFacts): Map<string, FailureFacts> {
-  return new Map(failures.map((one) => [one.name, one]));
+  return new Map(failures.map((failure) => [failure.name, failure]));
 }

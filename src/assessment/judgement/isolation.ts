@@ -1,11 +1,13 @@
 /** Decides which required isolation rules a run has broken. */
+
 import type { Replication } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 
+/** Returns the subjects of the rules. A violation that only means that a second loss is not tolerated breaks no rule. */
 export function brokenRulesIn(run: Pick<Replication, "metrics" | "isolation">): string[] {
-  return run.metrics.flatMap(({ metric, of, value }) =>
-    metric === "violation" && value > 0 && !keptMinimum(run, of) ? of : [],
-  );
+  return run.metrics
+    .filter(({ metric, of, value }) => metric === "violation" && value > 0 && !keptMinimum(run, of))
+    .map(({ of }) => of);
 }
 
 /** Whether a rule's violations in a run, if any, only mean that a second loss is not tolerated. */

@@ -1,6 +1,19 @@
 /**
- * The only place that decides whether runs pass. An outcome says what happened, whatever was asked for, and the
- * requirements say what was asked for. Every command calls {@link judge} with the two.
+ * Decides whether runs pass. Every command calls {@link judge}, so that the same runs get the same result in all of them.
+ *
+ * Met objectives are not enough for a pass: the failure may have found no target, or it may have taken down a Service on
+ * which nobody set an objective. Nor is all harm a reason to warn, because an objective may allow it. The decision therefore
+ * has two inputs. An outcome says what happened, whatever was asked for, and the requirements say what was asked for.
+ *
+ * 1. Each verdict that is not a plain pass gives a reason, and so does each miss of `spec.requirements`.
+ * 2. The outcome's own reasons are added, except those that the requirements make irrelevant.
+ * 3. The reason with the highest rank (reasons.ts) decides the result. Without any reason, the result is `met`.
+ *
+ * For example, `web` has an RTO objective of 240 seconds:
+ * - It recovers in 60 seconds. Its outage is a reason in the outcome, but the objective bounds it. The status is `pass`.
+ * - It recovers in time, but `db` is down for 9 seconds and has no objective. That outage stays a reason: `warn`.
+ * - It recovers in 300 seconds. The result is `missed`, and the status is `fail`.
+ * - It has been down for 100 seconds when the run ends. The result is `undecided`, and the status is `fail` too.
  */
 
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
@@ -12,7 +25,7 @@ import type { RecoveryCourse } from "../../outages/types.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { isCovered } from "./coverage.js";
 import type { JudgedHarm } from "./harms.js";
-import { type JudgedResult, REASONS, RESULTS, type Reason, ranked } from "./reasons.js";
+import { type JudgedResult, REASONS, RESULTS, type Reason, type ReasonKind, ranked } from "./reasons.js";
 import { mustRecover, unmetRequirements } from "./required-recovery.js";
 import { type Requirements, requiresAnything } from "./requirements.js";
 
@@ -22,11 +35,14 @@ export type ObjectiveMeasurement = Omit<Verdict, "mean" | "detail">;
 /** An objective, with one of the subjects that it matches. */
 export type SubjectBound = Pick<ObjectiveMeasurement, "of" | "objective">;
 
-/** What the runs of one policy showed under one failure, or without any. It is plain data. */
+/**
+ * What the runs of one policy showed under one failure, or without any. The shards of studies and the journals of designs
+ * store it, so its keys must not be renamed.
+ */
 export interface PolicyOutcome {
-  /** Failures that share their runs share an outcome, with their names joined. */
+  /** It is absent if nothing failed. Failures that share their runs share an outcome, with their names joined. */
   readonly failure?: string;
-  /** Set if the failures take turns. */
+  /** Set if the failures take turns, so that each has runs of its own. */
   readonly hasOwnRuns?: true;
   /** The failures that occurred in the runs. */
   readonly occurred?: readonly ClassifiedFailure[];
@@ -37,56 +53,65 @@ export interface PolicyOutcome {
   readonly course?: RecoveryCourse | undefined;
   /** The course of the missing and Pending pods. */
   readonly capacityCourse?: RecoveryCourse | undefined;
-  /** What may count against the outcome, depending on the objectives. */
+  /**
+   * The reasons that may count against the outcome, depending on the requirements. They are of every kind, and not only
+   * doubts in the glossary's sense. The key has this name because it is stored.
+   */
   readonly doubts?: readonly Reason[];
+  /** What may miss `spec.requirements`. */
   readonly harms?: readonly JudgedHarm[];
 }
 
 export interface Judgement {
   readonly result: JudgedResult;
-  /** The first decides the result. */
+  /** They are ranked, and the first decides the result. */
   readonly reasons: readonly Reason[];
-  /** The lost data and the lasting outages under failures that nothing covers, if there are any. The worst comes first. */
+  /**
+   * The lost data and the lasting outages under failures that nothing covers, if there are any. They are reported, but do
+   * not change the result. The worst comes first.
+   */
   readonly uncovered?: readonly Reason[];
 }
 
 /** The objectives on these metrics bound the outages of a Service. */
 export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost", "rto"];
 
-/** What flatters one of these can also flatter a required recovery. */
+/** A simplification that makes one of these look too good can do the same to a required recovery. */
 const RECOVERY_METRICS: readonly string[] = ["rto", "podsPendingAtEnd"];
 
+/** These are reported even under a failure that nothing covers. The worst comes first. */
+const GRAVE_KINDS: readonly ReasonKind[] = ["dataLoss", "lastingOutage", "noQuorum"];
+
 export function judge(outcome: PolicyOutcome, requirements: Requirements): Judgement {
-  const isRequired = requiresAnything(requirements);
-  const reasons = reasonsFor(outcome, requirements).filter(({ kind }) => isRequired || REASONS[kind].always);
-  const [first] = reasons;
-  const { failure = "", doubts = [] } = outcome;
-  const uncovered = isCovered(outcome, requirements) ? [] : doubts.map((one) => ({ ...one, failure }));
+  const hasRequirements = requiresAnything(requirements);
+  const reasons = reasonsFor(outcome, requirements).filter(
+    ({ kind }) => hasRequirements || REASONS[kind].always,
+  );
+  const [weightiest] = reasons;
+  const resultWithoutReason = hasRequirements ? "met" : "none";
+  const { failure = "", doubts: outcomeReasons = [] } = outcome;
+  const uncovered = isCovered(outcome, requirements)
+    ? []
+    : outcomeReasons.map((reason) => ({ ...reason, failure }));
   return {
-    result: first ? REASONS[first.kind].result : isRequired ? "met" : "none",
+    result: weightiest ? REASONS[weightiest.kind].result : resultWithoutReason,
     reasons,
-    ...gravest(uncovered),
+    ...graveAmong(uncovered),
   };
 }
 
-const GRAVE_KINDS: readonly Reason["kind"][] = ["dataLoss", "lastingOutage", "noQuorum"];
-
-function gravest(doubts: readonly Reason[]): Pick<Judgement, "uncovered"> {
-  const uncovered = GRAVE_KINDS.flatMap((kind) => doubts.filter((one) => one.kind === kind));
-  return uncovered.length > 0 ? { uncovered } : {};
-}
-
-/** The ranked reasons, including those that count only if something is required. */
+/** Returns the ranked reasons, including those that {@link judge} counts only if something is required. */
 export function reasonsFor(outcome: PolicyOutcome, requirements: Requirements): Reason[] {
-  const { failure, verdicts } = outcome;
-  const doubts = isCovered(outcome, requirements)
-    ? (outcome.doubts ?? []).filter((one) => !isMinor(one))
+  const { failure, verdicts, doubts: outcomeReasons = [] } = outcome;
+  const relevant = isCovered(outcome, requirements)
+    ? outcomeReasons.filter((reason) => !isMinor(reason) && isRelevant(reason, outcome, requirements))
     : [];
-  return ranked([
-    ...verdicts.flatMap((verdict) => reasonOf(verdict, outcome) ?? []),
+  const reasons = ranked([
+    ...verdicts.flatMap((verdict) => reasonOfVerdict(verdict, outcome) ?? []),
     ...unmetRequirements(outcome, requirements),
-    ...doubts.filter((doubt) => counts(doubt, outcome, requirements)),
-  ]).map((reason) => (failure === undefined ? reason : { ...reason, failure }));
+    ...relevant,
+  ]);
+  return failure === undefined ? reasons : reasons.map((reason) => ({ ...reason, failure }));
 }
 
 /** Returns the judgement of a whole, such as all failures of a scenario. It is as bad as its worst part. */
@@ -94,22 +119,25 @@ export function combined(parts: readonly Judgement[]): Judgement {
   return {
     result: RESULTS.find((result) => parts.some((part) => part.result === result)) ?? "none",
     reasons: ranked(parts.flatMap(({ reasons }) => reasons)),
-    ...gravest(parts.flatMap(({ uncovered = [] }) => uncovered)),
+    ...graveAmong(parts.flatMap(({ uncovered = [] }) => uncovered)),
   };
 }
 
-/** Adds doubts that concern no single outcome, such as input that is not simulated. */
-export function withReasons(judgement: Judgement, doubts: readonly Reason[]): Judgement {
-  return combined([judgement, judge({ verdicts: [], doubts }, { objectives: [] })]);
+/**
+ * Adds reasons that concern no single outcome, such as input that is not simulated. They are judged without requirements,
+ * so only the kinds that `always` count have an effect.
+ */
+export function withReasons(judgement: Judgement, reasons: readonly Reason[]): Judgement {
+  return combined([judgement, judge({ verdicts: [], doubts: reasons }, { objectives: [] })]);
 }
 
 /** Marks the reasons as those of one policy, variant or layout of a comparison. */
 export function ofCandidate({ result, reasons, uncovered = [] }: Judgement, candidate: string): Judgement {
-  const marked = (some: readonly Reason[]): Reason[] => some.map((reason) => ({ ...reason, candidate }));
-  return { result, reasons: marked(reasons), ...gravest(marked(uncovered)) };
+  const mark = (reason: Reason): Reason => ({ ...reason, candidate });
+  return { result, reasons: reasons.map(mark), ...graveAmong(uncovered.map(mark)) };
 }
 
-/** The label of a verdict. There is none if nothing is required and nothing is in doubt. */
+/** The label of a verdict, before label.ts considers the challenge. It is `none` without requirements and reasons. */
 export type VerdictStatus = "pass" | "warn" | "fail" | "none";
 
 const STATUSES: Readonly<Record<JudgedResult, VerdictStatus>> = {
@@ -129,102 +157,39 @@ export function fails(judgement: Pick<Judgement, "result">): boolean {
   return statusOf(judgement) === "fail";
 }
 
-/** A state is no harm. Under a PASS, it is listed as an assumption. */
-export function isMinor(doubt: Reason): boolean {
-  return (
-    ("isMinor" in doubt && doubt.isMinor === true) ||
-    ("measuredBy" in doubt && doubt.measuredBy !== undefined)
-  );
+export function worseStatusFirst(a: VerdictStatus, b: VerdictStatus): number {
+  const order = RESULTS.map((result) => STATUSES[result]);
+  return order.indexOf(a) - order.indexOf(b);
 }
 
+/** Whether a placement misses something, or the search for such placements is incomplete. */
 export function isAtRisk({ reasons }: Judgement): boolean {
   return reasons.some(({ kind }) => kind === "atRisk" || kind === "unchallenged");
 }
 
 export function reliesOn({ reasons }: Judgement, name: SimplificationName): boolean {
-  return reasons.some((one) => one.kind === "simplification" && one.name === name);
+  return reasons.some((reason) => reason.kind === "simplification" && reason.name === name);
 }
 
+/** A minor reason, such as pods that only wait for a repair, changes no result. A PASS lists it as an assumption. */
+export function isMinor(reason: Reason): boolean {
+  return (
+    ("isMinor" in reason && reason.isMinor === true) ||
+    ("measuredBy" in reason && reason.measuredBy !== undefined)
+  );
+}
+
+/** A verdict that could not be judged is neither met nor missed. */
 export function isMissed({ met, judged }: ObjectiveMeasurement): boolean {
   return !met && judged !== false;
 }
 
+/** It is false for an objective that is met only because no run has a value for it. */
 export function isTested({ runs, unharmed, met }: ObjectiveMeasurement): boolean {
   return runs > 0 || unharmed === true || !met;
 }
 
-function reasonOf(
-  verdict: ObjectiveMeasurement,
-  { course, capacityCourse }: PolicyOutcome,
-): Reason | undefined {
-  const { objective, of, met, judged, sharedWith, untested, missedRuns, worst } = verdict;
-  const { metric, atMost = 0 } = objective;
-  if (untested) return { kind: "noSuchFailure", of, failures: untested };
-  if (sharedWith) return { kind: "sharedRuns", of, metric };
-  if (judged === false) return { kind: "noRun", of };
-  if (met) return missedRuns > 0 ? { kind: "missedRuns", of, metric } : undefined;
-  // Lost data is censored if no copy is left, which a longer run does not change.
-  const isCutShort = worst?.censored === true && worst.value <= atMost && !DATA_METRICS.includes(metric);
-  const mayStillHold =
-    isCutShort &&
-    (metric === "rto" ? course === "unknown" : ![course, capacityCourse].includes("untilRepair"));
-  return mayStillHold
-    ? { kind: "runTooShort", about: "objective", of, metric }
-    : { kind: "objective", of, metric };
-}
-
-/** Harm that an objective bounds is that objective's business. A simplification matters only to what it can flatter. */
-function counts(doubt: Reason, outcome: PolicyOutcome, { objectives, recovery }: Requirements): boolean {
-  const { verdicts } = outcome;
-  const needsRecovery = mustRecover(outcome, recovery);
-  // An objective for all failures has no verdict under one that did not affect its subject.
-  const applying = objectives.filter(
-    (one) => !one.under || verdicts.some(({ objective }) => isDeepEqual(objective, one)),
-  );
-  switch (doubt.kind) {
-    case "dataLoss":
-      return !verdicts.some(
-        ({ of, objective }) => of === doubt.of && DATA_METRICS.includes(objective.metric),
-      );
-    case "runTooShort":
-      // Only the loss of data is found without an objective, and it matters only to one that seems to be met.
-      return verdicts.some(
-        ({ of, objective, met }) => met && of === doubt.of && DATA_METRICS.includes(objective.metric),
-      );
-    case "wasDown":
-      return !verdicts.some(
-        (one) => one.objective.metric === "rto" && isMissed(one) && doubt.unlessMissed?.includes(one.of),
-      );
-    case "uncoveredOutage":
-      // The RTO does not measure an outage that no failure caused, but still says how long one may last.
-      return !(doubt.secondsAnyway === undefined ? applying : objectives).some(
-        (one) =>
-          isAbout(one, REQUEST_METRICS, [doubt.of, ...doubt.workloads]) &&
-          (one.metric !== "rto" || (doubt.secondsAnyway ?? 0) <= (one.atMost ?? 0)),
-      );
-    case "atRisk":
-    case "doubt": {
-      const { objective } = doubt.kind === "doubt" ? doubt.miss : doubt;
-      return objective ? objectives.some((one) => isDeepEqual(one, objective)) : recovery !== undefined;
-    }
-    case "simplification":
-      if (
-        needsRecovery &&
-        doubt.worstSeconds === undefined &&
-        doubt.metrics.some((metric) => RECOVERY_METRICS.includes(metric))
-      )
-        return true;
-      return applying.some(
-        (one) =>
-          isAbout(one, doubt.metrics, doubt.subjects) &&
-          (one.atMost ?? 0) < (doubt.worstSeconds ?? Infinity) &&
-          !verdicts.some((verdict) => verdict.objective === one && isMissed(verdict)),
-      );
-    default:
-      return true;
-  }
-}
-
+/** Whether the objective bounds one of `metrics`, for the cluster or one of `subjects`. Without those, any subject will do. */
 export function isAbout(
   { metric, of }: Objective,
   metrics: readonly string[],
@@ -235,7 +200,119 @@ export function isAbout(
   return subjects === undefined || ["cluster", ...subjects].some((subject) => pattern.test(subject));
 }
 
-export function worseStatusFirst(a: VerdictStatus, b: VerdictStatus): number {
-  const order = RESULTS.map((result) => STATUSES[result]);
-  return order.indexOf(a) - order.indexOf(b);
+function graveAmong(reasons: readonly Reason[]): Pick<Judgement, "uncovered"> {
+  const uncovered = GRAVE_KINDS.flatMap((kind) => reasons.filter((reason) => reason.kind === kind));
+  return uncovered.length > 0 ? { uncovered } : {};
+}
+
+/** Returns undefined if the objective is met in every run. */
+function reasonOfVerdict(verdict: ObjectiveMeasurement, outcome: PolicyOutcome): Reason | undefined {
+  const { objective, of, met, judged, sharedWith, untested, missedRuns } = verdict;
+  const { metric } = objective;
+  if (untested) return { kind: "noSuchFailure", of, failures: untested };
+  if (sharedWith) return { kind: "sharedRuns", of, metric };
+  if (judged === false) return { kind: "noRun", of };
+  if (met) return missedRuns > 0 ? { kind: "missedRuns", of, metric } : undefined;
+  return couldHoldInLongerRun(verdict, outcome)
+    ? { kind: "runTooShort", about: "objective", of, metric }
+    : { kind: "objective", of, metric };
+}
+
+/** That needs a value which was still within its bound when the run ended, and harm that does not wait for the repair. */
+function couldHoldInLongerRun(
+  { objective, worst }: ObjectiveMeasurement,
+  { course, capacityCourse }: PolicyOutcome,
+): boolean {
+  const { metric, atMost = 0 } = objective;
+  // Lost data is censored if no copy is left, which a longer run does not change.
+  if (DATA_METRICS.includes(metric)) return false;
+  const endedWithinBound = worst?.censored === true && worst.value <= atMost;
+  if (!endedWithinBound) return false;
+  if (metric === "rto") return course === "unknown";
+  return course !== "untilRepair" && capacityCourse !== "untilRepair";
+}
+
+/** Whether one of the outcome's own reasons counts, given what is required. Most kinds always do. */
+function isRelevant(reason: Reason, outcome: PolicyOutcome, requirements: Requirements): boolean {
+  const { verdicts } = outcome;
+  const isOnItsData = ({ of, objective }: ObjectiveMeasurement): boolean =>
+    of === reason.of && DATA_METRICS.includes(objective.metric);
+  switch (reason.kind) {
+    case "dataLoss":
+      // If an objective bounds the loss, its verdict decides.
+      return !verdicts.some(isOnItsData);
+    case "runTooShort":
+      // Only the loss of data is found without an objective, and it matters only to one that seems to be met.
+      return verdicts.some((verdict) => verdict.met && isOnItsData(verdict));
+    case "wasDown":
+      // A failure that misses an RTO objective has tested something after all. See `withOverridingMisses`.
+      return !verdicts.some(
+        (verdict) =>
+          verdict.objective.metric === "rto" &&
+          isMissed(verdict) &&
+          reason.unlessMissed?.includes(verdict.of),
+      );
+    case "uncoveredOutage":
+      return !isBounded(reason, outcome, requirements);
+    case "atRisk":
+      return isRequired(reason.objective, requirements);
+    case "doubt":
+      return isRequired(reason.miss.objective, requirements);
+    case "simplification":
+      return canHideMiss(reason, outcome, requirements);
+    default:
+      return true;
+  }
+}
+
+/** A miss that the challenge has found names its objective. Without one, it is a miss of `spec.requirements`. */
+function isRequired(missed: Objective | undefined, { objectives, recovery }: Requirements): boolean {
+  if (missed === undefined) return recovery !== undefined;
+  return objectives.some((objective) => isDeepEqual(objective, missed));
+}
+
+/** Whether an objective on the Service, or on a workload behind it, says how much of an outage is acceptable. */
+function isBounded(
+  { of, workloads, secondsAnyway }: Reason<"uncoveredOutage">,
+  outcome: PolicyOutcome,
+  { objectives }: Requirements,
+): boolean {
+  const isOnService = (objective: Objective): boolean =>
+    isAbout(objective, REQUEST_METRICS, [of, ...workloads]);
+  if (secondsAnyway === undefined) return objectivesUnder(outcome, objectives).some(isOnService);
+  // The RTO does not measure an outage that no failure caused, but its bound still says how long one may last.
+  return objectives.some(
+    (objective) =>
+      isOnService(objective) && (objective.metric !== "rto" || secondsAnyway <= (objective.atMost ?? 0)),
+  );
+}
+
+/** A simplification matters only to a requirement that seems to hold, and that it can make look better than it is. */
+function canHideMiss(
+  { metrics, subjects, worstSeconds }: Reason<"simplification">,
+  outcome: PolicyOutcome,
+  { objectives, recovery }: Requirements,
+): boolean {
+  // A required recovery has no time limit, so a known worst time cannot miss it.
+  const canHideLastingHarm =
+    worstSeconds === undefined && metrics.some((metric) => RECOVERY_METRICS.includes(metric));
+  if (canHideLastingHarm && mustRecover(outcome, recovery)) return true;
+  return objectivesUnder(outcome, objectives).some((objective) => {
+    const allowsWorstCase = (objective.atMost ?? 0) >= (worstSeconds ?? Infinity);
+    return (
+      isAbout(objective, metrics, subjects) &&
+      !allowsWorstCase &&
+      !outcome.verdicts.some((verdict) => verdict.objective === objective && isMissed(verdict))
+    );
+  });
+}
+
+/**
+ * Returns the objectives that apply to the outcome's failure. One without `under` always does, although it has no verdict
+ * under a failure that did not affect its subject.
+ */
+function objectivesUnder({ verdicts }: PolicyOutcome, objectives: readonly Objective[]): Objective[] {
+  return objectives.filter(
+    (objective) => !objective.under || verdicts.some((verdict) => isDeepEqual(verdict.objective, objective)),
+  );
 }

@@ -1,4 +1,14 @@
-/** Divides the runs of a policy into one outcome for each failure, and judges them together. */
+/**
+ * Divides the runs of a policy into one outcome for each failure, and judges the outcomes together.
+ *
+ * Failures that take turns are alternatives, so each must meet the objectives by itself. An outcome holds all that judge.ts
+ * needs of a failure's runs, and is much smaller than they are. A study therefore stores one outcome for each run, and merges
+ * those into the outcomes that it would have found in all runs together.
+ *
+ * For example, one run recovers in 9 seconds, a second in 300 seconds with lost writes, and in a third the failure finds
+ * no target. Their merged outcome has the reason `dataLoss`, for which one run is enough. It lacks `didNotOccur`, because the
+ * other two runs did test the failure.
+ */
 
 import { assert } from "../../base/assert.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
@@ -17,122 +27,144 @@ import {
   type ObjectiveMeasurement,
   type PolicyOutcome,
 } from "./judge.js";
-import { type Reason, ranked } from "./reasons.js";
+import { type Reason, type ReasonKind, ranked } from "./reasons.js";
 import { type RecoverySources, recoveryTable } from "./recovery-table.js";
 import { untriedRequirements } from "./required-recovery.js";
 import type { Requirements } from "./requirements.js";
-import { lossesWithoutFailure, reasonsInRuns, rowReasons, UNANIMOUS_KINDS } from "./run-reasons.js";
+import { lossesWithoutFailure, reasonsInRuns, rowReasons } from "./run-reasons.js";
 
 export function judgeRuns(sources: RecoverySources, policy: string, requirements: Requirements): Judgement {
-  const verdicts = sources.verdicts.filter((one) => one.policy === policy);
+  const verdicts = sources.verdicts.filter((verdict) => verdict.policy === policy);
   return judgeOutcomes(outcomesOf(sources, policy), verdicts, requirements);
 }
 
-/** The outcomes are in the order of `failures`. There is one without a name if nothing failed, and none without a run. */
-export function outcomesOf(
-  sources: RecoverySources,
-  policy: string,
-  failures: readonly MeasuredFailure[] = recoveryTable(sources, policy)?.failures ?? [],
-): PolicyOutcome[] {
-  const { separateFailures = [] } = sources;
-  const all = sources.runs.filter((run) => run.policy === policy);
-  if (all.length === 0) return [];
-  const verdicts = sources.verdicts.filter((one) => one.policy === policy);
-  if (failures.length === 0 || (separateFailures.length < 2 && injectedIn(all).length === 0)) {
-    // A step of a runbook can cause an outage without any failure.
-    const [ofSteps] = failures;
-    const doubts = ranked([
-      ...(ofSteps?.rows.flatMap(rowReasons) ?? []),
-      ...challengedReasons(
-        reasonsInRuns(all, undefined, sources),
-        sources.placements,
-        policy,
-        undefined,
-        verdicts,
-      ),
-      ...lossesWithoutFailure(dataLosses(all), sources),
-    ]);
-    const harms = harmsIn(all.map(withoutStepRows), undefined, sources);
-    return withVerdicts(
-      [{ verdicts: [], ...(ofSteps && { course: ofSteps.course }), doubts, harms }],
-      verdicts,
-    );
-  }
-  const turns = groupedBy(all, ({ replication }) => failureOfRun(replication, separateFailures));
-  const facts = failureFactsByName(sources);
-  const outcomes = failures.map((measured): PolicyOutcome => {
-    const runs = turns.get(measured.failure) ?? all;
-    return {
-      ...failuresIn(measured.failure, runs, facts, separateFailures),
-      verdicts: [],
-      course: measured.course,
-      capacityCourse: measured.capacity.course,
-      // The row of a failure that missed its turn says so itself.
-      doubts: ranked(
-        challengedReasons(
-          reasonsInRuns(runs, measured, sources).filter(({ kind }) => kind !== "noFailure"),
-          sources.placements,
-          policy,
-          separateFailures.length > 1 ? measured.failure : undefined,
-          verdicts,
-        ),
-      ),
-      harms: harmsIn(runs, measured, sources),
-    };
-  });
-  return withVerdicts(outcomes, verdicts);
-}
-
-/** Joins the outcomes of single runs into those that {@link outcomesOf} finds in all of these runs. */
-export function mergedOutcomes(outcomes: readonly PolicyOutcome[]): PolicyOutcome[] {
-  const groups = groupedBy(outcomes, ({ failure, hasOwnRuns }) => (hasOwnRuns ? failure : undefined));
-  return Array.from(groups.values(), (same): PolicyOutcome => {
-    const injected = same.filter(({ doubts }) => !doubts?.some(({ kind }) => kind === "noFailure"));
-    const holds = ({ kind, of }: Reason): boolean =>
-      !UNANIMOUS_KINDS.includes(kind) ||
-      (kind === "noFailure" ? same : injected).every(({ doubts }) =>
-        doubts?.some((one) => one.kind === kind && one.of === of),
-      );
-    const occurred = new Map(same.flatMap((one) => one.occurred ?? []).map((one) => [one.name, one]));
-    return {
-      ...same.find(({ failure }) => failure !== undefined),
-      occurred: [...occurred.values()],
-      verdicts: [],
-      course: worstCourse(same.flatMap(({ course }) => course ?? [])),
-      capacityCourse: worstCourse(same.flatMap(({ capacityCourse }) => capacityCourse ?? [])),
-      doubts: ranked(same.flatMap(({ doubts }) => doubts ?? [])).filter(holds),
-      harms: same.flatMap(({ harms }) => harms ?? []),
-    };
-  });
-}
-
-/** `verdicts` are all of one policy. They replace those that the outcomes have. */
+/** `verdicts` are all verdicts of one policy. They replace those that the outcomes have. */
 export function judgeOutcomes(
   outcomes: readonly PolicyOutcome[],
   verdicts: readonly ObjectiveMeasurement[],
   requirements: Requirements,
 ): Judgement {
   const parts = withVerdicts(outcomes, verdicts);
-  const placed = new Set(parts.flatMap((part) => part.verdicts));
+  const assigned = new Set(parts.flatMap((part) => part.verdicts));
   // A required recovery has no verdict, so without this the lack of any run would count as a lack of harm.
   const noRun: Reason[] =
     outcomes.length === 0 && requirements.recovery ? [{ kind: "noRun", of: "cluster" }] : [];
-  const rest = {
-    verdicts: verdicts.filter((one) => !placed.has(one)),
-    doubts: [...noRun, ...unmeasured(verdicts), ...untriedRequirements(outcomes, requirements)],
+  // What belongs to no failure is judged as one more outcome.
+  const remainder: PolicyOutcome = {
+    verdicts: verdicts.filter((verdict) => !assigned.has(verdict)),
+    doubts: [...noRun, ...unmeasuredObjectives(verdicts), ...untriedRequirements(outcomes, requirements)],
   };
-  const judgement = combined([...parts, rest].map((part) => judge(part, requirements)));
+  const judgement = combined([...parts, remainder].map((part) => judge(part, requirements)));
   assert(judgement.result !== "met" || verdicts.every(({ met }) => met), "a pass meets every objective");
   return judgement;
 }
 
-/** An objective is tested if it was for any of its subjects, under any of its failures. */
-function unmeasured(verdicts: readonly ObjectiveMeasurement[]): Reason[] {
-  return [...groupedBy(verdicts, ({ objective }) => objective)].flatMap(([{ metric, of }, own]): Reason[] =>
-    own.some((one) => isTested(one) || one.untested) ? [] : [{ kind: "unmeasured", of, metric }],
+/**
+ * The outcomes are in the order of `failures`, which a caller passes if it has the recovery table already. There is one
+ * outcome without a failure if nothing failed, and none if the policy has no run.
+ */
+export function outcomesOf(
+  sources: RecoverySources,
+  policy: string,
+  failures: readonly MeasuredFailure[] = recoveryTable(sources, policy)?.failures ?? [],
+): PolicyOutcome[] {
+  const runs = sources.runs.filter((run) => run.policy === policy);
+  if (runs.length === 0) return [];
+  const verdicts = sources.verdicts.filter((verdict) => verdict.policy === policy);
+  const ofPolicy = { ...sources, runs, verdicts };
+  const takeTurns = (sources.separateFailures?.length ?? 0) > 1;
+  const hasFailure = failures.length > 0 && (takeTurns || injectedIn(runs).length > 0);
+  const outcomes = hasFailure
+    ? outcomesOfFailures(ofPolicy, policy, failures)
+    : [outcomeWithoutFailure(ofPolicy, policy, failures[0])];
+  return withVerdicts(outcomes, verdicts);
+}
+
+/** Joins the outcomes of single runs into those that {@link outcomesOf} finds in all of these runs, without verdicts. */
+export function mergedOutcomes(outcomes: readonly PolicyOutcome[]): PolicyOutcome[] {
+  const groups = groupedBy(outcomes, ({ failure, hasOwnRuns }) => (hasOwnRuns ? failure : undefined));
+  return Array.from(groups.values(), (group): PolicyOutcome => {
+    const occurred = group.flatMap((outcome) => outcome.occurred ?? []);
+    const reasons = ranked(group.flatMap(reasonsOf));
+    return {
+      ...group.find(({ failure }) => failure !== undefined),
+      occurred: [...new Map(occurred.map((failure) => [failure.name, failure])).values()],
+      verdicts: [],
+      course: worstCourse(group.flatMap(({ course }) => course ?? [])),
+      capacityCourse: worstCourse(group.flatMap(({ capacityCourse }) => capacityCourse ?? [])),
+      doubts: reasons.filter((reason) => holdsForGroup(reason, group)),
+      harms: group.flatMap(({ harms }) => harms ?? []),
+    };
+  });
+}
+
+/** These say that something was not tested. One run that has tested it is enough to refute them. */
+const UNANIMOUS_KINDS: readonly ReasonKind[] = ["noFailure", "didNotOccur", "lateFailure", "untestedStore"];
+
+/** At least one outcome of the group has the reason. */
+function holdsForGroup({ kind, of }: Reason, group: readonly PolicyOutcome[]): boolean {
+  if (!UNANIMOUS_KINDS.includes(kind)) return true;
+  // A run without any failure has tested nothing, so it refutes none of the other kinds.
+  const hadFailure = (outcome: PolicyOutcome): boolean =>
+    !reasonsOf(outcome).some((reason) => reason.kind === "noFailure");
+  const deciding = kind === "noFailure" ? group : group.filter(hadFailure);
+  return deciding.every((outcome) =>
+    reasonsOf(outcome).some((reason) => reason.kind === kind && reason.of === of),
   );
 }
 
+function reasonsOf({ doubts = [] }: PolicyOutcome): readonly Reason[] {
+  return doubts;
+}
+
+/** `sources` have only the runs and verdicts of `policy`. */
+function outcomesOfFailures(
+  sources: RecoverySources,
+  policy: string,
+  failures: readonly MeasuredFailure[],
+): PolicyOutcome[] {
+  const { separateFailures = [], placements, verdicts } = sources;
+  const runsByTurn = groupedBy(sources.runs, ({ replication }) =>
+    failureOfRun(replication, separateFailures),
+  );
+  const factsByFailure = failureFactsByName(sources);
+  return failures.map((measured): PolicyOutcome => {
+    const runs = runsByTurn.get(measured.failure) ?? sources.runs;
+    const turn = separateFailures.length > 1 ? measured.failure : undefined;
+    // A failure that did not occur in its turn has the reason `didNotOccur`, which names it.
+    const runReasons = reasonsInRuns(runs, measured, sources).filter(({ kind }) => kind !== "noFailure");
+    return {
+      ...failuresIn(measured.failure, runs, factsByFailure, separateFailures),
+      verdicts: [],
+      course: measured.course,
+      capacityCourse: measured.capacity.course,
+      doubts: ranked(challengedReasons(runReasons, placements, policy, turn, verdicts)),
+      harms: harmsIn(runs, measured, sources),
+    };
+  });
+}
+
+/** `sources` have only the runs and verdicts of `policy`. `ofSteps` is set if a step of a runbook has caused an outage. */
+function outcomeWithoutFailure(
+  sources: RecoverySources,
+  policy: string,
+  ofSteps: MeasuredFailure | undefined,
+): PolicyOutcome {
+  const { runs, placements, verdicts } = sources;
+  const reasons = ranked([
+    ...(ofSteps?.rows.flatMap(rowReasons) ?? []),
+    ...challengedReasons(reasonsInRuns(runs, undefined, sources), placements, policy, undefined, verdicts),
+    ...lossesWithoutFailure(dataLosses(runs), sources),
+  ]);
+  return {
+    verdicts: [],
+    ...(ofSteps && { course: ofSteps.course }),
+    doubts: reasons,
+    harms: harmsIn(runs.map(withoutStepRows), undefined, sources),
+  };
+}
+
+/** Gives each outcome the verdicts of its failure. A verdict for a failure that never occurred belongs to none. */
 function withVerdicts(
   outcomes: readonly PolicyOutcome[],
   verdicts: readonly ObjectiveMeasurement[],
@@ -143,4 +175,15 @@ function withVerdicts(
     ...outcome,
     verdicts: outcome.hasOwnRuns ? (byFailure.get(outcome.failure) ?? []) : tried,
   }));
+}
+
+/**
+ * An objective is measured if it was tested for any of its subjects, under any of its failures. One whose failure never
+ * occurred has the reason `noSuchFailure` instead.
+ */
+function unmeasuredObjectives(verdicts: readonly ObjectiveMeasurement[]): Reason[] {
+  const byObjective = groupedBy(verdicts, ({ objective }) => objective);
+  return [...byObjective]
+    .filter(([, ofObjective]) => !ofObjective.some((verdict) => isTested(verdict) || verdict.untested))
+    .map(([{ metric, of }]) => ({ kind: "unmeasured", of, metric }));
 }

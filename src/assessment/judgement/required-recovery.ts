@@ -1,98 +1,92 @@
-/** Compares the harms of an outcome with the recovery that is required. */
+/**
+ * Compares the harms of an outcome (harms.ts) with `spec.requirements`.
+ *
+ * The requirements forbid every lasting harm, and then list what they allow: exceptions, pods that may stay Pending, and a
+ * capacity below 100 %. This module removes what is allowed, and makes a reason of each harm that remains. It also finds the
+ * requirements that no failure has tested, because the absence of harm proves nothing about those.
+ *
+ * For example, 60 % of the load must fit after the loss of a centre, and the RTO objective is 120 seconds. In the minutes
+ * after the failure, 20 %, 50 %, 60 % and 100 % fit. The capacity is there from 120 seconds on, which meets the requirement.
+ * With 20 %, 70 %, 50 % and 70 %, it stays only from 180 seconds on, which misses it.
+ */
+
 import { type FailureSelector, selects } from "../../base/failures/failure-selectors.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { EXCUSABLE_HARMS } from "../../cluster/model/requirements.js";
 import type { RequiredRecovery } from "../../outages/trial-facts.js";
-import type { JudgedHarm } from "./harms.js";
+import type { CapacityStep, JudgedHarm } from "./harms.js";
 import type { PolicyOutcome } from "./judge.js";
 import type { Reason } from "./reasons.js";
 import type { Requirements } from "./requirements.js";
 
+type OutcomeFailure = Pick<PolicyOutcome, "failure" | "occurred">;
+
+/** A percentage and the same ratio of two requests can differ in their last bit. */
+const ROUNDING = 1e-9;
+
 export function unmetRequirements(outcome: PolicyOutcome, { recovery }: Requirements): Reason[] {
   if (recovery === undefined || !hasRequirement(outcome, recovery)) return [];
+  // If no recovery from this failure is required, only `capacityWithout` applies.
   const needsRecovery = mustRecover(outcome, recovery);
   const exceptions = recovery.except.filter(({ under }) => isUnder(under, outcome));
-  // The capacity has fields of its own.
-  const isExcused = ({ kind, of }: JudgedHarm): boolean =>
-    exceptions.some(
-      (one) => (one.harms ?? EXCUSABLE_HARMS).some((harm) => harm === kind) && namePattern(one.of).test(of),
-    );
   return (outcome.harms ?? [])
     .filter(({ kind }) => needsRecovery || kind === "capacity" || kind === "growth")
-    .flatMap((harm) => (isExcused(harm) ? [] : (excessOf(harm, outcome, recovery) ?? [])))
-    .map((harm) => {
-      if (harm.isLate) return { kind: "lateHarm", of: harm.of, harm };
-      if (!harm.isOpen) return { kind: "requirement", of: harm.of, harm };
-      if (harm.atRepair) return { kind: "earlyRepair", of: harm.of, harm };
-      return { kind: "runTooShort", about: "requirement", of: harm.of, harm };
-    });
+    .filter((harm) => !exceptions.some((exception) => excuses(exception, harm)))
+    .flatMap((harm) => forbiddenPartOf(harm, outcome, recovery) ?? [])
+    .map(reasonOfHarm);
 }
 
+/** Whether the reason is a harm that makes `spec.requirements` fail, for certain or because the run ended too early. */
 export function failsRequirement(
   reason?: Reason,
 ): reason is Extract<Reason<"requirement" | "runTooShort">, { harm: JudgedHarm }> {
   return reason?.kind === "requirement" || (reason?.kind === "runTooShort" && reason.about === "requirement");
 }
 
-/** Returns a doubt for each requirement whose failure none of the outcomes had. */
+/** Returns reasons for the requirements whose failure none of the outcomes had. */
 export function untriedRequirements(
   outcomes: readonly PolicyOutcome[],
   { recovery }: Requirements,
 ): Reason[] {
-  const { recoverFrom = [], sites = [], needsLoss } = recovery ?? {};
-  const required = outcomes.filter((one) => mustRecover(one, recovery));
-  const measured = required.flatMap(({ harms = [] }) => harms.filter((harm) => harm.kind === "capacity"));
-  const hasLoss =
-    measured.length > 0 || required.some((one) => isUnder(["anyCentre", "anySite", "anyIsolation"], one));
-  const places = sites.flatMap((site) => (measured.some((one) => one.sites?.includes(site)) ? [] : { site }));
+  if (recovery === undefined) return [];
   return [
-    ...untriedRecoveries(outcomes, recoverFrom),
-    ...doubt("capacity", needsLoss && !hasLoss ? ["anyCentre", "anySite"] : untried(places, outcomes)),
+    ...untriedRecoveries(outcomes, recovery.recoverFrom ?? []),
+    ...untriedCapacities(outcomes, recovery),
   ];
 }
 
 export function untriedRecoveries(
   outcomes: readonly PolicyOutcome[],
-  required: readonly FailureSelector[],
+  recoverFrom: readonly FailureSelector[],
 ): Reason[] {
-  return doubt("recovery", untried(required, outcomes));
-}
-
-function untried(
-  selectors: readonly FailureSelector[],
-  outcomes: readonly PolicyOutcome[],
-): FailureSelector[] {
-  return selectors.filter((one) => !outcomes.some((outcome) => isUnder([one], outcome)));
-}
-
-function doubt(about: "recovery" | "capacity", failures: FailureSelector[]): Reason[] {
-  return failures.length === 0 ? [] : [{ kind: "untriedRequirement", about, of: "cluster", failures }];
+  return untriedReasons("recovery", selectingNone(recoverFrom, outcomes));
 }
 
 /** `capacityWithout` applies to the loss of its sites, even if no recovery from that is required. */
-export function hasRequirement(
-  outcome: Pick<PolicyOutcome, "failure" | "occurred">,
-  recovery: RequiredRecovery | undefined,
-): boolean {
-  return mustRecover(outcome, recovery) || isUnder(recovery?.sites?.map((site) => ({ site })) ?? [], outcome);
+export function hasRequirement(outcome: OutcomeFailure, recovery: RequiredRecovery | undefined): boolean {
+  const siteLosses = recovery?.sites?.map((site) => ({ site })) ?? [];
+  return mustRecover(outcome, recovery) || isUnder(siteLosses, outcome);
 }
 
 /** What must work after a failure must also work without one. */
 export function mustRecover(
-  outcome: Pick<PolicyOutcome, "failure" | "occurred">,
+  outcome: OutcomeFailure,
   recovery: Pick<RequiredRecovery, "recoverFrom"> | undefined,
 ): boolean {
   return recovery !== undefined && (outcome.failure === undefined || isUnder(recovery.recoverFrom, outcome));
 }
 
-/** Without a load model, a few pods answer all requests. A recovery counts only once there is capacity for the others. */
+/**
+ * Returns the time from the failure until the required capacity is there. Without a load model, a few pods answer all
+ * requests, so the RTO alone can be shorter.
+ */
 export function secondsUntilCapacity(outcome: PolicyOutcome, recovery: RequiredRecovery): number {
-  const capacity = capacityUnder(outcome, recovery) ?? 0;
-  const times = outcome.harms?.map((harm) =>
-    harm.kind === "growth" ? (stepTo(capacity, harm)?.seconds ?? 0) : 0,
+  const required = requiredFraction(outcome, recovery) ?? 0;
+  const times = (outcome.harms ?? []).flatMap((harm) =>
+    harm.kind === "growth" ? (stepToFraction(required, harm)?.seconds ?? []) : [],
   );
-  return Math.max(0, ...(times ?? []));
+  return Math.max(0, ...times);
 }
 
 /** The patterns match the names of pods, so the workload is represented by its first pod. */
@@ -100,62 +94,123 @@ export function mayStayPending(workload: string, { allowPending }: RequiredRecov
   return allowPending.some((pattern) => namePattern(pattern).test(`${qualifiedName(workload)}-0`));
 }
 
-/** Returns the part of the harm that is not allowed. */
-function excessOf(
+/** No exception covers a lack of capacity, which has fields of its own. */
+function excuses({ of, harms }: RequiredRecovery["except"][number], harm: JudgedHarm): boolean {
+  return (harms ?? EXCUSABLE_HARMS).some((kind) => kind === harm.kind) && namePattern(of).test(harm.of);
+}
+
+/** Returns undefined if all of the harm is allowed. */
+function forbiddenPartOf(
   harm: JudgedHarm,
   outcome: PolicyOutcome,
   recovery: RequiredRecovery,
 ): JudgedHarm | undefined {
-  const capacity = capacityUnder(outcome, recovery);
-  const waiting = outcome.failure === undefined ? [] : recovery.allowPending.map(namePattern);
-  const mayWait = (pod: string): boolean => waiting.some((pattern) => pattern.test(pod));
   switch (harm.kind) {
-    case "pending": {
-      if (harm.isIdle && recovery.standbys.includes(harm.cluster ?? "")) return undefined;
-      if ((capacity ?? 1) < 1 && harm.isCounted) return undefined;
-      const names = harm.names?.filter((pod) => !mayWait(pod));
-      if (names === undefined) return harm;
-      return names.length > 0 ? { ...harm, names, pods: names.length } : undefined;
-    }
+    case "pending":
+      return forbiddenPendingPods(harm, outcome, recovery);
     case "unreplaced":
       return outcome.failure !== undefined && mayStayPending(harm.of, recovery) ? undefined : harm;
-    case "capacity":
-      return harm.fraction < (capacity ?? 0) - ROUNDING ? harm : undefined;
-    case "growth": {
-      const step = capacity === undefined ? undefined : stepTo(capacity, harm);
-      if (step === undefined) return undefined;
-      const isLate = outcome.verdicts.some(
-        ({ value, objective: { metric, atMost = Infinity } }) =>
-          metric === "rto" && value !== null && step.seconds > atMost,
-      );
-      return isLate ? { ...harm, steps: [step] } : undefined;
+    case "capacity": {
+      const required = requiredFraction(outcome, recovery);
+      return required !== undefined && harm.fraction < required - ROUNDING ? harm : undefined;
     }
+    case "growth":
+      return lateGrowth(harm, outcome, recovery);
     default:
       return harm;
   }
 }
 
-/** A percentage and the same ratio of two requests can differ in their last bit. */
-const ROUNDING = 1e-9;
-
-/** Returns the step from which the required capacity stays available, or the final capacity if that is less. */
-function stepTo(capacity: number, { steps }: JudgedHarm<"growth">) {
-  const needed = Math.min(capacity, steps.at(-1)?.fraction ?? 0) - ROUNDING;
-  return steps[steps.findLastIndex(({ fraction }) => fraction < needed) + 1];
+function forbiddenPendingPods(
+  harm: JudgedHarm<"pending">,
+  outcome: PolicyOutcome,
+  recovery: RequiredRecovery,
+): JudgedHarm | undefined {
+  if (harm.isIdle && recovery.standbys.includes(harm.cluster ?? "")) return undefined;
+  // If less than the whole load must fit, the harm `capacity` decides about the pods that are part of the load.
+  if (harm.isCounted && (requiredFraction(outcome, recovery) ?? 1) < 1) return undefined;
+  if (harm.names === undefined) return harm;
+  // `allowPending` applies only after a failure.
+  const allowed = outcome.failure === undefined ? [] : recovery.allowPending.map(namePattern);
+  const names = harm.names.filter((pod) => !allowed.some((pattern) => pattern.test(pod)));
+  return names.length > 0 ? { ...harm, names, pods: names.length } : undefined;
 }
 
-/** If failures share their runs, the capacity is what the largest of them leaves. */
-function capacityUnder(
+/** The required capacity must be there within the bound of every RTO objective. The result has only the step that is late. */
+function lateGrowth(
+  harm: JudgedHarm<"growth">,
+  outcome: PolicyOutcome,
+  recovery: RequiredRecovery,
+): JudgedHarm | undefined {
+  const required = requiredFraction(outcome, recovery);
+  const step = required === undefined ? undefined : stepToFraction(required, harm);
+  if (step === undefined) return undefined;
+  const isLate = outcome.verdicts.some(
+    ({ value, objective: { metric, atMost = Infinity } }) =>
+      metric === "rto" && value !== null && step.seconds > atMost,
+  );
+  return isLate ? { ...harm, steps: [step] } : undefined;
+}
+
+/** Returns the step from which the required fraction keeps fitting, or the final fraction if that is less. */
+function stepToFraction(required: number, { steps }: JudgedHarm<"growth">): CapacityStep | undefined {
+  const target = Math.min(required, steps.at(-1)?.fraction ?? 0) - ROUNDING;
+  return steps[steps.findLastIndex(({ fraction }) => fraction < target) + 1];
+}
+
+/** Returns the fraction of the load that must fit. If failures share their runs, it is the lowest that any of them requires. */
+function requiredFraction(
   { occurred = [] }: PolicyOutcome,
   { capacities }: RequiredRecovery,
 ): number | undefined {
-  const own = capacities.filter(({ failure }) => occurred.some(({ name }) => name === failure));
-  return own.length === 0 ? undefined : Math.min(...own.map(({ fraction }) => fraction));
+  const applying = capacities.filter(({ failure }) => occurred.some(({ name }) => name === failure));
+  return applying.length === 0 ? undefined : Math.min(...applying.map(({ fraction }) => fraction));
 }
 
+/** A harm that could still have ended is no certain miss. Its reason says what cut the time short. */
+function reasonOfHarm(harm: JudgedHarm): Reason {
+  const { of } = harm;
+  if (harm.isLate) return { kind: "lateHarm", of, harm };
+  if (!harm.isOpen) return { kind: "requirement", of, harm };
+  if (harm.atRepair) return { kind: "earlyRepair", of, harm };
+  return { kind: "runTooShort", about: "requirement", of, harm };
+}
+
+/** `capacity` needs the loss of any centre or site, and `capacityWithout` that of each site which it names. */
+function untriedCapacities(outcomes: readonly PolicyOutcome[], recovery: RequiredRecovery): Reason[] {
+  const { sites = [], needsLoss } = recovery;
+  const mustRecoverOutcomes = outcomes.filter((outcome) => mustRecover(outcome, recovery));
+  const measurements = mustRecoverOutcomes.flatMap(({ harms = [] }) =>
+    harms.filter((harm) => harm.kind === "capacity"),
+  );
+  const hasLoss =
+    measurements.length > 0 ||
+    mustRecoverOutcomes.some((outcome) => isUnder(["anyCentre", "anySite", "anyIsolation"], outcome));
+  if (needsLoss && !hasLoss) return untriedReasons("capacity", ["anyCentre", "anySite"]);
+
+  const unmeasuredSites = sites
+    .filter((site) => !measurements.some((measurement) => measurement.sites?.includes(site)))
+    .map((site) => ({ site }));
+  return untriedReasons("capacity", selectingNone(unmeasuredSites, outcomes));
+}
+
+function untriedReasons(about: "recovery" | "capacity", failures: FailureSelector[]): Reason[] {
+  return failures.length === 0 ? [] : [{ kind: "untriedRequirement", about, of: "cluster", failures }];
+}
+
+/** Returns the selectors that match no failure of any outcome. */
+function selectingNone(
+  selectors: readonly FailureSelector[],
+  outcomes: readonly PolicyOutcome[],
+): FailureSelector[] {
+  return selectors.filter((selector) => !outcomes.some((outcome) => isUnder([selector], outcome)));
+}
+
+/** Whether a selector matches a failure of the outcome. A field that the scenario omits matches every outcome. */
 function isUnder(
   selectors: readonly FailureSelector[] | undefined,
-  { occurred = [] }: Pick<PolicyOutcome, "occurred">,
+  { occurred = [] }: OutcomeFailure,
 ): boolean {
-  return selectors?.some((selector) => occurred.some((failure) => selects(selector, failure))) ?? true;
+  if (selectors === undefined) return true;
+  return selectors.some((selector) => occurred.some((failure) => selects(selector, failure)));
 }

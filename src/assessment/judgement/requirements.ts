@@ -4,14 +4,15 @@ import type { RequiredRecovery, TrialFacts } from "../../outages/trial-facts.js"
 import type { Objective } from "../../scenario/objectives.js";
 
 export interface Requirements {
-  /** Those for all failures. An outcome has the verdicts of those that apply to its own. */
+  /** All objectives, for whichever failures. An outcome has only the verdicts of those that apply to its failure. */
   readonly objectives: readonly Objective[];
-  /** Set if the objectives were generated. Meeting those is no pass. */
+  /** Set if the objectives were generated. They can be missed, but meeting them is no pass. */
   readonly areAssumed?: boolean;
+  /** `spec.requirements`, if the scenario has it. */
   readonly recovery?: RequiredRecovery | undefined;
 }
 
-/** Returns what a scenario file requires. */
+/** `objectives` may contain duplicates, as they do if they are taken from verdicts. */
 export function requirementsOf(
   objectives: readonly Objective[],
   { recovery }: Pick<TrialFacts, "recovery">,
@@ -20,6 +21,7 @@ export function requirementsOf(
   return { objectives: [...new Set(objectives)], areAssumed, ...(recovery && { recovery }) };
 }
 
+/** Whether there is something that the user has asked for, and that can therefore pass. */
 export function requiresAnything({ objectives, areAssumed, recovery }: Requirements): boolean {
   return (objectives.length > 0 && areAssumed !== true) || recovery !== undefined;
 }

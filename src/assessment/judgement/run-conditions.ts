@@ -1,4 +1,14 @@
-/** Decides which conditions of a run count against it. */
+/**
+ * Decides which conditions of a run (the rows of conditions.csv) count against it.
+ *
+ * A cluster can answer every request and still be in trouble: a rollout is stuck, a Job has failed, or a workload without
+ * traffic has no pod left. No RTO shows that, so such conditions are reasons of their own. But pods that wait for a lost centre
+ * are to be expected after its loss. They are only a minor reason, as long as enough other pods of their workload run.
+ *
+ * For example, `web` has three pods that must be in different centres, and no load model. After the loss of one centre, a pod
+ * is Pending and two run, which a PASS lists as an assumption. After the loss of two, less than half of the pods run, and the
+ * label is WARN.
+ */
 
 import { isQueueing, ownerOf } from "../../base/metrics/bad-states.js";
 import type { ConditionName, ConditionRow } from "../../base/metrics/conditions.js";
@@ -8,7 +18,6 @@ import { MINUTE, type Micros } from "../../base/units/time.js";
 import { diagnoseStates } from "../../outages/diagnosis/states.js";
 import type { StateDiagnosis } from "../../outages/diagnosis/types.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
-import type { SimplificationFacts } from "../../outages/simplification-facts.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import { CAPACITY_MIN, isUnlimited } from "../simplifications/busy-limit.js";
 import { dependentsOf } from "../simplifications/run-queries.js";
@@ -16,104 +25,43 @@ import { NO_FACTS } from "../simplifications/table.js";
 import type { Reason } from "./reasons.js";
 import { mayStayPending } from "./required-recovery.js";
 
-export function conditionReasons(
-  run: OutageRun,
-  { horizonUs, placeholders = [], simplifications, recovery }: TrialFacts,
-): Reason[] {
-  const isRelevant = ({ facts }: ConditionRow): boolean => facts?.isClusterLost !== true;
-  const endUs = run.endUs ?? horizonUs;
-  // The user has accepted that these pods wait. What too few pods mean for a Service is still in doubt.
-  const isAccepted = (of: string): boolean =>
-    recovery !== undefined && mayStayPending(of, recovery) && !isServing(of, run, simplifications);
-  const states = diagnoseStates(run, endUs)
-    .filter((one) => isRelevant(one.row) && !placeholders.includes(one.object) && needsAttention(one, endUs))
-    .filter(({ isCaused, row }) => !(isCaused && row.condition === "unscheduled" && isAccepted(row.of)));
-  const obstacles = (run.conditions ?? []).filter((row) => isRelevant(row) && isObstacle(row));
-  const caused = states.flatMap(({ isCaused, row }) =>
-    isCaused && WAITS.includes(row.condition) ? row : [],
-  );
-  const waiting = new Set<ConditionRow>(caused.filter(({ of }) => hasEnoughPods(of, run, simplifications)));
-  // A StatefulSet does not replace the pod of a lost node, so that none is Pending.
-  const stuck = (run.conditions ?? []).filter(
-    (row) =>
-      (row.cause === "waitsForNode" || WAITS.includes(row.condition)) &&
-      row.untilUs === null &&
-      isRelevant(row),
-  );
-  const served = Object.values(run.backends ?? {}).flat();
-  // The RTO shows what becomes of a workload with traffic.
-  const stopped = [...new Set(stuck.map(({ of }) => of))].filter(
-    (of) =>
-      !served.includes(of) &&
-      !placeholders.includes(of) &&
-      !isAccepted(of) &&
-      runningFraction(of, run, simplifications) === 0,
-  );
-  const detailsOf = (row: ConditionRow) => ({
-    condition: row.condition,
-    ...(waiting.has(row) && ({ isMinor: true } as const)),
-  });
-  return [
-    ...stopped.map((of): Reason => ({ kind: "noRunningPod", of })),
-    ...states.map(({ object, row }): Reason => ({ kind: "badState", of: object, ...detailsOf(row) })),
-    ...obstacles.map((row): Reason => ({ kind: "obstacle", of: ownerOf(row), ...detailsOf(row) })),
-  ];
-}
+/** These hold back the replacement of a pod until its node, its centre or its volume is back. */
+const WAITS_FOR_REPAIR: readonly ConditionName[] = ["unscheduled", "volume"];
 
-/** These hold the replacement of a pod until its node, its centre or its volume is back. */
-const WAITS: readonly ConditionName[] = ["unscheduled", "volume"];
+/** These keep a pod that has a node from starting, so the metric of Pending pods does not count it. */
+export const START_OBSTACLES: readonly ConditionName[] = ["address", "image", "volume"];
 
-/** A load model and the rules of a store simulate what too few pods mean. Without them, a Service needs half of its pods. */
-function hasEnoughPods(of: string, run: OutageRun, facts = NO_FACTS): boolean {
-  const fraction = runningFraction(of, run, facts) ?? 0;
-  return fraction > 0 && (fraction >= CAPACITY_MIN || !isServing(of, run, facts) || !isUnlimited(of, facts));
-}
+const OBSTACLES: readonly ConditionName[] = [...START_OBSTACLES, "refused", "overQuota", "drain"];
 
-function isServing(of: string, run: OutageRun, facts = NO_FACTS): boolean {
-  return dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
-}
-
-/**
- * Returns the fraction of its pods that runs at the end. The workloads of one store or one Service, such as one for each zone,
- * count together. It is undefined if the failures took none of its pods, or took its whole cluster.
- */
-function runningFraction(
-  of: string,
-  run: OutageRun,
-  { stores, interchangeable = [] }: SimplificationFacts = NO_FACTS,
-): number | undefined {
-  const counts = new Map(run.facts?.workloadPods?.map((one) => [one.of, one.countBefore]));
-  const count = counts.get(of) ?? 0;
-  if (count === 0 || run.failures.some((one) => one.workload === of && one.lostClusters)) return undefined;
-  const groups = [...stores.map(({ workloads }) => workloads), ...interchangeable];
-  const group = [...new Set([of, ...groups.filter((some) => some.includes(of)).flat()])];
-  // Only the workloads that lost pods are counted, so another is taken to be as large.
-  const sizeOf = (one: string): number => counts.get(one) ?? count;
-  return sumOf(group, (one) => Math.max(0, sizeOf(one) - absentPods(one, run))) / sumOf(group, sizeOf);
-}
-
-function absentPods(of: string, { failures, conditions = [] }: OutageRun): number {
-  return Math.max(
-    sumOf(failures, (one) => (one.workload === of ? (one.capacity?.missingPods ?? 0) : 0)),
-    sumOf(conditions, (one) =>
-      one.of === of && one.untilUs === null && WAITS.includes(one.condition) ? one.amount : 0,
-    ),
-  );
-}
-
-/** Whether requests, a runbook, a Job or pods did not get to their end. */
-export function isObstacle(row: ConditionRow): boolean {
-  return (
-    row.condition === "unanswered" || row.condition === "stepRefused" || isJobFailure(row) || isStuck(row)
-  );
-}
-
+/** Every rollout waits for these. */
 const ORDINARY_WAITS: readonly RolloutWait["waitsFor"][] = ["newPods", "oldPods", "minReadySeconds"];
 
 /** The default of progressDeadlineSeconds. A rollout that only waits is not stuck before then. */
 const PROGRESS_DEADLINE_US = 10 * MINUTE;
 
-/** A kill or eviction for lack of memory or disk needs attention even if the pods have come back. */
+export function conditionReasons(run: OutageRun, facts: TrialFacts): Reason[] {
+  const conditions = (run.conditions ?? []).filter(isOfSurvivingCluster);
+  const states = badStatesIn(run, facts);
+  const minorRows = new Set<ConditionRow>(
+    states
+      .filter(({ isCaused, row }) => isCaused && WAITS_FOR_REPAIR.includes(row.condition))
+      .map(({ row }) => row)
+      .filter(({ of }) => hasEnoughPods(of, run, facts)),
+  );
+  const detailsOf = (row: ConditionRow) => ({
+    condition: row.condition,
+    ...(minorRows.has(row) && ({ isMinor: true } as const)),
+  });
+  return [
+    ...stoppedWorkloads(conditions, run, facts).map((of): Reason => ({ kind: "noRunningPod", of })),
+    ...states.map(({ object, row }): Reason => ({ kind: "badState", of: object, ...detailsOf(row) })),
+    ...conditions
+      .filter(isObstacle)
+      .map((row): Reason => ({ kind: "obstacle", of: ownerOf(row), ...detailsOf(row) })),
+  ];
+}
+
+/** A state needs attention if it lasts at the end. A kill or eviction for lack of memory or disk does even if it has ended. */
 export function needsAttention({ row, chain }: StateDiagnosis, endUs: Micros): boolean {
   const { condition, untilUs, facts } = row;
   // An objective judges the latency itself, and a ResourceQuota is a limit that the user chose.
@@ -124,21 +72,123 @@ export function needsAttention({ row, chain }: StateDiagnosis, endUs: Micros): b
   return untilUs === null || facts?.problem?.shortage !== undefined;
 }
 
-export function isJobFailure({ condition }: ConditionRow): boolean {
-  return condition === "jobFailed";
+/** Whether requests still failed at the end, a runbook stopped at a step, a Job failed, or pods were stuck. */
+export function isObstacle(row: ConditionRow): boolean {
+  // A ResourceQuota is a limit that the user chose, so the pods that it holds back are not stuck.
+  const hasStuckPods = isLastingObstacle(row) && row.condition !== "overQuota";
+  return (
+    row.condition === "unanswered" || row.condition === "stepRefused" || isJobFailure(row) || hasStuckPods
+  );
 }
-
-/** These keep a pod that has a node from starting, so the metric of Pending pods does not count it. */
-export const START_OBSTACLES: readonly ConditionName[] = ["address", "image", "volume"];
-
-const OBSTACLES: readonly ConditionName[] = [...START_OBSTACLES, "refused", "overQuota", "drain"];
 
 /** Whether the row is an obstacle that still kept pods from starting or leaving when the run ended. */
 export function isLastingObstacle({ condition, untilUs }: ConditionRow): boolean {
   return untilUs === null && OBSTACLES.includes(condition);
 }
 
-/** A ResourceQuota is a limit that the user chose, so the pods that it holds back are not stuck. */
-function isStuck(row: ConditionRow): boolean {
-  return isLastingObstacle(row) && row.condition !== "overQuota";
+export function isJobFailure({ condition }: ConditionRow): boolean {
+  return condition === "jobFailed";
+}
+
+function isOfSurvivingCluster({ facts }: ConditionRow): boolean {
+  return facts?.isClusterLost !== true;
+}
+
+/** Leaves out the pods that are meant to wait, and those that may stay Pending after a failure. */
+function badStatesIn(run: OutageRun, facts: TrialFacts): StateDiagnosis[] {
+  const { horizonUs, placeholders = [] } = facts;
+  const endUs = run.endUs ?? horizonUs;
+  const isAllowed = ({ isCaused, row }: StateDiagnosis): boolean =>
+    isCaused && row.condition === "unscheduled" && isAllowedToWait(row.of, run, facts);
+  return diagnoseStates(run, endUs).filter(
+    (state) =>
+      isOfSurvivingCluster(state.row) &&
+      !placeholders.includes(state.object) &&
+      needsAttention(state, endUs) &&
+      !isAllowed(state),
+  );
+}
+
+/** Returns the workloads without traffic that end with no running pod. The RTO shows what becomes of the others. */
+function stoppedWorkloads(conditions: readonly ConditionRow[], run: OutageRun, facts: TrialFacts): string[] {
+  const { placeholders = [] } = facts;
+  // A StatefulSet does not replace the pod of a lost node, so it has the cause `waitsForNode` and no Pending pod.
+  const lastingWaits = conditions.filter(
+    ({ condition, cause, untilUs }) =>
+      untilUs === null && (cause === "waitsForNode" || WAITS_FOR_REPAIR.includes(condition)),
+  );
+  const withTraffic = Object.values(run.backends ?? {}).flat();
+  return [...new Set(lastingWaits.map(({ of }) => of))].filter(
+    (workload) =>
+      !withTraffic.includes(workload) &&
+      !placeholders.includes(workload) &&
+      !isAllowedToWait(workload, run, facts) &&
+      runningFraction(workload, run, facts) === 0,
+  );
+}
+
+/** `allowPending` accepts that pods wait. It does not say that a Service can do without them. */
+function isAllowedToWait(workload: string, run: OutageRun, facts: TrialFacts): boolean {
+  const { recovery } = facts;
+  return (
+    recovery !== undefined && mayStayPending(workload, recovery) && !servesRequests(workload, run, facts)
+  );
+}
+
+/**
+ * A load model and the rules of a store simulate what too few pods mean, so one running pod is enough. Without them, a
+ * workload that serves requests needs half of its pods.
+ */
+function hasEnoughPods(workload: string, run: OutageRun, facts: TrialFacts): boolean {
+  const fraction = runningFraction(workload, run, facts);
+  if (fraction === undefined || fraction === 0) return false;
+  if (fraction >= CAPACITY_MIN) return true;
+  return !servesRequests(workload, run, facts) || !isUnlimited(workload, facts.simplifications ?? NO_FACTS);
+}
+
+/** Whether a Service with traffic needs the workload, directly or through calls. */
+function servesRequests(
+  workload: string,
+  run: OutageRun,
+  { simplifications = NO_FACTS }: TrialFacts,
+): boolean {
+  return dependentsOf([workload], run, simplifications).some((dependent) => run.backends?.[dependent]);
+}
+
+/**
+ * Returns the fraction of the workload's pods that runs at the end. The workloads of one store or one Service, such as one for
+ * each zone, count together. It is undefined if the failures took none of its pods, or took its whole cluster.
+ */
+function runningFraction(
+  workload: string,
+  run: OutageRun,
+  { simplifications = NO_FACTS }: TrialFacts,
+): number | undefined {
+  const podCounts = new Map(run.facts?.workloadPods?.map(({ of, countBefore }) => [of, countBefore]));
+  const podCount = podCounts.get(workload) ?? 0;
+  const lostItsCluster = run.failures.some((row) => row.workload === workload && row.lostClusters);
+  if (podCount === 0 || lostItsCluster) return undefined;
+
+  const { stores, interchangeable = [] } = simplifications;
+  const groups = [...stores.map(({ workloads }) => workloads), ...interchangeable];
+  const members = [...new Set([workload, ...groups.filter((group) => group.includes(workload)).flat()])];
+  // A run counts only the workloads that lost pods, so another member is taken to be as large as this one.
+  const sizeOf = (member: string): number => podCounts.get(member) ?? podCount;
+  const runningPods = sumOf(members, (member) => Math.max(0, sizeOf(member) - absentPods(member, run)));
+  return runningPods / sumOf(members, sizeOf);
+}
+
+/** A lost pod whose replacement waits is in both counts, so they are not added. */
+function absentPods(workload: string, { failures, conditions = [] }: OutageRun): number {
+  const missingPods = sumOf(failures, (row) =>
+    row.workload === workload ? (row.capacity?.missingPods ?? 0) : 0,
+  );
+  const waits = conditions.filter(
+    ({ of, condition, untilUs }) =>
+      of === workload && untilUs === null && WAITS_FOR_REPAIR.includes(condition),
+  );
+  return Math.max(
+    missingPods,
+    sumOf(waits, ({ amount }) => amount),
+  );
 }

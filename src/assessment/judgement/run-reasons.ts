@@ -1,9 +1,19 @@
-/** Finds what the runs of one failure did wrong or left untested, whatever the objectives are. */
+/**
+ * Finds what the runs of one failure did wrong or left untested, whatever the objectives are.
+ *
+ * A study reduces each run to its reasons as soon as the run ends, and knows the verdicts only after the last run. This
+ * module therefore reads no verdict. It lists everything that could count, and judge.ts drops what the objectives make
+ * irrelevant. Where that depends on a detail of the run, the reason carries the detail.
+ *
+ * For example, a failure takes `web` down for 9 seconds, and its store loses writes. That gives the reasons `uncoveredOutage`
+ * and `dataLoss`. With objectives on the RTO and the RPO, judge.ts drops both. With only the former, `dataLoss` remains, and
+ * the label is WARN.
+ */
 
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
 import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
-import { SECOND } from "../../base/units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import {
   canStillMiss,
@@ -13,24 +23,30 @@ import {
   wasDownBefore,
 } from "../../outages/recovery-time.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
-import type { MeasuredFailure, MeasuredRow, StoreOutcome } from "../../outages/types.js";
+import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.js";
 import { reliancesIn } from "../simplifications/table.js";
 import { brokenRulesIn } from "./isolation.js";
 import type { Reason } from "./reasons.js";
 import { conditionReasons } from "./run-conditions.js";
 import { absentFailures, lateFailures } from "./untested-failures.js";
 
-/** `measured` is undefined if no failure found a target. */
+/** `measured` is undefined if nothing failed. */
 export function reasonsInRuns(
-  all: readonly OutageRun[],
+  runsWithSteps: readonly OutageRun[],
   measured: MeasuredFailure | undefined,
   facts: TrialFacts,
 ): Reason[] {
-  const runs = all.map(withoutStepRows);
+  // A run records a step that caused an outage like a failure, but the step tests nothing.
+  const runs = runsWithSteps.map(withoutStepRows);
+  const ofRecovery = measured ? recoveryReasons(measured) : [];
   return [
-    ...(measured ? recoveryReasons(measured).map((one) => withLapse(one, all, facts)) : []),
+    ...ofRecovery.map((reason) =>
+      reason.kind === "wasDown" ? withOverridingMisses(reason, runsWithSteps, facts) : reason,
+    ),
     ...quorumReasons(runs),
-    ...reliancesIn(runs, measured, facts).map((one): Reason => ({ kind: "simplification", ...one })),
+    ...reliancesIn(runs, measured, facts).map(
+      (reliance): Reason => ({ kind: "simplification", ...reliance }),
+    ),
     ...overloadsIn(runs, facts),
     ...runs.flatMap((run) => [
       ...totalOutagesIn(run),
@@ -42,60 +58,18 @@ export function reasonsInRuns(
   ];
 }
 
-/** A study finds the doubts of each run before it knows which objectives are missed. */
-function withLapse(doubt: Reason, runs: readonly OutageRun[], facts: TrialFacts): Reason {
-  if (doubt.kind !== "wasDown") return doubt;
-  const canLapse = runs.every((run) => !wasDownBefore(run, doubt.of) || canStillMiss(run, doubt.of, facts));
-  return canLapse ? { ...doubt, unlessMissed: runs[0]?.backends?.[doubt.of] ?? [] } : doubt;
-}
-
-/** These hold for several runs only if they hold for each. */
-export const UNANIMOUS_KINDS: readonly Reason["kind"][] = [
-  "noFailure",
-  "didNotOccur",
-  "lateFailure",
-  "untestedStore",
-];
-
 export function rowReasons(row: MeasuredRow): Reason[] {
   const { of, rto, wasDown, didNotOccur, store } = row;
   if (didNotOccur) return [{ kind: "didNotOccur", of }];
-  const doubts: Reason[] = store === null ? [] : storeReasons({ ...row, store });
-  if (wasDown) doubts.push({ kind: "wasDown", of });
-  if (rto?.course === "unknown") doubts.push({ kind: "openOutage", of });
-  if (rto?.course === "untilRepair") doubts.push({ kind: "lastingOutage", of });
-  return doubts;
+  const reasons: Reason[] = store === null ? [] : storeReasons({ ...row, store });
+  if (wasDown) reasons.push({ kind: "wasDown", of });
+  if (rto?.course === "unknown") reasons.push({ kind: "openOutage", of });
+  if (rto?.course === "untilRepair") reasons.push({ kind: "lastingOutage", of });
+  return reasons;
 }
 
 export function quorumReasons(runs: readonly OutageRun[]): Reason[] {
   return runs.some(endsWithoutQuorum) ? [{ kind: "noQuorum", of: "etcd" }] : [];
-}
-
-function storeReasons(store: StoreOutcome): Reason[] {
-  const of = store.store;
-  const open: Reason[] = store.rpo?.isOpen ? [{ kind: "runTooShort", about: "data", of }] : [];
-  if (hasLostData(store)) return [...open, { kind: "dataLoss", of }];
-  return store.rpo === null && !store.isCache ? [{ kind: "untestedStore", of }] : open;
-}
-
-function recoveryReasons({
-  failure,
-  rows,
-  stores,
-  quorums,
-  timeline,
-  didNotOccur,
-}: MeasuredFailure): Reason[] {
-  if (didNotOccur) return [{ kind: "didNotOccur", of: failure }];
-  return [
-    ...rows.flatMap(rowReasons),
-    // A row shows only one of the stores behind its Service.
-    ...stores.flatMap(storeReasons),
-    ...quorums.flatMap(({ of, lostFor: { censored, course } }): Reason[] =>
-      censored ? [{ kind: course === "unknown" ? "openOutage" : "noQuorum", of }] : [],
-    ),
-    ...(timeline?.unfinished ?? []).map((of): Reason => ({ kind: "pendingRunbook", of })),
-  ];
 }
 
 /** A planned switchover or a restore can lose writes without any failure. */
@@ -114,31 +88,86 @@ export function overloadsIn(
   if (untimedServices.length === 0) return [];
   const times = runs.flatMap(({ metrics }) => metrics.filter(({ metric }) => metric === "responseTimeMax"));
   return untimedServices
-    .flatMap(({ of, slowSeconds }) => {
-      const seconds = times.reduce((max, one) => (one.of === of ? Math.max(max, one.value) : max), 0);
-      return seconds > slowSeconds ? ({ kind: "overload", of, seconds } as const) : [];
+    .flatMap(({ of, slowSeconds }): Reason<"overload">[] => {
+      const seconds = times
+        .filter((time) => time.of === of)
+        .reduce((max, { value }) => Math.max(max, value), 0);
+      return seconds > slowSeconds ? [{ kind: "overload", of, seconds }] : [];
     })
     .sort((a, b) => b.seconds - a.seconds);
 }
 
+function recoveryReasons(measured: MeasuredFailure): Reason[] {
+  const { failure, rows, stores, quorums, timeline, didNotOccur } = measured;
+  if (didNotOccur) return [{ kind: "didNotOccur", of: failure }];
+  return [
+    ...rows.flatMap(rowReasons),
+    // A row shows only one of the stores behind its Service.
+    ...stores.flatMap(storeReasons),
+    ...quorums.flatMap(unrecoveredQuorum),
+    ...(timeline?.unfinished ?? []).map((of): Reason => ({ kind: "pendingRunbook", of })),
+  ];
+}
+
+/**
+ * Names the workloads whose missed RTO objective overrides the reason `wasDown`.
+ *
+ * A failure normally tests nothing if its Service was down already. There is an exception if the Service was only starting,
+ * or was down because of a runbook's step. Such a run cannot show that the RTO objective is met, but it can show that it is
+ * missed. The miss is then the answer, and "nothing was tested" would contradict it. The verdicts are not known here, so
+ * judge.ts drops the reason if one of the workloads in `unlessMissed` turns out to miss its RTO objective.
+ */
+function withOverridingMisses(
+  reason: Reason<"wasDown">,
+  runs: readonly OutageRun[],
+  facts: TrialFacts,
+): Reason {
+  const { of: service } = reason;
+  const canShowMiss = runs.every((run) => !wasDownBefore(run, service) || canStillMiss(run, service, facts));
+  return canShowMiss ? { ...reason, unlessMissed: runs[0]?.backends?.[service] ?? [] } : reason;
+}
+
+function storeReasons(outcome: StoreOutcome): Reason[] {
+  const { store: of, rpo, isCache } = outcome;
+  const reasons: Reason[] = rpo?.isOpen ? [{ kind: "runTooShort", about: "data", of }] : [];
+  if (hasLostData(outcome)) reasons.push({ kind: "dataLoss", of });
+  if (rpo === null && !isCache) reasons.push({ kind: "untestedStore", of });
+  return reasons;
+}
+
+function unrecoveredQuorum({ of, lostFor }: QuorumOutcome): Reason[] {
+  if (!lostFor.censored) return [];
+  return [{ kind: lostFor.course === "unknown" ? "openOutage" : "noQuorum", of }];
+}
+
+/**
+ * Finds the Services that lost requests and were down at some time. If a Service was also down without a failure to blame, it
+ * gets a second reason with the length of that outage, which no RTO includes.
+ */
 function totalOutagesIn(run: OutageRun): Reason[] {
   return run.metrics.flatMap(({ metric, of, value }): Reason[] => {
     const workloads = run.backends?.[of];
     if (metric !== "requestsLost" || value < FAILED_MIN || workloads === undefined) return [];
-    // Runs that version 0.4.0 or earlier stored have only the rows of their failures.
-    const periods = [
-      ...(run.outages?.filter((outage) => outage.of === of) ?? []),
-      ...rowsOf(run, of)
-        .map((row) => recoveryIn(row, of))
-        .filter(({ preShare }) => preShare > 0),
-    ];
-    if (!periods.some(({ minShare }) => isDown(minShare))) return [];
-    const doubt = { kind: "uncoveredOutage", of, workloads } as const;
-    // An outage at time 0 is the start of the first pods.
-    const anywayUs = (run.outages ?? [])
-      .filter(({ attribution }) => attribution === "anyway" || attribution === "step")
-      .filter((one) => one.of === of && one.fromUs > 0 && isDown(one.minShare))
-      .reduce((max, { fromUs, untilUs }) => Math.max(max, untilUs - fromUs), 0);
-    return anywayUs > 0 ? [doubt, { ...doubt, secondsAnyway: anywayUs / SECOND }] : [doubt];
+    if (!wasEverDown(run, of)) return [];
+    const reason = { kind: "uncoveredOutage", of, workloads } as const;
+    const anywayUs = longestOutageWithoutFailureUs(run, of);
+    return anywayUs > 0 ? [reason, { ...reason, secondsAnyway: anywayUs / SECOND }] : [reason];
   });
+}
+
+function wasEverDown(run: OutageRun, service: string): boolean {
+  const outages = run.outages?.filter(({ of }) => of === service) ?? [];
+  // Runs that version 0.4.0 or earlier stored have only the rows of their failures.
+  const recoveries = rowsOf(run, service)
+    .map((row) => recoveryIn(row, service))
+    .filter(({ preShare }) => preShare > 0);
+  return [...outages, ...recoveries].some(({ minShare }) => isDown(minShare));
+}
+
+function longestOutageWithoutFailureUs({ outages = [] }: OutageRun, service: string): Micros {
+  // An outage at time 0 is the start of the first pods.
+  return outages
+    .filter(({ attribution }) => attribution === "anyway" || attribution === "step")
+    .filter(({ of, fromUs, minShare }) => of === service && fromUs > 0 && isDown(minShare))
+    .reduce((longestUs, { fromUs, untilUs }) => Math.max(longestUs, untilUs - fromUs), 0);
 }

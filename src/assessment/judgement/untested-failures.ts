@@ -1,72 +1,114 @@
-/** A failure without harm counts as survived only if it occurred, found its target, and had the time to do harm. */
+/**
+ * Finds the failures that the runs have not tested.
+ *
+ * A run without harm looks like a success, but it looks the same if its failure never occurred, found no target, or came so
+ * late that Kubernetes had not reacted yet. A harmless failure therefore counts as survived only if none of these applies.
+ *
+ * For example, a run ends at 1000 seconds, and the node monitor's grace period is 50 seconds. A harmless failure at 949 seconds
+ * is tested. One at 950 seconds is not, because its nodes may not even have been marked NotReady.
+ */
+
 import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
-import type { TrialFacts } from "../../outages/trial-facts.js";
+import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.js";
 import { failuresOf } from "../simplifications/run-queries.js";
 import type { Reason } from "./reasons.js";
 
+/** Returns the failures that were due in these runs, but occurred in none of them or found no target. */
 export function absentFailures(runs: readonly OutageRun[], facts: TrialFacts): Reason[] {
   const { failures = [], separateFailures = [] } = facts;
   const attempted = runs.flatMap(failuresOf).map(({ failure }) => failureNameOf(failure));
   if (attempted.length === 0) return failures.length > 0 ? [{ kind: "noFailure", of: "cluster" }] : [];
+
+  // A failure that takes turns is not due in the runs of the others.
   const turns = new Set(separateFailures.length > 1 ? separateFailures : []);
   const isSample = isSampleOfHarm(runs);
-  const due = failures.flatMap(({ name, isRandom }) =>
-    turns.has(name) || (isRandom && isSample) ? [] : name,
-  );
+  const due = failures.filter(({ name, isRandom }) => !turns.has(name) && !(isRandom && isSample));
   const injected = new Set(injectedIn(runs));
-  return [...new Set([...attempted, ...due])]
+  return [...new Set([...attempted, ...due.map(({ name }) => name)])]
     .filter((name) => !injected.has(name))
     .map((of) => ({ kind: "didNotOccur", of }));
 }
 
-/** Returns the failures that have done no harm so far, but to which Kubernetes had yet to react when their runs ended. */
+/** Returns the failures whose every occurrence came too late in its run. */
 export function lateFailures(runs: readonly OutageRun[], facts: TrialFacts): Reason[] {
-  const factsOf = (name: string) => facts.failures?.find((one) => one.name === name);
-  const isLate = (run: OutageRun, { failure, kind, atUs, endedUs }: InjectedFailure): boolean => {
-    if (run.isSettled || endedUs !== null) return false;
-    if (run.failures.some((row) => row.failure === failure && failedRequests(row))) return false;
-    const ageUs = (run.endUs ?? facts.horizonUs) - atUs;
-    if (ageUs <= (facts.graceUs ?? 0)) return true;
-    // The eviction of a pod that has stopped anyway does no harm.
-    return (
-      !hasRecordedTrait(kind, "stopsNodes") &&
-      ageUs < (factsOf(failureNameOf(failure))?.settlingUs ?? 0) &&
-      (run.conditions ?? []).some(({ cause, untilUs }) => cause === "tolerated" && untilUs === null)
-    );
-  };
-  const [late, tested] = [new Set<string>(), new Set<string>()];
+  const late = new Set<string>();
+  const tested = new Set<string>();
   for (const run of runs)
-    for (const one of failuresOf(run)) (isLate(run, one) ? late : tested).add(failureNameOf(one.failure));
+    for (const occurrence of failuresOf(run))
+      (cameTooLate(occurrence, run, facts) ? late : tested).add(failureNameOf(occurrence.failure));
+  const isSampled = (name: string): boolean =>
+    factsOfFailure(name, facts)?.isRandom === true && isSampleOfHarm(runs);
   return [...late]
-    .filter((name) => !tested.has(name) && !(factsOf(name)?.isRandom && isSampleOfHarm(runs)))
+    .filter((name) => !tested.has(name) && !isSampled(name))
     .map((of) => ({ kind: "lateFailure", of }));
 }
 
 /** Whether all that is wrong with the subject at the end began after a random failure that had no time to settle. */
-export function followsLateRandomFailure(of: string, run: OutageRun, facts: TrialFacts): boolean {
-  const losses = of === "cluster" ? run.facts?.remainingCapacity : undefined;
-  const sinceUs = Math.min(
-    ...(run.conditions ?? []).flatMap((row) => (row.of === of && row.untilUs === null ? row.fromUs : [])),
-    ...run.failures.flatMap((row) => (row.workload === of && row.capacity?.missingPods ? row.atUs : [])),
-    ...(losses ?? []).flatMap(({ atUs, repairedUs }) => (repairedUs === undefined ? atUs : [])),
-  );
-  const earlier = failuresOf(run).filter(({ atUs }) => atUs <= sinceUs);
-  const unsettled = earlier.flatMap(({ failure, atUs }) => {
-    const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
-    return own && atUs + own.settlingUs > (run.endUs ?? facts.horizonUs) ? own : [];
-  });
+export function followsLateRandomFailure(subject: string, run: OutageRun, facts: TrialFacts): boolean {
+  const harmedSinceUs = lastingHarmStartUs(subject, run);
+  const endUs = run.endUs ?? facts.horizonUs;
+  const unsettled = failuresOf(run)
+    .filter(({ atUs }) => atUs <= harmedSinceUs)
+    .flatMap(({ failure, atUs }) => {
+      const failureFacts = factsOfFailure(failureNameOf(failure), facts);
+      return failureFacts && atUs + failureFacts.settlingUs > endUs ? failureFacts : [];
+    });
   return unsettled.length > 0 && unsettled.every(({ isRandom }) => isRandom);
 }
 
-/** Runs with random failures are a sample, which need not contain each of them. One without any harm shows nothing. */
-function isSampleOfHarm(runs: readonly OutageRun[]): boolean {
-  return runs.some(({ failures }) => failures.some((row) => failedRequests(row) || row.capacity?.lostPods));
+/** Whether the occurrence had failed no request when its run ended, and Kubernetes had yet to react to it. */
+function cameTooLate(
+  { failure, kind, atUs, endedUs }: InjectedFailure,
+  run: OutageRun,
+  facts: TrialFacts,
+): boolean {
+  if (run.isSettled || endedUs !== null) return false;
+  if (run.failures.some((row) => row.failure === failure && hasFailedRequests(row))) return false;
+  const ageUs = (run.endUs ?? facts.horizonUs) - atUs;
+  if (ageUs <= (facts.graceUs ?? 0)) return true;
+
+  // Pods that still run can be evicted when their toleration ends. The eviction of a pod that has stopped does no harm.
+  if (hasRecordedTrait(kind, "stopsNodes")) return false;
+  const hasSettled = ageUs >= (factsOfFailure(failureNameOf(failure), facts)?.settlingUs ?? 0);
+  return (
+    !hasSettled &&
+    (run.conditions ?? []).some(({ cause, untilUs }) => cause === "tolerated" && untilUs === null)
+  );
 }
 
-function failedRequests({ rtoUs, rtoAtLeastUs = 0 }: FailureRow): boolean {
+/** Returns when the earliest harm to the subject began that lasts at the end of the run, or Infinity if there is none. */
+function lastingHarmStartUs(subject: string, { conditions = [], failures, facts }: OutageRun): Micros {
+  const lastingConditions = conditions.filter(({ of, untilUs }) => of === subject && untilUs === null);
+  const podLosses = failures.filter(
+    ({ workload, capacity }) => workload === subject && capacity?.missingPods,
+  );
+  const capacityLosses = subject === "cluster" ? (facts?.remainingCapacity ?? []) : [];
+  return Math.min(
+    ...lastingConditions.map(({ fromUs }) => fromUs),
+    ...podLosses.map(({ atUs }) => atUs),
+    ...capacityLosses.filter(({ repairedUs }) => repairedUs === undefined).map(({ atUs }) => atUs),
+  );
+}
+
+/**
+ * Runs with random failures are a sample, which need not test each of them. But a sample without any harm shows nothing, so
+ * only one with harm excuses an untested failure.
+ */
+function isSampleOfHarm(runs: readonly OutageRun[]): boolean {
+  return runs.some(({ failures }) =>
+    failures.some((row) => hasFailedRequests(row) || row.capacity?.lostPods),
+  );
+}
+
+function hasFailedRequests({ rtoUs, rtoAtLeastUs = 0 }: FailureRow): boolean {
   return (rtoUs ?? rtoAtLeastUs) > 0;
+}
+
+function factsOfFailure(name: string, { failures }: TrialFacts): FailureFacts | undefined {
+  return failures?.find((failure) => failure.name === name);
 }
