@@ -1,4 +1,4 @@
-/** Evaluates the runs of one version of the files under one policy. */
+/** Puts the assessment of one version of the files, under one policy, into the form in which versions are compared. */
 
 import type { CompactRun } from "../base/metrics/replication.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
@@ -9,21 +9,27 @@ import type { VersionResults } from "./fixes/effects.js";
 import { judgePolicy } from "./judgement/judge-scenario.js";
 import { failsRequirement } from "./judgement/required-recovery.js";
 
+/** For runs and a challenge that the caller has already. It simulates nothing. */
 export function versionResults(
   version: Version,
   ended: readonly RunOutcome<CompactRun>[],
   isEachFailure: boolean,
-  challenged?: JudgedChallenge,
+  challenge?: JudgedChallenge,
 ): VersionResults {
-  const { model } = version.compiled;
-  const own = resultOf(version.compiled, ended.map(scenarioOutcome));
-  const { allRuns, verdicts, results } = new Assessment(
-    { ...version, purpose: "verdict" },
-    () => own,
-    challenged,
+  const readRuns = () => resultOf(version.compiled, ended.map(scenarioOutcome));
+  return resultsOfAssessment(
+    new Assessment({ ...version, purpose: "verdict" }, readRuns, challenge),
+    isEachFailure,
   );
-  // A random failure may occur in no run.
-  const [table = { policy: results.policies[0] ?? "", failures: [] }] = results.recovery ?? [];
+}
+
+export function resultsOfAssessment(
+  { scenario, allRuns, verdicts, results, policy }: Assessment<CompactRun, JudgedChallenge>,
+  isEachFailure: boolean,
+): VersionResults {
+  const { model } = scenario.compiled;
+  // There is no table if a random failure has occurred in no run.
+  const [table = { policy, failures: [] }] = results.recovery ?? [];
   const unmet = model.requirements ? judgePolicy(results, table.policy).reasons.filter(failsRequirement) : [];
   return { model, runs: allRuns.replications, verdicts, table, isEachFailure, unmet, whole: results };
 }

@@ -9,9 +9,9 @@ import {
   missedIn,
   type VersionResults,
 } from "../../assessment/fixes/effects.js";
-import { isMiss, lacksObjective } from "../../assessment/fixes/problems.js";
+import { isMiss, lacksObjective } from "../../assessment/fixes/scenario-flaws.js";
 import { ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
-import { problemsLeft, searchFixes } from "../../assessment/fixes/search.js";
+import { flawsOf, searchFixes } from "../../assessment/fixes/search.js";
 import { harmKindOf } from "../../assessment/judgement/harm-kind.js";
 import { judgeResults, requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
@@ -42,24 +42,24 @@ export async function tryFixes(
   const goal = hasWayToPass(before) ? "pass" : "gain";
   const original = new ChangeSet(new EditedFiles(subject.opened));
   const search = await keepingWorkers(() =>
-    searchFixes(original, (candidate, scope) => trials.evaluate(candidate, scope, goal === "gain"), goal),
+    searchFixes(original, (candidate, scope) => trials.evaluate(candidate, scope, goal), goal),
   );
   const isStopped = search.stoppedBy === "interrupt";
   const { unsafeFixes = false } = subject.opened.options;
   const recommended = search.unsafe && unsafeFixes ? [search.unsafe] : search.chosen;
   // A PASS that was not confirmed must not be recommended.
   const chosen = (goal === "pass" && isStopped ? [] : recommended).flatMap((trial) => {
-    const { results } = trial.found;
+    const { results } = trial.evidence;
     return results ? { ...trial, improvement: improvementOf(trial.candidate, before, results) } : [];
   });
   const helpful =
     goal === "pass" ? chosen.filter(({ improvement }) => hasShownGain(improvement, before)) : ranked(chosen);
   const [solved] = goal === "pass" ? helpful : [];
-  const unsolved = goal === "pass" ? problemsLeft(search.trials, solved?.candidate ?? original) : [];
-  const errors = search.trials.flatMap(({ candidate, found: { error } }) =>
+  const unsolved = goal === "pass" ? flawsOf(solved?.candidate ?? original, search.trials) : [];
+  const errors = search.trials.flatMap(({ candidate, evidence: { error } }) =>
     error === undefined ? [] : `"${textsOf(candidate).join(" + ")}" could not be simulated: ${error}`,
   );
-  const blocking = search.obstacles.filter(({ problem }) => unsolved.some(({ key }) => key === problem));
+  const blocking = search.untried.filter(({ flawKey }) => unsolved.some(({ key }) => key === flawKey));
   const files = solved && fixFiles(solved.candidate.files);
   const leftOut = unsafeFixes || isStopped ? undefined : search.unsafe;
   const rejected = rejectedChanges(search.trials, unsolved, solved?.candidate);
@@ -68,11 +68,11 @@ export async function tryFixes(
     ...(solved && files && { solution: solutionOf(solved, search.trials, before, files, isExplained) }),
     ...(leftOut && { unsafe: unsafeAlternativeOf(leftOut, search.trials) }),
     rejected,
-    obstacles: [...new Set(blocking.map(({ text }) => text))],
+    obstacles: [...new Set(blocking.map(({ obstacle }) => obstacle))],
     missed: missedIn(before),
     helpful: helpful.map(({ improvement }) => improvement),
     unhelpful: otherChanges(search, helpful, before, unsafeFixes || goal === "gain"),
-    unfixed: isStopped ? [] : missedFailures(solved?.found.results ?? before),
+    unfixed: isStopped ? [] : missedFailures(solved?.evidence.results ?? before),
     editedFields: [
       ...new Set(
         search.trials.flatMap(({ candidate }) =>
@@ -80,7 +80,7 @@ export async function tryFixes(
         ),
       ),
     ],
-    notTried: [...new Set([...search.obstacles.map(({ text }) => text), ...errors])],
+    notTried: [...new Set([...search.untried.map(({ obstacle }) => obstacle), ...errors])],
     stoppedBy: search.stoppedBy,
   };
   return {

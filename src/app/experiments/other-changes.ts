@@ -1,9 +1,10 @@
 /** Describes the changes that a search for fixes has simulated and does not recommend, and says why it does not. */
 
 import { effectsBetween, type VersionResults } from "../../assessment/fixes/effects.js";
+import type { Flaw } from "../../assessment/fixes/flaws.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixSearchResult } from "../../assessment/fixes/search.js";
-import type { FixProblem, FixTrial } from "../../assessment/fixes/trials.js";
+import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { present } from "../../base/assert.js";
 import type { BlockedOperation } from "../../base/operations.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -18,18 +19,18 @@ export function otherChanges(
   allowsUnsafe: boolean,
 ): UnhelpfulChange[] {
   const simulated = trials.filter(
-    ({ candidate, found }) =>
-      found.results &&
+    ({ candidate, evidence }) =>
+      evidence.results &&
       candidate.moves.length > 0 &&
       helpful.every((trial) => trial.candidate.key !== candidate.key),
   );
   return Array.from(groupedBy(simulated, ({ candidate }) => candidate.key).values(), (ofCandidate) => {
     const whole = ofCandidate.findLast(
-      ({ scope }) => scope.depth === "challenge" || scope.failures === undefined,
+      ({ scope }) => scope.kind === "assessment" || scope.failures === undefined,
     );
-    const { candidate, scope, found } = present(whole ?? ofCandidate.at(-1), "a group has a trial");
+    const { candidate, scope, evidence } = present(whole ?? ofCandidate.at(-1), "a group has a trial");
     const failures = whole ? undefined : scope.failures;
-    const { better, worse } = effectsBetween(before, present(found.results, "it was simulated"));
+    const { better, worse } = effectsBetween(before, present(evidence.results, "it was simulated"));
     const isTried = ({ failure }: Improvement["better"][number]): boolean =>
       failures?.includes(failure ?? "") ?? true;
     const [blocks] = ofCandidate.flatMap(blockedIn);
@@ -46,19 +47,19 @@ export function otherChanges(
   });
 }
 
-/** Returns the changes that were tried for an `unsolved` problem and block an operation, without those of the `solution`. */
+/** Returns the changes that were tried for an `unsolved` flaw and block an operation, without those of the `solution`. */
 export function rejectedChanges(
   trials: readonly FixTrial[],
-  unsolved: readonly FixProblem[],
+  unsolved: readonly Flaw[],
   solution: ChangeSet | undefined,
 ): Improvements["rejected"] {
   const kept = solution ? textsOf(solution) : [];
   const rejected = trials.flatMap((trial) => {
     const [blocks] = blockedIn(trial);
-    const { candidate, found } = trial;
+    const { candidate, evidence } = trial;
     const changes = blocks ? textsOf(candidate).filter((text) => !kept.includes(text)) : [];
     // The runs of a scenario do not show a risk, so any candidate may have been tried for one.
-    const helps = unsolved.some(({ key }) => found.problems.every((problem) => problem.key !== key));
+    const helps = unsolved.some(({ key }) => evidence.flaws.every((flaw) => flaw.key !== key));
     const isFirstStep = candidate.moves.every(({ wanted }) => wanted.unblocks === undefined);
     return blocks && helps && isFirstStep && changes.length > 0 ? { changes, blocks } : [];
   });
@@ -69,6 +70,6 @@ export function textsOf(candidate: ChangeSet): string[] {
   return candidate.shown().map(changeText);
 }
 
-function blockedIn({ found }: FixTrial): BlockedOperation[] {
-  return found.problems.flatMap(({ blocked }) => blocked ?? []);
+function blockedIn({ evidence }: FixTrial): BlockedOperation[] {
+  return evidence.flaws.flatMap(({ blocked }) => blocked ?? []);
 }

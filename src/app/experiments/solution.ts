@@ -3,7 +3,7 @@
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import type { VersionResults } from "../../assessment/fixes/effects.js";
 import { reasonsWithOtherSeeds } from "../../assessment/fixes/other-seeds.js";
-import { isMiss } from "../../assessment/fixes/problems.js";
+import { isMiss } from "../../assessment/fixes/scenario-flaws.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
@@ -26,7 +26,7 @@ export function solutionOf(
   isExplained: boolean,
 ): Solution {
   const { files } = trial.candidate;
-  const after = present(trial.found.results, "a solution was simulated");
+  const after = present(trial.evidence.results, "a solution was simulated");
   const { remaining, advice, reached, ...outcome } = outcomeOf(trial, trials);
   return {
     ...outcome,
@@ -50,15 +50,15 @@ export function unsafeAlternativeOf(
 }
 
 function outcomeOf(
-  { candidate, found }: FixTrial<ScenarioEvidence>,
+  { candidate, evidence }: FixTrial<ScenarioEvidence>,
   trials: readonly FixTrial[],
 ): Pick<Solution, "label" | "meetsObjectives" | "isConfirmed" | "reached" | "remaining"> & {
   advice: string | undefined;
 } {
-  const after = present(found.results, "a solution was simulated");
+  const after = present(evidence.results, "a solution was simulated");
   const { judgement, opening, explanation, objectives } = summaryOf(after.whole, () => "");
   const isDeclined = candidate.files.opened.options.challenge === false;
-  const omission = isDeclined ? missingChallenge({ cause: "declined" }) : found.assessment?.omission;
+  const omission = isDeclined ? missingChallenge({ cause: "declined" }) : evidence.challenge?.omission;
   const { status, label = status.toUpperCase() } = labelOf(judgement, omission);
   const [unlucky] = reasonsWithOtherSeeds(trials.filter((trial) => trial.candidate.key === candidate.key));
   const isConfirmed = unlucky === undefined || !isMiss(unlucky);

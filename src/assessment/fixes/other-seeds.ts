@@ -1,22 +1,27 @@
 /** Decides whether the trials with other seeds have confirmed a set of changes. */
+
 import type { Reason } from "../judgement/reasons.js";
-import { harmNameOf, isMiss } from "./problems.js";
+import { harmNameOf, isMiss } from "./scenario-flaws.js";
 import type { FixTrial } from "./trials.js";
 
 /**
  * Returns the reasons that only the trials with other seeds have, the misses first. `trials` are those of one candidate.
- * A seed also decides which of several failures takes a pod, so a harm that the scenario's own seed has under any failure is
- * not among them.
+ *
+ * The seed also decides where a pod runs, and so which failure hits it. A harm that the scenario's own seed has under any
+ * failure is therefore not new.
  */
 export function reasonsWithOtherSeeds(trials: readonly FixTrial[]): Reason[] {
-  const reasonsOf = (hasOtherSeeds: boolean): Reason[] =>
-    trials
-      .filter(({ scope }) => (scope.depth === "seeds") === hasOtherSeeds)
-      .flatMap(({ found }) => found.problems.flatMap(({ reason }) => reason ?? []));
-  const known = reasonsOf(false);
-  const isKnown = (reason: Reason): boolean =>
-    known.some((other) => other.of === reason.of && harmNameOf(other) === harmNameOf(reason));
-  return reasonsOf(true)
-    .filter((reason) => !isKnown(reason))
+  const hasOtherSeeds = ({ scope }: FixTrial): boolean => scope.kind === "otherSeeds";
+  const withOwnSeed = trials.filter((trial) => !hasOtherSeeds(trial)).flatMap(reasonsIn);
+  const isNew = (reason: Reason): boolean =>
+    !withOwnSeed.some((known) => known.of === reason.of && harmNameOf(known) === harmNameOf(reason));
+  return trials
+    .filter(hasOtherSeeds)
+    .flatMap(reasonsIn)
+    .filter(isNew)
     .sort((a, b) => Number(isMiss(b)) - Number(isMiss(a)));
+}
+
+function reasonsIn({ evidence }: FixTrial): Reason[] {
+  return evidence.flaws.flatMap(({ reason }) => reason ?? []);
 }

@@ -1,260 +1,266 @@
-/** Simulates and assesses the candidates of a search for the fixes of a scenario. It repeats no run of a candidate. */
+/**
+ * Makes the trials of `seatrial run --try-fixes`: it assesses a candidate (../assess.ts), and turns the result into flaws.
+ *
+ * A candidate is an ordinary scenario, and the scope of a trial (trials.ts) says which of its runs to assess, and how deeply.
+ * The runs of each candidate are kept, so a larger scope only adds to the smaller ones. For example, a scenario has three runs
+ * for each of three zones. A trial under the loss of zone a simulates three runs, and a later one of all own runs the other
+ * six. The full assessment then simulates only the challenge.
+ */
 
-import { present } from "../../base/assert.js";
-import { hasTrait } from "../../base/failures/failure-kinds.js";
-import type { CompactRun, Replication } from "../../base/metrics/replication.js";
+import type { CompactRun } from "../../base/metrics/replication.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
-import { scenarioPlan } from "../../experiments/runner/experiment.js";
-import { runPlan } from "../../experiments/runner/runner.js";
 import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
 import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import { challengeAlone } from "../assess.js";
-import type { AssessedScenario, AssessOptions } from "../assessed-scenario.js";
-import type { ChallengeRecord } from "../challenge/challenge.js";
+import { type AssessedScenario, type AssessOptions, assess, type ChallengeRecord } from "../assess.js";
 import { unlessStopped } from "../challenge/errors.js";
-import { FailureTrials } from "../challenge/trials.js";
-import { harmKindOf } from "../judgement/harm-kind.js";
-import { judgeResults } from "../judgement/judge-scenario.js";
-import type { Reason } from "../judgement/reasons.js";
-import { versionResults } from "../version-results.js";
+import { compactRun } from "../own-runs.js";
+import { resultsOfAssessment, versionResults } from "../version-results.js";
 import { comparedAs, type VersionResults } from "./effects.js";
-import { needsOf } from "./needs.js";
-import { type OperationHarm, OrdinaryOperation } from "./ordinary-operation.js";
-import { harmsOf, lacksObjective, problemOfHarm, problemsOf, type Witnessed } from "./problems.js";
-import { type FixEvidence, type FixProblem, type FixTrialScope, INVALID } from "./trials.js";
+import { type Flaw, INVALID_CANDIDATE } from "./flaws.js";
+import { OrdinaryOperation } from "./ordinary-operation.js";
+import {
+  fixableReasons,
+  flawOfBlockedOperation,
+  flawsOfHarms,
+  flawsOfReasons,
+  uncoveredHarmsIn,
+} from "./scenario-flaws.js";
+import type { FixGoal } from "./search.js";
+import { ALL_OWN_RUNS, type FixEvidence, type FixTrialScope } from "./trials.js";
+import { diagnoseWitnesses } from "./witness-needs.js";
 
 export interface ScenarioEvidence extends FixEvidence {
-  /** It is absent if the candidate could not be simulated, for the reason in `error`. */
+  /** It is absent in a trial with other seeds, and if there is an `error`. */
   readonly results?: VersionResults;
-  readonly assessment?: ChallengeRecord | undefined;
+  readonly challenge?: ChallengeRecord | undefined;
+  /** Why the candidate could not be simulated. */
   readonly error?: string;
 }
 
-/** The search makes a fix as small as it can, so one seed alone would favour a fix that passes by luck. */
-const SEEDS = 3;
+/**
+ * Other seeds are added until each failure has this many runs. The search makes a fix as small as it can, so a single run
+ * would favour a fix that passes by luck.
+ */
+const RUNS_PER_FAILURE_MIN = 3;
 
-interface SimulatedCandidate {
-  readonly subject: Omit<AssessedScenario, "outcomes">;
-  readonly ended: RunOutcome<CompactRun>[];
+/** Seeds are numbered, and this is the number of the scenario's own. */
+const OWN_SEED = 0;
+
+/** One candidate with one seed. */
+interface CompiledCandidate {
+  readonly scenario: Omit<AssessedScenario, "outcomes">;
+  /** Its runs so far, by their numbers. */
+  readonly outcomes: Map<number, RunOutcome<CompactRun>>;
 }
 
+/** Each method that simulates returns undefined if it was interrupted. */
 export class ScenarioTrials {
   /** The results of the unchanged scenario. */
   readonly before: VersionResults;
   readonly #original: AssessedScenario;
-  readonly #assessment: ChallengeRecord | undefined;
+  readonly #originalChallenge: ChallengeRecord | undefined;
+  #originalOperation: OrdinaryOperation | undefined;
   readonly #options: AssessOptions;
   readonly #isEachFailure: boolean;
-  /** By the seed and the key of the candidate. */
-  readonly #simulated = new Map<string, SimulatedCandidate>();
-  readonly #numbers = new Map<string, number>();
-  /** That of the unchanged scenario. */
-  #operation: OrdinaryOperation | undefined;
+  /** By {@link keyOf}. */
+  readonly #candidates = new Map<string, CompiledCandidate>();
+  /** The number under which the progress shows each candidate, by its key. */
+  readonly #attemptNumbers = new Map<string, number>();
 
-  /** Without the assessment of the unchanged scenario, no candidate gets one either. */
-  constructor(original: AssessedScenario, assessment: ChallengeRecord | undefined, options: AssessOptions) {
-    const { eachFailure, failure } = original.opened.options;
+  /** `original` has all its runs. If it has no `challenge`, no candidate gets one either. */
+  constructor(original: AssessedScenario, challenge: ChallengeRecord | undefined, options: AssessOptions) {
+    const { outcomes = [], ...scenario } = original;
+    const { eachFailure, failure } = scenario.opened.options;
     this.#original = original;
-    this.#assessment = assessment;
+    this.#originalChallenge = challenge;
     this.#options = options;
     this.#isEachFailure = eachFailure === true && failure === undefined;
-    this.before = versionResults(original, original.outcomes ?? [], this.#isEachFailure, assessment);
-    this.#simulated.set("0 ", { subject: original, ended: [...(original.outcomes ?? [])] });
+    this.before = versionResults(scenario, outcomes, this.#isEachFailure, challenge);
+    const byNumber = new Map(outcomes.map((outcome) => [outcome.replication, outcome]));
+    this.#candidates.set(keyOf(UNCHANGED, OWN_SEED), { scenario, outcomes: byNumber });
   }
 
-  /** With `isRanking`, every harm is a problem, and otherwise every reason against a PASS. */
+  /** With the goal `pass`, the flaws are the reasons against a PASS. With `gain`, they are all outages and losses. */
   async evaluate(
     candidate: ChangeSet,
     scope: FixTrialScope,
-    isRanking: boolean,
+    goal: FixGoal,
   ): Promise<ScenarioEvidence | undefined> {
     try {
-      if (scope.depth === "challenge") return await this.#challenged(candidate, scope, isRanking);
-      const { model, replications } = this.#original.compiled;
-      const rounds = Math.ceil(replications / Math.max(1, separateFailuresOf(model).length));
-      let found: ScenarioEvidence | undefined = { problems: [] };
-      const seeds =
-        scope.depth === "runs"
-          ? [0]
-          : Array.from({ length: Math.max(0, SEEDS - rounds) }, (_, one) => one + 1);
-      for (const seed of seeds) {
-        const own = await this.#runs(candidate, scope, seed);
-        if (own === undefined) return undefined;
-        const results = versionResults(own.subject, own.ended, this.#isEachFailure);
-        // Only the challenge tries the worse reading of a simplification.
-        const reasons = reasonsIn(results, scope).filter(({ kind }) => kind !== "simplification");
-        const problems = isRanking ? harmsOf(results) : problemsOf(reasons, results);
-        found = {
-          ...(seed === 0 && { results, uncovered: uncoveredIn(results) }),
-          problems: [...found.problems, ...problems],
-        };
+      switch (scope.kind) {
+        case "ownRuns":
+          return await this.#tryOwnRuns(candidate, scope, goal);
+        case "otherSeeds":
+          return await this.#tryOtherSeeds(candidate, scope, goal);
+        case "assessment":
+          return await this.#tryAssessment(candidate, scope, goal);
       }
-      if (scope.depth !== "runs" || scope.failures !== undefined) return found;
-      const harms = await this.#harmsOf(candidate);
-      return harms && { ...found, problems: [...found.problems, ...harms.map(problemOfHarm)] };
     } catch (error) {
       if (!(error instanceof BadInput)) throw error;
-      return { problems: [INVALID], error: error.message };
+      return { flaws: [INVALID_CANDIDATE], error: error.message };
     }
   }
 
-  /** The search recommends no candidate without a trial of all its runs, so that trial also tests ordinary operation. */
-  async #harmsOf(candidate: ChangeSet): Promise<OperationHarm[] | undefined> {
-    if (candidate.moves.length === 0) return [];
-    const { subject } = present(this.#simulated.get(`0 ${candidate.key}`), "its runs come first");
-    const { progressOf: _, ...runner } = this.#options;
-    this.#operation ??= new OrdinaryOperation(this.#original.compiled, runner);
-    return new OrdinaryOperation(subject.compiled, runner).harmsAgainst(this.#operation);
+  async #tryOwnRuns(candidate: ChangeSet, scope: FixTrialScope, goal: FixGoal) {
+    const results = await this.#assessRuns(candidate, scope, OWN_SEED);
+    if (results === undefined) return undefined;
+    // The search recommends no candidate without a trial of all its runs, so that trial also tests ordinary operation.
+    const blocked = scope.failures === undefined ? await this.#blockedOperations(candidate) : [];
+    if (blocked === undefined) return undefined;
+    const flaws = [...flawsOfRuns(results, scope, goal), ...blocked];
+    return { results, flaws, uncoveredHarms: uncoveredHarmsIn(results) };
   }
 
-  async #challenged(
-    candidate: ChangeSet,
-    scope: FixTrialScope,
-    isRanking: boolean,
-  ): Promise<ScenarioEvidence | undefined> {
-    const own = await this.#runs(candidate, { depth: "runs" }, 0);
-    if (own === undefined) return undefined;
-    const { subject, ended } = own;
+  async #tryOtherSeeds(candidate: ChangeSet, scope: FixTrialScope, goal: FixGoal) {
+    const { model, replications } = this.#original.compiled;
+    const runsPerFailure = Math.ceil(replications / Math.max(1, separateFailuresOf(model).length));
+    const flaws: Flaw[] = [];
+    for (let seed = 1; seed <= RUNS_PER_FAILURE_MIN - runsPerFailure; seed++) {
+      const results = await this.#assessRuns(candidate, scope, seed);
+      if (results === undefined) return undefined;
+      flaws.push(...flawsOfRuns(results, scope, goal));
+    }
+    return { flaws };
+  }
+
+  async #tryAssessment(candidate: ChangeSet, scope: FixTrialScope, goal: FixGoal) {
+    const failures = goal === "pass" ? scope.failures : this.#failuresWithChosenRuns();
+    const assessed = await this.#assessFully(candidate, failures);
+    if (assessed === undefined) return undefined;
+    const { results, challenge } = assessed;
+    if (challenge?.omission?.cause === "policyError") throw new BadInput([challenge.omission.error]);
+    if (goal === "gain") return { results, challenge, flaws: flawsOfHarms(results) };
+
+    const { scenario } = await this.#compiled(candidate, OWN_SEED);
+    const witnesses = await unlessStopped(() => diagnoseWitnesses(scenario, challenge, this.#options));
+    if (witnesses === undefined) return undefined;
+    const reasons = fixableReasons(results, scope.failures);
+    return { results, challenge, flaws: flawsOfReasons(reasons, results, witnesses) };
+  }
+
+  /** A gain only needs comparable values, so the worst placement is searched only where the original has a run on one. */
+  #failuresWithChosenRuns(): string[] {
+    return (this.#originalChallenge?.chosenRuns ?? []).map(({ failure }) => comparedAs(failure, this.before));
+  }
+
+  /** Assesses the runs of the scope's failures at the depth `runs`. Throws `BadInput` if a run ends in an error. */
+  async #assessRuns(candidate: ChangeSet, { failures }: FixTrialScope, seed: number) {
+    const { scenario, outcomes } = await this.#compiled(candidate, seed);
+    const separateFailures = separateFailuresOf(scenario.compiled.model);
+    const replications = planRuns(1, scenario.compiled.replications)
+      .map(({ replication }) => replication)
+      .filter((replication) =>
+        this.#isAmong(failures, failureOfRun(replication, separateFailures), scenario),
+      );
     const options = this.#optionsFor(candidate);
-    // A ranking only needs figures that are comparable: those of the worst placement, wherever the original has one.
-    const chosen = this.#assessment?.chosenRuns.map(({ failure }) => comparedAs(failure, this.before)) ?? [];
-    const wanted = isRanking ? { ...scope, failures: chosen } : scope;
-    const isWanted = ({ name }: { readonly name: string }): boolean => this.#isIn(wanted, name, subject);
-    const isOriginal = candidate.moves.length === 0;
-    const needsOwn = this.#assessment !== undefined && !isOriginal && wanted.failures?.length !== 0;
-    const assessment = needsOwn
-      ? await challengeAlone({ ...subject, outcomes: ended }, "full", { ...options, isWanted })
-      : isOriginal
-        ? this.#assessment
-        : undefined;
-    if (needsOwn && assessment === undefined) return undefined;
-    if (assessment?.omission?.cause === "policyError") throw new BadInput([assessment.omission.error]);
-    const results = versionResults(subject, ended, this.#isEachFailure, assessment);
-    if (isRanking) return { results, assessment, problems: harmsOf(results) };
-    const witnessed = await unlessStopped(() => witnessedNeeds(subject, assessment, options));
-    return (
-      witnessed && {
-        results,
-        assessment,
-        problems: problemsOf(reasonsIn(results, scope), results, witnessed),
-      }
-    );
-  }
-
-  /** Returns the runs of the scope, or undefined if it was interrupted. */
-  async #runs(
-    candidate: ChangeSet,
-    scope: FixTrialScope,
-    seed: number,
-  ): Promise<SimulatedCandidate | undefined> {
-    const key = `${seed} ${candidate.key}`;
-    const own = this.#simulated.get(key) ?? { subject: await this.#compiled(candidate, seed), ended: [] };
-    this.#simulated.set(key, own);
-    const { subject, ended } = own;
-    const separate = separateFailuresOf(subject.compiled.model);
-    const isWanted = ({ replication }: { readonly replication: number }): boolean =>
-      this.#isIn(scope, failureOfRun(replication, separate), subject);
-    const runs = planRuns(1, subject.compiled.replications).filter(
-      (one) => isWanted(one) && !ended.some(({ replication }) => replication === one.replication),
-    );
-    const { progressOf, ...runner } = this.#optionsFor(candidate);
-    const onProgress = progressOf?.("");
-    const options = { ...runner, ...(onProgress && { onProgress, onRunning: onProgress }) };
-    if (runs.length > 0)
-      ended.push(...(await runPlan(scenarioPlan(subject.compiled, runs, compact), options)));
-    if (ended.some(({ status }) => status === "skipped")) return undefined;
-    const failed = ended.find((run) => run.status === "failed");
-    if (failed !== undefined) throw new BadInput(failed.error.split("\n", 1));
-    return { subject, ended: ended.filter(isWanted).sort(compareTableOrder) };
-  }
-
-  async #compiled({ files }: ChangeSet, seed: number): Promise<SimulatedCandidate["subject"]> {
-    const edited = files.edited();
-    const other = { ...edited.options, seed: `${this.#original.compiled.model.seed}-${seed}` };
-    const opened = seed === 0 ? edited : { ...edited, options: other };
-    const { compiled, objectives } = await compileWithFailures(opened, opened.options.nodes);
-    // As in `seatrial run`, the paired run shows which Pending pods only wait for the repair.
-    return {
-      opened,
-      objectives,
-      purpose: "verdict",
-      compiled: { ...compiled, options: { ...compiled.options, controlRun: true } },
+    const onProgress = options.progressOf?.("");
+    const onEnded = (ended: readonly RunOutcome<CompactRun>[]): void => {
+      for (const outcome of ended) outcomes.set(outcome.replication, outcome);
     };
+    const runs = {
+      keep: compactRun,
+      replications,
+      onEnded,
+      ...(onProgress && { onProgress, onRunning: onProgress }),
+    };
+    const assessment = await assess({ ...scenario, outcomes: [...outcomes.values()], runs }, "runs", options);
+    if (assessment === undefined) return undefined;
+    // A run that has failed in an earlier trial makes the candidate invalid in every scope.
+    const failed = [...outcomes.values()].find((outcome) => outcome.status === "failed");
+    if (failed !== undefined) throw new BadInput(failed.error.split("\n", 1));
+    return resultsOfAssessment(assessment, this.#isEachFailure);
   }
 
-  #isIn({ failures }: FixTrialScope, failure: string | undefined, { compiled: { model } }: Version): boolean {
+  /** Assesses all own runs, and challenges them under `failures`. */
+  async #assessFully(
+    candidate: ChangeSet,
+    failures: FixTrialScope["failures"],
+  ): Promise<{ results: VersionResults; challenge: ChallengeRecord | undefined } | undefined> {
+    const resultsOfRuns = await this.#assessRuns(candidate, ALL_OWN_RUNS, OWN_SEED);
+    if (resultsOfRuns === undefined) return undefined;
+    if (candidate.moves.length === 0) return { results: this.before, challenge: this.#originalChallenge };
+    if (this.#originalChallenge === undefined || failures?.length === 0)
+      return { results: resultsOfRuns, challenge: undefined };
+
+    const { scenario, outcomes } = await this.#compiled(candidate, OWN_SEED);
+    const assessment = await assess(
+      { ...scenario, outcomes: [...outcomes.values()].sort(compareTableOrder) },
+      "full",
+      {
+        ...this.#optionsFor(candidate),
+        isWanted: ({ name }) => this.#isAmong(failures, name, scenario),
+      },
+    );
+    if (assessment === undefined) return undefined;
+    return { results: resultsOfAssessment(assessment, this.#isEachFailure), challenge: assessment.challenge };
+  }
+
+  async #blockedOperations(candidate: ChangeSet): Promise<Flaw[] | undefined> {
+    if (candidate.moves.length === 0) return [];
+    const { scenario } = await this.#compiled(candidate, OWN_SEED);
+    const { progressOf: _, ...runner } = this.#options;
+    this.#originalOperation ??= new OrdinaryOperation(this.#original.compiled, runner);
+    const harms = await new OrdinaryOperation(scenario.compiled, runner).harmsAgainst(
+      this.#originalOperation,
+    );
+    return harms?.map(flawOfBlockedOperation);
+  }
+
+  /** Compiles a candidate once for each seed. Throws `BadInput` if its files are invalid. */
+  async #compiled(candidate: ChangeSet, seed: number): Promise<CompiledCandidate> {
+    const known = this.#candidates.get(keyOf(candidate, seed));
+    if (known !== undefined) return known;
+    const edited = candidate.files.edited();
+    const otherSeed = `${this.#original.compiled.model.seed}-${seed}`;
+    const opened =
+      seed === OWN_SEED ? edited : { ...edited, options: { ...edited.options, seed: otherSeed } };
+    const version = await compileWithFailures(opened, opened.options.nodes);
+    // As in `seatrial run`, a control run without the failure shows which Pending pods only wait for the repair.
+    const compiled = { ...version.compiled, options: { ...version.compiled.options, controlRun: true } };
+    const created: CompiledCandidate = {
+      scenario: { opened, compiled, objectives: version.objectives, purpose: "verdict" },
+      outcomes: new Map(),
+    };
+    this.#candidates.set(keyOf(candidate, seed), created);
+    return created;
+  }
+
+  /** If the failures do not take turns, every run has all of them, and none can be left out. */
+  #isAmong(
+    failures: FixTrialScope["failures"],
+    failure: string | undefined,
+    { compiled: { model } }: Version,
+  ) {
     if (failures === undefined || failure === undefined || separateFailuresOf(model).length === 0)
       return true;
     return failures.includes(comparedAs(failure, { model, isEachFailure: this.#isEachFailure }));
   }
 
+  /** Returns the options with which the progress names the candidate. */
   #optionsFor({ key }: ChangeSet): AssessOptions {
-    const number = this.#numbers.get(key) ?? this.#numbers.size + 1;
-    this.#numbers.set(key, number);
-    const { progressOf, ...runner } = this.#options;
-    const named = (part: string) =>
-      present(progressOf, "it was checked")(`fixes, attempt ${number}${part && ` on ${part}`}`);
-    return { ...runner, ...(progressOf && { progressOf: named }) };
+    const { progressOf } = this.#options;
+    if (progressOf === undefined) return this.#options;
+    const number = this.#attemptNumbers.get(key) ?? this.#attemptNumbers.size + 1;
+    this.#attemptNumbers.set(key, number);
+    return {
+      ...this.#options,
+      progressOf: (step) => progressOf(`fixes, attempt ${number}${step && ` on ${step}`}`),
+    };
   }
 }
 
-/** The runs of some failures say nothing about the others, nor about the whole. */
-function reasonsIn(results: VersionResults, { failures }: FixTrialScope): Reason[] {
-  const reasons = judgeResults(results.whole).reasons.filter((one) => !lacksObjective(one));
-  if (failures === undefined) return reasons;
-  return reasons.filter(
-    ({ failure }) => failure !== undefined && failures.includes(comparedAs(failure, results)),
-  );
+const UNCHANGED: Pick<ChangeSet, "key"> = { key: "" };
+
+function keyOf({ key }: Pick<ChangeSet, "key">, seed: number): string {
+  return `${seed} ${key}`;
 }
 
-/** Partitions do not count, because pods that are spread over centres always depend on the links between them. */
-function uncoveredIn(results: VersionResults): FixProblem[] {
-  const { reasons, uncovered = [] } = judgeResults(results.whole);
-  const outages = reasons.filter(({ kind }) => kind === "uncoveredOutage");
-  const isLoss = ({ failure }: Reason): boolean =>
-    results.model.failures.every(
-      ({ name, kind }) => name !== failure || !hasTrait(kind, "partitionsNetwork"),
-    );
-  return problemsOf([...uncovered.filter(isLoss), ...outages], results).map((one) => ({
-    ...one,
-    needs: () => [],
-  }));
-}
-
-/** Simulates each witness again, because an assessment keeps no run of it. */
-async function witnessedNeeds(
-  { opened, ...version }: SimulatedCandidate["subject"],
-  assessment: ChallengeRecord | undefined,
-  { progressOf: _, ...runner }: AssessOptions,
-): Promise<Witnessed[]> {
-  const { risks = [], deciding = [] } = assessment?.findings ?? {};
-  const trials = new FailureTrials(version, 0, { ...runner, depth: "full", purpose: version.purpose });
-  const all: Witnessed[] = [];
-  for (const one of [
-    ...risks,
-    ...deciding.map((doubt) => ({ ...doubt, misses: [doubt.miss], history: undefined, needs: [] })),
-  ]) {
-    const { of, misses, history, needs = [], witness } = one;
-    const failures = misses.map(({ failure }) => failure);
-    const own = witness.fields.failures
-      ? undefined
-      : version.compiled.model.failures.find(({ name }) => name === failures[0]);
-    const results = await trials.witnessed(opened, witness.fields, own);
-    const diagnosed = judgeResults(results.whole).reasons.flatMap((reason) => {
-      const kind = harmKindOf(reason);
-      return kind ? needsOf(results, { kind, of: reason.of, failure: reason.failure }) : [];
-    });
-    const { model } = results;
-    const run = present(results.runs[0], "a witness has a run");
-    const ofRisk = needs.map((need) => ({ ...need, model, run, failures: model.failures }));
-    all.push({ of, failures, isNew: history === "new", needs: [...ofRisk, ...diagnosed] });
-  }
-  return all;
-}
-
-function compact({ pods: _pods, nodes: _nodes, events: _events, ...run }: Replication): CompactRun {
-  return run;
+function flawsOfRuns(results: VersionResults, { failures }: FixTrialScope, goal: FixGoal): Flaw[] {
+  if (goal === "gain") return flawsOfHarms(results);
+  // Only the challenge tries the worse reading of a simplification, so the runs cannot say whether it matters.
+  const reasons = fixableReasons(results, failures).filter(({ kind }) => kind !== "simplification");
+  return flawsOfReasons(reasons, results);
 }

@@ -1,120 +1,115 @@
 /**
- * The trials of a search for fixes. Its steps are generators that yield the trial that they need next, so that `choose` runs
- * each trial once, and an interruption leaves the result so far.
+ * The trials of a search for fixes. A trial simulates one candidate within one scope, and returns its flaws. The search
+ * does not know how that is done: its caller passes an {@link EvaluateFix}, such as that of scenario-trials.ts.
  */
 
 import { present } from "../../base/assert.js";
-import type { BlockedOperation } from "../../base/operations.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
-import { choose } from "../choice/choose.js";
-import type { Reason } from "../judgement/reasons.js";
+import { ChallengeStopped } from "../challenge/errors.js";
+import type { Flaw } from "./flaws.js";
 
-/** One thing that stands between a candidate and a PASS, or one harm. */
-export interface FixProblem {
-  /** It is the same in every candidate. */
-  readonly key: string;
-  /** The name under which the failure is compared. It is absent if all runs decide together. */
-  readonly failure?: string | undefined;
-  /** Lower is better, and it is not negative. */
-  readonly size: number;
-  /** Set if nothing is missed or at risk. Such a problem is not worth a harm under an uncovered failure. */
-  readonly isMinor?: boolean;
-  /** Set if it stands between the candidate and a PASS. */
-  readonly reason?: Reason;
-  /** Set if the candidate's changes block an ordinary operation. No gain makes up for that. */
-  readonly blocked?: BlockedOperation;
-  /** It takes a diagnosis, which most problems never need. */
-  readonly needs: () => readonly Wanted[];
-}
-
-/** The only problem of a candidate that cannot be simulated. */
-export const INVALID: FixProblem = { key: "invalid", size: 1, needs: () => [] };
-
+/** What a trial simulates. A small scope is cheap, and can refute a candidate, but not confirm it. */
 export interface FixTrialScope {
-  /** `runs` are the scenario's own, `seeds` the same with other seeds, and `challenge` is the assessment. */
-  readonly depth: "runs" | "seeds" | "challenge";
-  /** Without it, all failures. */
+  /**
+   * - `ownRuns`: the scenario's own runs. If they are those of all failures, ordinary operation is tested too.
+   * - `otherSeeds`: the same runs with other seeds
+   * - `assessment`: the own runs and their challenge, which tries other placements and the worse readings of doubts
+   */
+  readonly kind: "ownRuns" | "otherSeeds" | "assessment";
+  /** The default is all failures. */
   readonly failures?: readonly string[] | undefined;
 }
 
-export const OWN_RUNS: FixTrialScope = { depth: "runs" };
-export const EVERYTHING: FixTrialScope = { depth: "challenge" };
+export const ALL_OWN_RUNS: FixTrialScope = { kind: "ownRuns" };
+export const FULL_ASSESSMENT: FixTrialScope = { kind: "assessment" };
 
+/** Returns the smallest scope of this kind in which all the flaws can show. */
+export function scopeShowing(flaws: readonly Flaw[], kind: FixTrialScope["kind"]): FixTrialScope {
+  const failures = flaws.flatMap(({ failure }) => failure ?? []);
+  const needsAllFailures = failures.length < flaws.length;
+  return needsAllFailures ? { kind } : { kind, failures: [...new Set(failures)].sort() };
+}
+
+/** What the search reads of a trial's result. A caller can add what it needs to describe the answer. */
 export interface FixEvidence {
   /** The worst comes first. */
-  readonly problems: readonly FixProblem[];
-  /** The lasting outages and lost data under failures that nothing covers. They prevent no PASS, but a fix should add none. */
-  readonly uncovered?: readonly FixProblem[];
+  readonly flaws: readonly Flaw[];
+  /** Lasting outages and lost data under failures that no objective covers. They prevent no PASS, but a fix should add none. */
+  readonly uncoveredHarms?: readonly Flaw[];
 }
 
 /** Returns undefined if it was interrupted. */
-export type EvaluateFix<Found extends FixEvidence> = (
+export type EvaluateFix<Evidence extends FixEvidence> = (
   candidate: ChangeSet,
   scope: FixTrialScope,
-) => Promise<Found | undefined>;
+) => Promise<Evidence | undefined>;
 
-export interface FixTrial<Found extends FixEvidence = FixEvidence> {
+export interface FixTrial<Evidence extends FixEvidence = FixEvidence> {
   readonly candidate: ChangeSet;
   readonly scope: FixTrialScope;
-  readonly found: Found;
+  readonly evidence: Evidence;
 }
 
-export type Steps<Found, Result> = Generator<Omit<FixTrial, "found">, Result, Found | undefined>;
+/** Selects the flaws of a trial that matter to one step of the search. */
+export type FlawFilter = (trial: FixTrial) => Flaw[];
 
-/** Selects the problems of a trial that count against its candidate. */
-export type OpenIn = (trial: FixTrial) => FixProblem[];
-
-export class TrialLog<Found extends FixEvidence> {
-  readonly trials: FixTrial<Found>[] = [];
-
-  /** Returns false if it was interrupted. */
-  async run(steps: Steps<Found, void>, evaluate: EvaluateFix<Found>): Promise<boolean> {
-    const keyOf = ({ candidate, scope }: Omit<FixTrial, "found">): string =>
-      JSON.stringify([scope.depth, scope.failures, candidate.key]);
-    let step = steps.next();
-    await choose<string, Found>(
-      (assessed) => {
-        while (!step.done && assessed.has(keyOf(step.value)))
-          step = steps.next(assessed.get(keyOf(step.value)));
-        return step.done ? [] : [keyOf(step.value)];
-      },
-      async () => (step.done ? undefined : evaluate(step.value.candidate, step.value.scope)),
-    );
-    return step.done === true;
-  }
-
-  /** Goes through the scopes until one shows an open problem, and returns the last trial. */
-  *tried(
-    candidate: ChangeSet,
-    scopes: readonly FixTrialScope[],
-    openIn: OpenIn,
-  ): Steps<Found, FixTrial<Found>> {
-    let trial: FixTrial<Found> | undefined;
-    for (const scope of scopes) {
-      const found = present(yield { candidate, scope }, "a trial has a result");
-      trial = { candidate, scope, found };
-      if (!this.trials.some((one) => one.found === found)) this.trials.push(trial);
-      if (openIn(trial).length > 0) break;
-    }
-    return present(trial, "there is a scope");
-  }
-
-  of({ key }: ChangeSet): FixTrial<Found>[] {
-    return this.trials.filter(({ candidate }) => candidate.key === key);
-  }
-}
-
-/** Returns the problems that are not among the `known` sizes, or clearly larger. Only the scenario's own runs are comparable. */
-export function worseThan(known: ReadonlyMap<string, number>, { scope, found }: FixTrial): FixProblem[] {
-  return found.problems.filter(({ key, size }) => {
-    const before = known.get(key);
-    return before === undefined || (scope.depth === "runs" && isClearlyLower(before, size));
+/**
+ * Returns the flaws that are not in `sizesByKey`, or are clearly larger than there. Sizes are compared only in the own
+ * runs, because other seeds and placements give other values without any change.
+ */
+export function newOrLargerFlaws(trial: FixTrial, sizesByKey: ReadonlyMap<string, number>): Flaw[] {
+  const comparesSizes = trial.scope.kind === "ownRuns";
+  return trial.evidence.flaws.filter(({ key, size }) => {
+    const knownSize = sizesByKey.get(key);
+    return knownSize === undefined || (comparesSizes && isClearlyLower(knownSize, size));
   });
 }
 
-export function scopeOf(depth: FixTrialScope["depth"], problems: readonly FixProblem[]): FixTrialScope {
-  const failures = problems.flatMap(({ failure }) => failure ?? []);
-  return failures.length < problems.length ? { depth } : { depth, failures: [...new Set(failures)].sort() };
+/** Makes the trials of one search, and remembers them. Asking for a trial again costs nothing. */
+export class TrialLog<Evidence extends FixEvidence> {
+  readonly #evaluate: EvaluateFix<Evidence>;
+  /** By scope and candidate, in the order in which they were made. */
+  readonly #trials = new Map<string, FixTrial<Evidence>>();
+
+  constructor(evaluate: EvaluateFix<Evidence>) {
+    this.#evaluate = evaluate;
+  }
+
+  get trials(): FixTrial<Evidence>[] {
+    return [...this.#trials.values()];
+  }
+
+  trialsOf({ key }: ChangeSet): FixTrial<Evidence>[] {
+    return this.trials.filter(({ candidate }) => candidate.key === key);
+  }
+
+  /**
+   * Tries the candidate in one scope after the other, so the cheapest should come first. Returns the first trial in which
+   * `refutingFlaws` selects any flaw, or else the last. Throws {@link ChallengeStopped} if it was interrupted.
+   */
+  async test(
+    candidate: ChangeSet,
+    scopes: readonly FixTrialScope[],
+    refutingFlaws: FlawFilter,
+  ): Promise<FixTrial<Evidence>> {
+    let trial: FixTrial<Evidence> | undefined;
+    for (const scope of scopes) {
+      trial = await this.#trial(candidate, scope);
+      if (refutingFlaws(trial).length > 0) break;
+    }
+    return present(trial, "a test has a scope");
+  }
+
+  async #trial(candidate: ChangeSet, scope: FixTrialScope): Promise<FixTrial<Evidence>> {
+    const key = JSON.stringify([scope.kind, scope.failures, candidate.key]);
+    const earlier = this.#trials.get(key);
+    // Different lists of changes can give the same files, and the search goes on with the list that it asked about.
+    if (earlier !== undefined) return { ...earlier, candidate };
+    const evidence = await this.#evaluate(candidate, scope);
+    if (evidence === undefined) throw new ChallengeStopped();
+    const trial = { candidate, scope, evidence };
+    this.#trials.set(key, trial);
+    return trial;
+  }
 }

@@ -1,12 +1,7 @@
 /** Tries a design with fixes, for the search for them. It repeats only the worst trials, and confirms the result like an answer. */
 
-import { worstOfEach } from "../../assessment/fixes/problems.js";
-import {
-  type EvaluateFix,
-  type FixEvidence,
-  type FixProblem,
-  INVALID,
-} from "../../assessment/fixes/trials.js";
+import { type Flaw, INVALID_CANDIDATE, worstOfEach } from "../../assessment/fixes/flaws.js";
+import type { EvaluateFix, FixEvidence } from "../../assessment/fixes/trials.js";
 import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.js";
 import { SECOND } from "../../base/units/time.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -33,7 +28,7 @@ export interface Aims {
 
 interface Known {
   /** By the trial that was repeated. */
-  readonly repeats: Map<DesignTrial, { readonly trials: DesignTrial[]; readonly problems: FixProblem[] }>;
+  readonly repeats: Map<DesignTrial, { readonly trials: DesignTrial[]; readonly flaws: Flaw[] }>;
   assessment?: RatedDesign;
 }
 
@@ -45,30 +40,30 @@ export function designTrials(
   const first = worstTrials(base.trials, aims.bounds);
   const watched = [...first];
   const known = new Map<string, Known>();
-  const evaluate: EvaluateFix<DesignEvidence> = async ({ key, moves }, { depth, failures }) => {
+  const evaluate: EvaluateFix<DesignEvidence> = async ({ key, moves }, { kind, failures }) => {
     const own: Known = known.get(key) ?? { repeats: new Map() };
     known.set(key, own);
     const design = { ...base.design, fixes: moves };
     const repeated = async (trials: readonly DesignTrial[]) => {
       const lacking = trials.filter((one) => !own.repeats.has(one));
       for (const [old, retrials] of await search.retried(design, base, lacking)) {
-        const problems = retrials.flatMap((one) => problemsIn(one, placeOf(old), aims.bounds));
-        own.repeats.set(old, { trials: retrials.map(({ trial }) => trial), problems });
+        const flaws = retrials.flatMap((one) => flawsIn(one, placeOf(old), aims.bounds));
+        own.repeats.set(old, { trials: retrials.map(({ trial }) => trial), flaws });
       }
       return trials.flatMap((one) => own.repeats.get(one) ?? []);
     };
-    if (depth === "challenge" && moves.length > 0 && own.assessment === undefined) {
+    if (kind === "assessment" && moves.length > 0 && own.assessment === undefined) {
       const after = (await repeated(first)).flatMap(({ trials }) => trials);
       if (aims.isGain(after, first)) own.assessment = await search.confirmed(design, base, aims.required);
       // Under another failure or seed, a further fix can be needed, and one that was chosen can do harm.
       watched.push(...worstTrials(own.assessment?.trials ?? [], search.goal.objectives));
     }
     const all = await repeated(watched.filter((one) => failures?.includes(placeOf(one)) ?? true));
-    return { problems: worstOfEach(all.flatMap(({ problems }) => problems)), assessment: own.assessment };
+    return { flaws: worstOfEach(all.flatMap(({ flaws }) => flaws)), assessment: own.assessment };
   };
   return (candidate, scope) =>
     evaluate(candidate, scope).catch((error) => {
-      if (error instanceof BadInput) return { problems: [INVALID] };
+      if (error instanceof BadInput) return { flaws: [INVALID_CANDIDATE] };
       throw error;
     });
 }
@@ -93,13 +88,13 @@ function shortfallsIn(trial: DesignTrial, failure: string, bounds: Bounds) {
   });
 }
 
-function problemsIn({ trial, needs }: Retrial, failure: string, bounds: Bounds): FixProblem[] {
-  return shortfallsIn(trial, failure, bounds).map(({ metric, of, atMost = 0, trial: _, ...problem }) => {
+function flawsIn({ trial, needs }: Retrial, failure: string, bounds: Bounds): Flaw[] {
+  return shortfallsIn(trial, failure, bounds).map(({ metric, of, atMost = 0, trial: _, ...flaw }) => {
     const waits = metric === "rto" && secondsUntilCapacity(trial.judged, trial.recovery) > 0;
     const all = needs({ kind: DATA_METRICS.includes(metric) ? "data" : "requests", of }, waits).filter(
-      (one) => !(metric === "rto" && isInVain(one, atMost, problem.size)),
+      (one) => !(metric === "rto" && isInVain(one, atMost, flaw.size)),
     );
-    return { ...problem, needs: () => all };
+    return { ...flaw, needs: () => all };
   });
 }
 

@@ -102,7 +102,7 @@ async function improved(
     (!passes && missesOf({ trials: after }, objectives).length === 0);
   const evaluate = designTrials(base, { bounds, required, isGain }, search);
   const { chosen, trials } = await searchFixes(withFixes(scenario, [], basis), evaluate, "pass");
-  const { candidate, found: { assessment } = {} } = chosen[0] ?? {};
+  const { candidate, evidence: { assessment } = {} } = chosen[0] ?? {};
   if (candidate && assessment?.result === "passes" && isGain(assessment.trials, base.trials)) {
     const values = objectives.map((one) =>
       isBetter(one, assessment, base) ? (worstValue(one, assessment) ?? 0) : undefined,

@@ -1,6 +1,6 @@
 /** Tests the search for fixes without a simulation. Each fix counts up a field, and a rule says what is then wrong. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { CANDIDATES_MAX, problemsLeft, searchFixes } from "../../../src/assessment/fixes/search.js";
+import { CANDIDATES_MAX, flawsOf, searchFixes } from "../../../src/assessment/fixes/search.js";
 import type { FixTrialScope } from "../../../src/assessment/fixes/trials.js";
 import { RandomStreams, shuffled } from "../../../src/engine/random.js";
 import { ChangeSet, changeText } from "../../../src/remedies/fixes/change-set.js";
@@ -21,16 +21,17 @@ afterEach(() => vi.restoreAllMocks());
 /** Says how often a change, such as `replicas web`, was made. */
 type Count = (change: string) => number;
 /** Its needs have the form of changes. */
-type Flaw = {
+type FakeFlaw = {
   readonly key: string;
   readonly size?: number;
   readonly needs: readonly string[];
-  readonly depth?: FixTrialScope["depth"];
+  /** The only kind of trial that shows it. By default, all do. */
+  readonly shownBy?: FixTrialScope["kind"];
   readonly isUncovered?: true;
   /** Such a flaw shows only in the runs of all failures. */
   readonly blocks?: true;
 };
-type Rule = (count: Count) => readonly (Flaw | false)[];
+type Rule = (count: Count) => readonly (FakeFlaw | false)[];
 
 function countIn(files: EditedFiles): Count {
   return (change) => Number(files.field(["kubelet", change]) ?? 0);
@@ -61,11 +62,11 @@ async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax 
   const asked: FixTrialScope[] = [];
   const evaluate = async ({ files }: ChangeSet, scope: FixTrialScope) => {
     if (asked.push(scope) > trialsMax) return undefined;
-    const problems = rule(countIn(files))
+    const flaws = rule(countIn(files))
       .filter((flaw) => flaw !== false)
       .filter(
-        ({ key, depth = "runs" }) =>
-          (depth === "runs" || depth === scope.depth) && (scope.failures?.includes(key) ?? true),
+        ({ key, shownBy = "ownRuns" }) =>
+          (shownBy === "ownRuns" || shownBy === scope.kind) && (scope.failures?.includes(key) ?? true),
       )
       .map(({ key, size = 1, needs, isUncovered, blocks }) => {
         const wanted = needs
@@ -75,13 +76,13 @@ async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax 
         return { key, ...origin, size, needs: () => wanted, isUncovered };
       });
     return {
-      problems: problems.filter((one) => !one.isUncovered),
-      uncovered: problems.filter((one) => one.isUncovered),
+      flaws: flaws.filter(({ isUncovered }) => !isUncovered),
+      uncoveredHarms: flaws.filter(({ isUncovered }) => isUncovered),
     };
   };
   const original = new ChangeSet(new EditedFiles(opened));
   const result = await searchFixes(original, evaluate, goal);
-  const unsolved = problemsLeft(result.trials, result.chosen.at(-1)?.candidate ?? original);
+  const unsolved = flawsOf(result.chosen.at(-1)?.candidate ?? original, result.trials);
   const all = result.chosen.map(({ candidate }) => candidate.shown().map(changeText));
   return { ...result, all, changes: all[0] ?? [], left: unsolved.map(({ key }) => key), asked };
 }
@@ -93,7 +94,7 @@ describe("the search for a PASS", () => {
       count("replicas web") > 0 && count("nodes pool") < 4 && { key: "a", needs: ["nodes web"] },
     ]);
     expect([changes, left]).toEqual([["web: replicas", "pool: 4 nodes"], []]);
-    expect(asked.filter(({ depth }) => depth === "challenge")).toEqual([{ depth: "challenge" }]);
+    expect(asked.filter(({ kind }) => kind === "assessment")).toEqual([{ kind: "assessment" }]);
   });
 
   it.each([
@@ -150,33 +151,34 @@ describe("the search for a PASS", () => {
   });
 
   it.each([
-    "seeds",
-    "challenge",
-  ] as const)("goes on if only the depth %s shows a further problem", async (depth) => {
+    "otherSeeds",
+    "assessment",
+  ] as const)("goes on if only the scope %s shows a further flaw", async (shownBy) => {
     const { changes, left } = await searchWith((count) => [
       !count("replicas web") && { key: "a", needs: ["replicas web"] },
-      !count("spread api") && { key: "a", needs: ["spread api"], depth },
+      !count("spread api") && { key: "a", needs: ["spread api"], shownBy },
     ]);
     expect([changes, left]).toEqual([["web: replicas", "api: spread"], []]);
   });
 
   it("keeps the whole estimate of an amount that only the challenge needs", async () => {
     const { changes } = await searchWith((count) => [
-      count("nodes pool") < 2 && { key: "a", needs: ["nodes web"], depth: "challenge" },
+      count("nodes pool") < 2 && { key: "a", needs: ["nodes web"], shownBy: "assessment" },
     ]);
     expect(changes).toEqual(["pool: 3 nodes"]);
   });
 
   it("drops the change for one risk if that for another removes both", async () => {
     const { changes } = await searchWith((count) => [
-      !count("spread web") && !count("members db") && { key: "a", needs: ["spread web"], depth: "challenge" },
-      !count("members db") && { key: "b", needs: ["members db"], depth: "challenge" },
+      !count("spread web") &&
+        !count("members db") && { key: "a", needs: ["spread web"], shownBy: "assessment" },
+      !count("members db") && { key: "b", needs: ["members db"], shownBy: "assessment" },
     ]);
     expect(changes).toEqual(["db: members"]);
   });
 
   it("gives the best partial result, and says what prevents the rest", async () => {
-    const { changes, left, obstacles } = await searchWith((count) => [
+    const { changes, left, untried } = await searchWith((count) => [
       {
         key: "a",
         size: count("tolerations web") ? 80 : 360,
@@ -185,7 +187,7 @@ describe("the search for a PASS", () => {
       !count("members db") && { key: "b", needs: ["members db"] },
     ]);
     expect([changes, left]).toEqual([["web: tolerations", "db: members"], ["a"]]);
-    expect(obstacles[0]).toEqual({ text: "It is frozen.", problem: "a" });
+    expect(untried[0]).toEqual({ obstacle: "It is frozen.", flawKey: "a" });
   });
 
   it("ends at its limit if every change brings another cause to light", async () => {
@@ -212,7 +214,7 @@ describe("the search for a PASS", () => {
       const flaws = ["a", "b", "c", "d"].map((key) => ({
         key,
         needs: shuffled(changes, random).slice(0, 1 + random.below(3)),
-        depth: random.below(3) === 0 ? ("challenge" as const) : ("runs" as const),
+        shownBy: random.below(3) === 0 ? ("assessment" as const) : ("ownRuns" as const),
       }));
       const rule: Rule = (count) => flaws.filter(({ needs }) => !needs.some(count));
       const { chosen } = await searchWith(rule);

@@ -13,20 +13,28 @@ import { plainText } from "../../../src/report/terminal/styles.js";
 import { DB, partly, WEB } from "../../hand-made.js";
 
 const missed = (of: string, failure: string): Reason => ({ kind: "objective", metric: "rto", of, failure });
-const trial = (depth: FixTrialScope["depth"], ...reasons: Reason[]): FixTrial =>
-  partly({ scope: { depth }, found: { problems: reasons.map((reason) => ({ reason })) } });
+const trial = (kind: FixTrialScope["kind"], ...reasons: Reason[]): FixTrial =>
+  partly({ scope: { kind }, evidence: { flaws: reasons.map((reason) => ({ reason })) } });
 
 it.each<[string, FixTrial[], Reason[]]>([
-  ["a miss that only they have", [trial("runs"), trial("seeds", missed(WEB, "a"))], [missed(WEB, "a")]],
-  ["no miss that has only moved", [trial("runs", missed(DB, "a")), trial("seeds", missed(DB, "b"))], []],
+  [
+    "a miss that only they have",
+    [trial("ownRuns"), trial("otherSeeds", missed(WEB, "a"))],
+    [missed(WEB, "a")],
+  ],
+  [
+    "no miss that has only moved",
+    [trial("ownRuns", missed(DB, "a")), trial("otherSeeds", missed(DB, "b"))],
+    [],
+  ],
   [
     "no miss that the challenge found",
-    [trial("seeds", missed(DB, "b")), trial("challenge", missed(DB, "c"))],
+    [trial("otherSeeds", missed(DB, "b")), trial("assessment", missed(DB, "c"))],
     [],
   ],
   [
     "nothing of the own runs that the challenge lacks",
-    [trial("runs", missed(DB, "a")), trial("challenge")],
+    [trial("ownRuns", missed(DB, "a")), trial("assessment")],
     [],
   ],
 ])("blames other seeds for %s", (_, trials, expected) => {

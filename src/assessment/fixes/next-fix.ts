@@ -1,0 +1,183 @@
+/**
+ * Decides which fix is tried next for a flaw. The first that leads to a solution enters the patch, so this order is the
+ * order of preference.
+ *
+ * The diagnosis of a flaw lists its *needs*: each is a fix with the object that needs it (needs.ts). They are tried by these
+ * rules, of which an earlier one outranks a later one:
+ * 1. Changes that the manifests speak against come last, and only once the search allows them.
+ * 2. Settings and replicas come before shorter timers, and these before more nodes (`FIX_RANKS`). If three workloads lack
+ *    nodes, however, the nodes come first.
+ * 3. The diagnosis has the fixes of the main cause first, in the order of its list of remedies (remedies/list).
+ * 4. A fix has alternatives, from the mildest to the strongest (remedies/fixes/table.ts).
+ *
+ * Each change is also made to the other objects that need the same fix, so that fifty workloads take no more trials than one.
+ * If that blocks an operation, the change is tried again on the one object alone.
+ *
+ * For example, the diagnosis for `web` lists more nodes, shorter tolerations and more replicas, and a related flaw shows that
+ * `api` needs replicas too. The candidates add, in this order: replicas for `web` and `api`; tolerations for `web`; nodes.
+ */
+
+import type { ChangeSet, OnObstacle } from "../../remedies/fixes/change-set.js";
+import type { Alternative, Wanted } from "../../remedies/fixes/fix.js";
+import { FIXES } from "../../remedies/fixes/table.js";
+import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.js";
+import type { Flaw } from "./flaws.js";
+import type { FixSearchState } from "./search-state.js";
+
+/** If this many workloads lack nodes, the cluster is too small, and one change to it is better than a change to each of them. */
+const WORKLOADS_LACKING_NODES_MIN = 3;
+
+export interface NextCandidate {
+  /** What its last change is for. */
+  readonly need: Wanted;
+  readonly candidate: ChangeSet;
+}
+
+/** One alternative of one need, added to a candidate. */
+interface PossibleChange {
+  readonly need: Wanted;
+  /** It identifies the change, whichever candidate it is added to. */
+  readonly name: string;
+  readonly isUnsafe: boolean;
+  /** The candidate in which every object that needs this fix has it. */
+  readonly toAllObjects: ChangeSet;
+  /** The candidate in which only the object of `need` has it. */
+  readonly toOneObject: ChangeSet;
+}
+
+/** Chooses the candidates of one backtracking search, and offers none of them twice. */
+export class FixChooser {
+  readonly #search: FixSearchState;
+  readonly #target: Flaw;
+  readonly #offeredKeys = new Set<string>();
+  /** The names of the changes that have blocked an operation. They would do so again on top of any other candidate. */
+  readonly #blockingChanges = { toAllObjects: new Set<string>(), toOneObject: new Set<string>() };
+
+  constructor(search: FixSearchState, target: Flaw) {
+    this.#search = search;
+    this.#target = target;
+  }
+
+  /**
+   * Yields `base` with one further change for `flaw`, the most preferred first. The caller must test each candidate before
+   * it takes the next, because the choice depends on whether that has blocked an operation.
+   */
+  *candidatesFor(
+    base: ChangeSet,
+    flaw: Flaw,
+    related: readonly Flaw[],
+    onlyFix?: FixName,
+  ): Generator<NextCandidate> {
+    const search = this.#search;
+    for (const change of this.#changesFor(base, flaw, related, onlyFix)) {
+      if (change.isUnsafe && !search.allowsUnsafe) {
+        search.keysWithUnsafeFix.add(this.#target.key);
+        return;
+      }
+      for (const extent of ["toAllObjects", "toOneObject"] as const) {
+        if (search.candidatesLeft === 0) return;
+        if (this.#blockingChanges[extent].has(change.name)) continue;
+        const candidate = change[extent];
+        if (!this.#offeredKeys.has(candidate.key)) {
+          this.#offeredKeys.add(candidate.key);
+          if (search.log.trialsOf(candidate).length === 0) search.candidatesLeft--;
+          yield { need: change.need, candidate };
+        }
+        // If the flaw is a blocked operation, `base` is to blame for that, and not this change.
+        const isBlocking = flaw.blocked === undefined && this.#hasBlockedOperation(candidate);
+        if (!isBlocking) break;
+        this.#blockingChanges[extent].add(change.name);
+      }
+    }
+  }
+
+  #changesFor(
+    base: ChangeSet,
+    flaw: Flaw,
+    related: readonly Flaw[],
+    onlyFix: FixName | undefined,
+  ): Generator<PossibleChange> {
+    const { workloadsLackingNodes, untried } = this.#search;
+    for (const { fix, subject } of [flaw, ...related].flatMap(({ needs }) => needs())) {
+      if (fix === "nodes") workloadsLackingNodes.add(subject);
+    }
+    const allowedNeedsOf = (diagnosed: Flaw): Wanted[] =>
+      rankedNeeds(diagnosed, workloadsLackingNodes.size).filter(({ fix }) => fix === (onlyFix ?? fix));
+    // The object of a related flaw gets only the fix that would be tried first for it.
+    const relatedNeeds = related.flatMap((relatedFlaw) => allowedNeedsOf(relatedFlaw).slice(0, 1));
+    const onObstacle: OnObstacle = (obstacle) => untried.push({ flawKey: this.#target.key, obstacle });
+    return possibleChanges(base, allowedNeedsOf(flaw), relatedNeeds, onObstacle);
+  }
+
+  #hasBlockedOperation(candidate: ChangeSet): boolean {
+    const flaws = this.#search.log.trialsOf(candidate).flatMap(({ evidence }) => evidence.flaws);
+    return flaws.some(({ blocked }) => blocked !== undefined);
+  }
+}
+
+/** Rules 2 and 3. The sort is stable, so needs of equal rank keep the order of the diagnosis. */
+export function rankedNeeds(flaw: Flaw, workloadsLackingNodesCount = 0): Wanted[] {
+  const isClusterTooSmall = workloadsLackingNodesCount >= WORKLOADS_LACKING_NODES_MIN;
+  const rankOf = ({ fix }: Wanted): number => (fix === "nodes" && isClusterTooSmall ? -1 : FIX_RANKS[fix]);
+  return distinctNeeds(flaw.needs()).sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Rules 1 and 4. It leaves out an alternative that does not apply, or that `base` has already. */
+function* possibleChanges(
+  base: ChangeSet,
+  needs: readonly Wanted[],
+  relatedNeeds: readonly Wanted[],
+  onObstacle: OnObstacle,
+): Generator<PossibleChange> {
+  const unsafeChanges: PossibleChange[] = [];
+  for (const need of needs) {
+    const otherObjects = needsOfOtherObjects(need, [...needs, ...relatedNeeds]);
+    for (const [index, alternative] of FIXES[need.fix].alternatives.entries()) {
+      const toOneObject = base.with(need, alternative, onObstacle);
+      if (toOneObject === undefined) continue;
+      const isUnsafe = !toOneObject.isPatchable(base);
+      // A safe change must not become unsafe through another object.
+      const mayKeep = (candidate: ChangeSet): boolean => isUnsafe || candidate.isPatchable(base);
+      const toAllObjects = withEach(toOneObject, otherObjects, alternative, mayKeep);
+      const change = {
+        need,
+        name: `${need.fix} ${index} ${need.subject}`,
+        isUnsafe,
+        toAllObjects,
+        toOneObject,
+      };
+      if (isUnsafe) unsafeChanges.push(change);
+      else yield change;
+    }
+  }
+  yield* unsafeChanges;
+}
+
+/** An amount, such as more nodes, is not repeated for other objects, because the first one may be enough for all. */
+function needsOfOtherObjects({ fix, subject }: Wanted, needs: readonly Wanted[]): Wanted[] {
+  if (FIXES[fix].units !== undefined) return [];
+  return distinctNeeds(needs).filter((need) => need.fix === fix && need.subject !== subject);
+}
+
+function withEach(
+  start: ChangeSet,
+  needs: readonly Wanted[],
+  alternative: Alternative,
+  mayKeep: (candidate: ChangeSet) => boolean,
+): ChangeSet {
+  let candidate = start;
+  for (const need of needs) {
+    const extended = candidate.with(need, alternative);
+    if (extended !== undefined && mayKeep(extended)) candidate = extended;
+  }
+  return candidate;
+}
+
+function distinctNeeds(needs: readonly Wanted[]): Wanted[] {
+  return needs.filter((need, index) => needs.findIndex((earlier) => isSameNeed(earlier, need)) === index);
+}
+
+/** Whether both ask for the same fix to the same object, whatever their causes. */
+export function isSameNeed(a: Wanted, b: Wanted): boolean {
+  return a.fix === b.fix && a.subject === b.subject;
+}

@@ -1,0 +1,100 @@
+/**
+ * Drops the changes that a candidate does not need.
+ *
+ * The search adds changes one flaw at a time, and estimates amounts such as a number of nodes, so it often ends with too many.
+ * Each change is therefore left out in turn, and stays out if no flaw returns. Of two changes that can replace each other,
+ * the one that is left out first goes, so the least desirable comes first.
+ *
+ * An amount is a list of equal changes, one for each unit. They are left out together, and then in halves, so that an estimate
+ * which was far too high takes few trials. For example, six nodes were added, and four are needed. Leaving out six fails, and
+ * so does leaving out three. Of those three, one can go, then not two more, and then one more.
+ */
+
+import { present } from "../../base/assert.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { ChangeSet, Move } from "../../remedies/fixes/change-set.js";
+import { FIXES } from "../../remedies/fixes/table.js";
+import { FIX_RANKS } from "../../remedies/list/remedy.js";
+import type { FixSearchState } from "./search-state.js";
+import type { FixTrial, FixTrialScope, FlawFilter } from "./trials.js";
+
+/** How to find out whether a change is needed. */
+export interface PruningTest {
+  /** The scopes in which the candidate is tested without this change, the cheapest first. */
+  readonly scopesFor: (move: Move) => readonly FixTrialScope[];
+  /** The change is needed if this selects any flaw. */
+  readonly refutingFlaws: FlawFilter;
+}
+
+/** Changes that are left out together. */
+type MoveBatch = readonly Move[];
+
+/** Only the `droppable` changes may go. Returns `candidate` itself if all of them are needed. */
+export async function prune(
+  search: FixSearchState,
+  candidate: ChangeSet,
+  droppable: readonly Move[],
+  test: PruningTest,
+): Promise<ChangeSet> {
+  const queue = batchesOf(leastDesirableFirst(droppable, candidate));
+  let kept = candidate;
+  for (let batch = queue.shift(); batch !== undefined; batch = queue.shift()) {
+    const smaller = await withoutIfUnneeded(search, kept, batch, test);
+    if (smaller === undefined) queue.unshift(...split(search, batch));
+    else kept = smaller;
+  }
+  if (kept === candidate) return candidate;
+  // A change can have been needed only because of another that was dropped after it.
+  const remaining = droppable.filter((move) => kept.moves.includes(move));
+  return prune(search, kept, remaining, test);
+}
+
+/** Unsafe changes come first, then those that cost money, then shorter timers. Among equals, the later change comes first. */
+function leastDesirableFirst(moves: readonly Move[], candidate: ChangeSet): Move[] {
+  const isUnsafe = (move: Move): boolean => !candidate.isPatchable(candidate.without(move));
+  const unsafe = candidate.isPatchable() ? [] : moves.filter(isUnsafe);
+  const safe = moves.filter((move) => !unsafe.includes(move));
+  const rankOf = ({ wanted }: Move): number => FIX_RANKS[wanted.fix];
+  return [...unsafe, ...safe.toReversed().sort((a, b) => rankOf(b) - rankOf(a))];
+}
+
+/** All units of an amount are one batch. Any other change is a batch by itself. */
+function batchesOf(moves: readonly Move[]): MoveBatch[] {
+  const isUnit = ({ wanted }: Move): boolean => FIXES[wanted.fix].units !== undefined;
+  return [...groupedBy(moves, (move) => (isUnit(move) ? move.alternative : move)).values()];
+}
+
+/** Returns the candidate without the batch, or undefined if the batch is needed. */
+async function withoutIfUnneeded(
+  { log }: FixSearchState,
+  candidate: ChangeSet,
+  batch: MoveBatch,
+  { scopesFor, refutingFlaws }: PruningTest,
+): Promise<ChangeSet | undefined> {
+  const smaller = batch.reduce((changes, move) => changes.without(move), candidate);
+  const hasSameFiles = smaller.key === candidate.key;
+  if (hasSameFiles) return smaller;
+  // The later changes are made again on the files without the batch, where the manifests can speak against them.
+  if (!smaller.isPatchable(candidate)) return undefined;
+
+  const isRefuted = (trial: FixTrial): boolean => refutingFlaws(trial).length > 0;
+  if (log.trialsOf(smaller).some(isRefuted)) return undefined;
+  const scopes = scopesFor(present(batch[0], "a batch has a change"));
+  return isRefuted(await log.test(smaller, scopes, refutingFlaws)) ? undefined : smaller;
+}
+
+/**
+ * Splits a needed batch into parts that may not all be needed. Returns none if it cannot be split.
+ *
+ * An amount that the challenge needs is split only by its objects, such as node pools, and each keeps its estimate. The
+ * challenge samples placements, and the last unit that one seed's samples can do without is the one that another seed's need.
+ */
+function split({ neededByChallenge }: FixSearchState, batch: MoveBatch): MoveBatch[] {
+  if (batch.length === 1) return [];
+  if (batch.some((move) => neededByChallenge.has(move))) {
+    const byObject = [...groupedBy(batch, ({ wanted }) => wanted.subject).values()];
+    return byObject.length > 1 ? byObject : [];
+  }
+  const middle = Math.floor(batch.length / 2);
+  return [batch.slice(0, middle), batch.slice(middle)];
+}

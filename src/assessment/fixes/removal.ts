@@ -1,0 +1,107 @@
+/**
+ * Phase 2 of the search for fixes (search.ts): removes one flaw, the *target*, or accepts it.
+ *
+ * Several fixes may remove the target, and some have side effects. This file says which side effects are tolerated, and
+ * backtracking.ts finds the changes. No change may add a flaw or make one larger. Beyond that, there are three steps, and
+ * the first that succeeds decides:
+ * 1. The strict pass adds no harm under a failure that no objective covers. It takes back a change that blocks an operation,
+ *    unless that is a rollout, and `maxUnavailable: 1` lets it finish.
+ * 2. The lenient pass tolerates such a harm, unless the target is minor. It tries any fix to unblock an operation.
+ * 3. The target is accepted. The changes that made it smallest are kept.
+ *
+ * For example, a required spread over zones meets the objective, but blocks a drain. The strict pass takes it back, and tries
+ * the other fixes, such as shorter tolerations. If none is enough, the lenient pass returns to the spread, and adds the node
+ * that the drain needs. If that fails too, and the tolerations have cut the RTO from 360 to 80 seconds, they are kept, and the
+ * target is accepted at the size 80.
+ */
+
+import { Backtracking, type PartialGain } from "./backtracking.js";
+import type { Flaw } from "./flaws.js";
+import type { FixSearchState } from "./search-state.js";
+import {
+  ALL_OWN_RUNS,
+  type FixEvidence,
+  type FixTrial,
+  type FlawFilter,
+  newOrLargerFlaws,
+  scopeShowing,
+} from "./trials.js";
+
+/** `start` is the trial that shows the target. Returns a trial of the candidate with which the search goes on. */
+export async function removeOrAccept<Evidence extends FixEvidence>(
+  search: FixSearchState<Evidence>,
+  start: FixTrial<Evidence>,
+  target: Flaw,
+): Promise<FixTrial<Evidence>> {
+  const scopeOfFlaws = scopeShowing(search.unacceptedFlaws(start), start.scope.kind);
+  const regressions = regressionsSince(search, start);
+  const newUncoveredHarms = uncoveredHarmsSince(search, start);
+
+  // The first flaw of the list is treated next, so the side effects of a change come before the target.
+  const targetAnd =
+    (...sideEffects: FlawFilter[]): FlawFilter =>
+    (trial) => [
+      ...sideEffects.flatMap((filter) => filter(trial)),
+      ...trial.evidence.flaws.filter(({ key }) => key === target.key),
+    ];
+  const strictFlaws = targetAnd(newUncoveredHarms, regressions);
+  const lenientFlaws = target.isMinor ? strictFlaws : targetAnd(regressions);
+  const goal = { target, relatedFlaws: search.unacceptedFlaws };
+  const strict = new Backtracking(search, {
+    ...goal,
+    flawsToRemove: strictFlaws,
+    unblocks: "onlyRollouts",
+  });
+  const lenient = new Backtracking(search, {
+    ...goal,
+    flawsToRemove: lenientFlaws,
+    unblocks: "anything",
+  });
+
+  // Until it meets a side effect that the strict pass refused, the lenient one only reads trials from the log.
+  const removed = (await strict.solve(start)) ?? (await lenient.solve(start));
+  // A removal may have needed no new candidate. It counts as one, so that the search always ends.
+  if (removed !== undefined && search.candidatesLeft > 0) search.candidatesLeft--;
+  const result = removed ?? (await accept(search, start, target, lenient.bestPartialGain, regressions));
+
+  if (start.scope.kind === "assessment") {
+    const addedMoves = result.candidate.moves.slice(start.candidate.moves.length);
+    for (const move of addedMoves) search.neededByChallenge.set(move, scopeOfFlaws);
+  }
+  return result;
+}
+
+/** Selects the flaws that the changes after `start` have added or made larger. */
+function regressionsSince({ acceptedSizes }: FixSearchState, start: FixTrial): FlawFilter {
+  const sizesAtStart = new Map(acceptedSizes);
+  for (const { key, size } of start.evidence.flaws) sizesAtStart.set(key, size);
+  // A challenge reports one culprit at a time, so what it finds next is not the fault of a change.
+  return (trial) => (trial.scope.kind === "assessment" ? [] : newOrLargerFlaws(trial, sizesAtStart));
+}
+
+/** Selects the harms under uncovered failures that the candidate of `start` does not have. */
+function uncoveredHarmsSince({ log }: FixSearchState, start: FixTrial): FlawFilter {
+  const harmsOf = ({ evidence }: FixTrial): readonly Flaw[] => evidence.uncoveredHarms ?? [];
+  const harmsAtStart = log.trialsOf(start.candidate).flatMap(harmsOf);
+  const keysAtStart = new Set(harmsAtStart.map(({ key }) => key));
+  return (trial) => harmsOf(trial).filter(({ key }) => !keysAtStart.has(key));
+}
+
+/** Step 3. A partial gain may have been simulated under only some failures, so it is first tested under all. */
+async function accept<Evidence extends FixEvidence>(
+  search: FixSearchState<Evidence>,
+  start: FixTrial<Evidence>,
+  target: Flaw,
+  partialGain: PartialGain | undefined,
+  regressions: FlawFilter,
+): Promise<FixTrial<Evidence>> {
+  if (partialGain !== undefined) {
+    const trial = await search.log.test(partialGain.candidate, [ALL_OWN_RUNS], regressions);
+    if (regressions(trial).length === 0) {
+      search.acceptedSizes.set(target.key, partialGain.targetSize);
+      return trial;
+    }
+  }
+  search.acceptedSizes.set(target.key, target.size);
+  return start;
+}

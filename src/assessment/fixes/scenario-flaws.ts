@@ -1,0 +1,170 @@
+/**
+ * Turns the results of a scenario into the flaws that the search for fixes works on (flaws.ts).
+ *
+ * The search compares a candidate with the one before it, so each reason gets a key that a change does not alter, and a size
+ * that shows a partial gain. For example, `web` misses its RTO with 360 seconds when node a-apps-0 is lost. With
+ * `--each-failure`, the key is that of the RTO of `web` under "any node lost", and the size is 360. If a change moves the pod
+ * to another node and cuts the RTO to 80 seconds, the key is the same, and the size 80.
+ */
+
+import { hasTrait } from "../../base/failures/failure-kinds.js";
+import { operationKey } from "../../base/operations.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { hasLostData } from "../../outages/data-losses.js";
+import type { Wanted } from "../../remedies/fixes/fix.js";
+import { isChosen } from "../challenge/chosen-runs.js";
+import { harmKindOf } from "../judgement/harm-kind.js";
+import { fails } from "../judgement/judge.js";
+import { judgeResults } from "../judgement/judge-scenario.js";
+import { fullKindOf, REASONS, type Reason } from "../judgement/reasons.js";
+import { comparedAs, sizeOfRpo, sizeOfRto, type VersionResults } from "./effects.js";
+import { type Flaw, worstOfEach } from "./flaws.js";
+import { type HarmToFix, needsOf } from "./needs.js";
+import type { OperationHarm } from "./ordinary-operation.js";
+import type { DiagnosedWitness } from "./witness-needs.js";
+
+/** The size of a flaw that is either there or not. */
+const SIZE_WITHOUT_AMOUNT = 1;
+
+/** Returns the reasons against a PASS for which a change is made. With `failures`, only those were simulated. */
+export function fixableReasons(results: VersionResults, failures: readonly string[] | undefined): Reason[] {
+  const reasons = judgeResults(results.whole).reasons.filter((reason) => !lacksObjective(reason));
+  if (failures === undefined) return reasons;
+  // The runs of some failures say nothing about the others, nor about a reason that concerns all runs together.
+  return reasons.filter(
+    ({ failure }) => failure !== undefined && failures.includes(comparedAs(failure, results)),
+  );
+}
+
+/** The flaws of a search for a PASS. They keep the order of the reasons, which the judgement has ranked. */
+export function flawsOfReasons(
+  reasons: readonly Reason[],
+  results: VersionResults,
+  witnesses: readonly DiagnosedWitness[] = [],
+): Flaw[] {
+  const flaws = reasons.map((reason): Flaw => {
+    const failure = reason.failure === undefined ? undefined : comparedAs(reason.failure, results);
+    return {
+      key: JSON.stringify([harmNameOf(reason), reason.of, failure]),
+      failure,
+      size: sizeOf(reason, results),
+      isMinor: !isMiss(reason),
+      reason,
+      needs: once(() => needsForReason(reason, results, witnesses)),
+    };
+  });
+  return worstOfEach(flaws);
+}
+
+/** The flaws of a search for gains: every outage and every loss of data, whatever the objectives say. */
+export function flawsOfHarms(results: VersionResults): Flaw[] {
+  const flaws = results.table.failures.flatMap(({ failure, rows, stores, noQuorum }) => {
+    const comparedFailure = comparedAs(failure, results);
+    const flawOf = (kind: HarmToFix["kind"], of: string, size: number): Flaw => ({
+      key: JSON.stringify([kind, of, comparedFailure]),
+      failure: comparedFailure,
+      size,
+      needs: once(() => needsOf(results, { kind, of, failure })),
+    });
+    const outages = rows.filter((row) => sizeOfRto(row) > 0);
+    const losses = stores.filter((store) => hasLostData(store) && !store.isCache);
+    return [
+      ...outages.map((row) => flawOf("requests", row.of, sizeOfRto(row))),
+      ...losses.map((loss) => flawOf("data", loss.store, sizeOfRpo(loss))),
+      ...(noQuorum?.censored ? [flawOf("requests", "etcd", noQuorum.value)] : []),
+    ];
+  });
+  return worstOfEach(flaws);
+}
+
+/** They have no needs, because the search only avoids adding them. */
+export function uncoveredHarmsIn(results: VersionResults): Flaw[] {
+  const { reasons, uncovered = [] } = judgeResults(results.whole);
+  // Partitions do not count, because pods that are spread over centres always depend on the links between them.
+  const isUnderPartition = ({ failure }: Reason): boolean =>
+    results.model.failures.some(({ name, kind }) => name === failure && hasTrait(kind, "partitionsNetwork"));
+  const harms = [
+    ...uncovered.filter((reason) => !isUnderPartition(reason)),
+    ...reasons.filter(({ kind }) => kind === "uncoveredOutage"),
+  ];
+  return flawsOfReasons(harms, results).map((flaw) => ({ ...flaw, needs: () => [] }));
+}
+
+/** If the operation counts pods, the size is the number of those that no longer run. */
+export function flawOfBlockedOperation({ operation, needs }: OperationHarm): Flaw {
+  const { pods } = operation;
+  return {
+    key: operationKey(operation),
+    size: pods ? pods.before - pods.after : SIZE_WITHOUT_AMOUNT,
+    blocked: operation,
+    needs: once(() => needs().map((need) => ({ ...need, unblocks: operation }))),
+  };
+}
+
+/** Whether an objective or a requirement is missed, at risk or in doubt. */
+export function isMiss({ kind }: Reason): boolean {
+  return fails(REASONS[kind]) || kind === "atRisk" || kind === "doubt";
+}
+
+/** Only the user can say, with an objective, whether such a harm is too large. No change is made for it. */
+export function lacksObjective({ kind }: Reason): boolean {
+  return kind === "dataLoss" || kind === "uncoveredOutage";
+}
+
+/** Names what is harmed. The reason's kind would not do, because a fix can turn an undecided objective into a missed one. */
+export function harmNameOf(reason: Reason): string {
+  if ("metric" in reason) return reason.metric;
+  return "harm" in reason ? reason.harm.kind : fullKindOf(reason);
+}
+
+function needsForReason(
+  reason: Reason,
+  results: VersionResults,
+  witnesses: readonly DiagnosedWitness[],
+): Wanted[] {
+  const { of, failure } = reason;
+  if (reason.kind === "atRisk" || reason.kind === "doubt")
+    return witnesses.filter((witness) => witness.of === of).flatMap(({ needs }) => needs);
+
+  const kind = harmKindOf(reason);
+  const diagnosed = kind === undefined ? [] : needsOf(results, { kind, of, failure });
+  const isFromOwnRun = diagnosed[0] !== undefined && !isChosen(diagnosed[0].run);
+  if (isFromOwnRun) return diagnosed;
+
+  // The scenario's own placements did better than the chosen one, so the fixes that prevent that placement come first.
+  const risks = witnesses.filter(
+    ({ isOfNewCluster, failures }) => isOfNewCluster && failures.includes(failure ?? ""),
+  );
+  const blamedRisks = risks.filter((risk) => diagnosed.some(({ subject }) => subject === risk.of));
+  const placementNeeds = (blamedRisks.length > 0 ? blamedRisks : risks).flatMap(({ needs }) => needs);
+  return [...placementNeeds, ...diagnosed];
+}
+
+function sizeOf(reason: Reason, { table, verdicts, runs }: VersionResults): number {
+  if ("harm" in reason) return "pods" in reason.harm ? reason.harm.pods : SIZE_WITHOUT_AMOUNT;
+  if (!("metric" in reason)) return SIZE_WITHOUT_AMOUNT;
+  const { metric, of, failure } = reason;
+
+  const outcome = table.failures.find((row) => row.failure === failure);
+  // An objective can name a Service, or a workload behind it.
+  const service = outcome?.rows.find((row) => row.of === of || runs[0]?.backends?.[row.of]?.includes(of));
+  if (metric === "rto" && service !== undefined) return sizeOfRto(service);
+  const store = outcome?.stores.find((row) => row.store === of);
+  if (DATA_METRICS.includes(metric) && store !== undefined) return sizeOfRpo(store);
+
+  const verdict = verdicts
+    .filter((judged) => judged.of === of && judged.objective.metric === metric)
+    .find((judged) => judged.failure === undefined || judged.failure === failure);
+  // A value that was not measured must not look like a gain.
+  if (verdict === undefined || verdict.value === null) return Infinity;
+  // Under an upper bound the size is the value itself, and under a lower bound what is lacking.
+  return Math.abs(verdict.value - (verdict.objective.atLeast ?? 0));
+}
+
+function once<Result>(compute: () => Result): () => Result {
+  let known: { readonly result: Result } | undefined;
+  return () => {
+    known ??= { result: compute() };
+    return known.result;
+  };
+}
