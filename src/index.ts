@@ -132,7 +132,7 @@ export { loadPolicy, PolicyFileError } from "./policies/load.js";
 export { PolicyDefinitionError } from "./policies/policy-checks.js";
 export { defaultProfile } from "./policies/profiles.js";
 export { POLICY_REGISTRY, registryWith } from "./policies/registry.js";
-export { type BindingConstraint, bindingConstraints } from "./remedies/constraints.js";
+export { type BindingConstraint, bindingConstraints } from "./report/phrases/constraints.js";
 export type { Headline } from "./report/summary/types.js";
 export type { CompileOverrides, PlanRange } from "./scenario/compile/compile.js";
 export type { EtcdStudyOverrides } from "./scenario/etcd-study/etcd-study.js";

@@ -7,7 +7,7 @@ import type { Counts } from "../placement/pools/counts.js";
 import type { DemandClass } from "../placement/pools/demand.js";
 import type { PendingPod } from "../placement/pools/pending-pods.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { constraintOf } from "../remedies/constraints.js";
+import { constraintOf } from "../report/phrases/constraints.js";
 import { poolsFrom } from "./months/schedule.js";
 import type { Planner } from "./plan.js";
 import { groupsOf } from "./search/space.js";

@@ -12,7 +12,7 @@ import { smallestBetween, smallestByDoubling } from "../base/units/bisect.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { constraintsOf } from "../remedies/constraints.js";
+import { constraintsOf } from "../report/phrases/constraints.js";
 import { capacityOf, type NodeSet, poolsOfClass, separateSets, totalRequests } from "./node-sets.js";
 import { Planner } from "./plan.js";
 import type { PlanPool } from "./pools.js";

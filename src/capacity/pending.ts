@@ -1,7 +1,7 @@
 /** Finds the constraints that keep pods Pending, from the tables of finished runs. */
 
 import type { Replication } from "../base/metrics/replication.js";
-import { type BindingConstraint, constraintsOf } from "../remedies/constraints.js";
+import { type BindingConstraint, constraintsOf } from "../report/phrases/constraints.js";
 
 /**
  * Returns the constraints that keep pods Pending at the end of the runs, counting pods over all runs. The runs need the

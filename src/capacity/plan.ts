@@ -9,7 +9,7 @@ import { type Counts, centreOfPool } from "../placement/pools/counts.js";
 import { type Demand, obstacleOf } from "../placement/pools/demand.js";
 import { answerInWorkers } from "../placement/pools/parallel-check.js";
 import type { ClusterPart, FitResult, PlanCluster } from "../placement/pools/plan-cluster.js";
-import { constraintOf } from "../remedies/constraints.js";
+import { constraintOf } from "../report/phrases/constraints.js";
 import { lossText } from "./detail-text.js";
 import { equalZonesOf, tiedToZone } from "./equal-zones.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";

@@ -38,7 +38,7 @@ import { Problems } from "../kube/read/problems.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
-import type { BindingConstraint } from "../remedies/constraints.js";
+import type { BindingConstraint } from "../report/phrases/constraints.js";
 import { harmText } from "../report/phrases/harms.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
 import type { Objective } from "../scenario/objectives.js";

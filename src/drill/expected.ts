@@ -9,7 +9,7 @@ import { type Micros, SECOND } from "../base/units/time.js";
 import { budgetText, listText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";
-import { type Exercise, faultText } from "../outages/exercises.js";
+import type { Exercise } from "../outages/exercises.js";
 import type { TrialFacts } from "../outages/trial-facts.js";
 import { failoverStages } from "./failovers.js";
 import { harmStages } from "./harm-stages.js";
@@ -23,7 +23,7 @@ import {
   podHistories,
   podLosses,
 } from "./pod-histories.js";
-import { BEGIN, earlierIds, isHarm, isPodStage, type Stage, stageId } from "./stages.js";
+import { BEGIN, earlierIds, faultText, isHarm, isPodStage, type Stage, stageId } from "./stages.js";
 
 export interface Expectation {
   /** The stages of all runs by their ids, each as the slowest run that has it describes it. */

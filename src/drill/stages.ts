@@ -3,6 +3,7 @@
  * the end of an earlier one. Simulated runs, sheets and a cluster's events are all reduced to this form.
  */
 import { MINUTE, type Micros } from "../base/units/time.js";
+import type { Exercise } from "../outages/exercises.js";
 
 /** The root of the tree: the moment at which the failure or the drain begins. All times count from it. */
 export const BEGIN = "begin";
@@ -117,4 +118,9 @@ export function earlierIds(stage: Stage, stageOf: (id: string) => Stage | undefi
   const ids = new Set([stage.after]);
   for (const id of ids) ids.add(stageOf(id)?.after ?? BEGIN);
   return [...ids.add(BEGIN)].filter((id) => id !== stage.id);
+}
+
+/** Names one of the exercise's failures in the text of a stage. */
+export function faultText(failure: string, { later, isDrain }: Exercise): string {
+  return later ? `"${failure}"` : isDrain ? "the drain" : "the failure";
 }

@@ -4,10 +4,10 @@
  */
 import { present } from "../base/assert.js";
 import { MINUTE, type Micros } from "../base/units/time.js";
-import { type Exercise, faultText } from "../outages/exercises.js";
+import type { Exercise } from "../outages/exercises.js";
 import { type ComparedStage, toleranceUs } from "./compare.js";
 import { type Expectation, estimateOf, latestBeginUs } from "./expected.js";
-import { BEGIN, earlierIds, isAmount, type Observation, type Stage, stageId } from "./stages.js";
+import { BEGIN, earlierIds, faultText, isAmount, type Observation, type Stage, stageId } from "./stages.js";
 
 export interface Undo {
   readonly atUs: Micros;

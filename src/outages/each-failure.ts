@@ -6,11 +6,11 @@ import type { FailureTarget } from "../base/failures/targets.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import { HOUR, type Micros } from "../base/units/time.js";
-import { listText } from "../base/words.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { type Simulated, simulatedUntil } from "../cluster/simulate.js";
 import { BadInput } from "../experiments/input/bad-input.js";
+import { eachFailureWarnings } from "../experiments/input/each-failure-warning.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { deliverSignals } from "../experiments/runner/pool.js";
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
@@ -37,10 +37,10 @@ export async function withEachFailure(
   const { model: own } = valid.compiled;
   const atUs = injectionUs(own);
   const horizonUs = options.horizon ?? fittingHorizonUs(own, atUs);
-  if (horizonUs <= atUs) {
-    const expected = `expected more than ${durationText(atUs)}, when --each-failure injects the failures`;
-    throw new BadInput([`--horizon: ${expected}, got ${durationText(horizonUs)}`]);
-  }
+  if (horizonUs <= atUs)
+    throw new BadInput([
+      `--horizon: expected more than ${durationText(atUs)}, when --each-failure injects the failures, got ${durationText(horizonUs)}`,
+    ]);
   const earlyEnd = options.horizon === undefined ? earlyEndOf(own, atUs, horizonUs) : undefined;
   const { compiled, ...rest } = horizonUs === own.horizonUs ? valid : await recompile(horizonUs);
   const ownTurns = Math.max(1, own.failures.filter(({ separateRuns }) => separateRuns).length);
@@ -74,23 +74,22 @@ export async function withEachFailure(
   ];
   const isRepeated = (one: FailureModel): boolean =>
     isFitted(own, atUs) && one.repairUs === undefined && isTried(one, tried);
-  const namesOf = (kind: FailureModel["occurrence"]["kind"]): string =>
-    listText(
-      own.failures.flatMap((one) =>
-        ratesOf(one) === undefined && one.occurrence.kind === kind && !isRepeated(one) ? one.name : [],
-      ),
+  const droppedNames = (kind: FailureModel["occurrence"]["kind"]): string[] =>
+    own.failures.flatMap((failure) =>
+      ratesOf(failure) === undefined && failure.occurrence.kind === kind && !isRepeated(failure)
+        ? failure.name
+        : [],
     );
   const endUs = earlyEnd?.fromUs ?? horizonUs;
-  const notes = [
-    namesOf("at") !== "" && `replaces the file's ${namesOf("at")}`,
-    own.providerOutage === undefined &&
-      own.failures.some(({ provider }) => provider) &&
-      "lets the provider fail with a lost centre only if spec.providerOutage is set",
-    namesOf("random") !== "" && `cannot use the rates of ${namesOf("random")} without timeToRepair`,
-    endUs !== own.horizonUs &&
-      !(earlyEnd && isFitted(own, atUs)) &&
-      `ends the runs at ${durationText(endUs)}${earlyEnd ? ", or after their runbooks," : ""} instead of ${durationText(own.horizonUs)} (--horizon)`,
-  ].filter((note) => note !== false);
+  const movesHorizon = endUs !== own.horizonUs && !(earlyEnd && isFitted(own, atUs));
+  const warnings = eachFailureWarnings(parsed.file, {
+    replaced: droppedNames("at"),
+    dropsProviderOutage: own.providerOutage === undefined && own.failures.some(({ provider }) => provider),
+    withoutRepairTime: droppedNames("random"),
+    ...(movesHorizon && {
+      horizon: { endUs, statedUs: own.horizonUs, waitsForRunbooks: earlyEnd !== undefined },
+    }),
+  });
   return {
     ...rest,
     compiled: {
@@ -100,10 +99,7 @@ export async function withEachFailure(
       wantedReplications: rounds,
       assumptions: compiled.assumptions?.filter(({ field }) => field !== "failures") ?? [],
     },
-    warnings: [
-      ...rest.warnings,
-      ...(notes.length > 0 ? [`${parsed.file}: warning: --each-failure ${notes.join(", and ")}`] : []),
-    ],
+    warnings: [...rest.warnings, ...warnings],
   };
 }
 

@@ -59,14 +59,15 @@ export function chooseExercise(
       name,
       all.map((one) => one.name),
     );
-  const got = name === undefined ? `because the scenario has ${own.length || "none"}` : `got "${name}"`;
   const names = (list: readonly Exercise[]): string =>
     listText(
       list.map((one) => quoted(one.name)),
       LISTED_MAX,
     );
   throw new BadInput([
-    `${source}: expected the name of one failure or drain, ${got}${suggestion ? `; did you mean "${suggestion}"?` : ""}`,
+    name === undefined
+      ? `${source}: expected the name of one failure or drain, because the scenario has ${own.length || "none"}`
+      : `${source}: expected the name of one failure or drain, got "${name}"${suggestion ? `; did you mean "${suggestion}"?` : ""}`,
     ...notes.map((note) => `  ${note}`),
     ...(own.length > 0 ? [`  In the scenario: ${names(listed)}`] : []),
     `  Standard failures: ${names(places)}`,
@@ -188,11 +189,6 @@ export function repairedAfter(exercise: Exercise, afterUs: Micros | undefined): 
     ...exercise,
     failure: afterUs === undefined ? failure : { ...failure, repairUs: constant(afterUs) },
   };
-}
-
-/** Names one of the exercise's failures in the text of a stage. */
-export function faultText(failure: string, { later, isDrain }: Exercise): string {
-  return later ? `"${failure}"` : isDrain ? "the drain" : "the failure";
 }
 
 export function constant(value: Micros): Variate {

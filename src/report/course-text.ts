@@ -2,9 +2,9 @@
 import { secondsText } from "../base/units/duration-text.js";
 import { sumOf } from "../base/units/lists.js";
 import { countText, listText, nameText } from "../base/words.js";
-import { OUTAGE_STAGES } from "../outages/diagnosis/stages.js";
 import type { RecoveryTimeline, TimelineStage, TimelineStep, WayBack } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
+import { STAGE_ENDS } from "./phrases/stages.js";
 
 export interface CourseTable {
   readonly title: string;
@@ -109,7 +109,7 @@ function stageEntry(
   if (step !== undefined) return { kind: "step", from, to, text: step };
   if (stage === "reacted") return { kind: "wait", from, to, text: "to decide" };
   const event =
-    stage === "triggered" && namesRunbook ? `runbook "${runbook}" is triggered` : OUTAGE_STAGES[stage];
+    stage === "triggered" && namesRunbook ? `runbook "${runbook}" is triggered` : STAGE_ENDS[stage];
   return { kind: stage === "triggered" ? "wait" : "cluster", from, to, text: `until ${event}` };
 }
 

@@ -14,7 +14,7 @@ import type { FilterDiagnosis } from "../policies/framework/diagnosis.js";
 import { excludedByPreFilter, pendingReasonsOf } from "../policies/framework/failure.js";
 import { withObstacles } from "../policies/framework/obstacles.js";
 import type { PreemptionResult } from "../policies/framework/post-filter.js";
-import { type BindingConstraint, constraintOf } from "../remedies/constraints.js";
+import { type BindingConstraint, constraintOf } from "../report/phrases/constraints.js";
 import { causesOf } from "./causes.js";
 import { deviceRelief } from "./device-causes.js";
 import { explainGang } from "./explain-gang.js";

@@ -3,7 +3,7 @@
  * an uninitialised binding. `import type` is erased by the compiler and `import()` runs later, so neither counts.
  */
 import { describe, expect, it } from "vitest";
-import { localImports, parse, SOURCES, type SourceFile } from "./sources.js";
+import { parse, SOURCES, type SourceFile, valueImports } from "./sources.js";
 
 describe("the imports of src", () => {
   it("form no cycle that carries values", () => {
@@ -50,9 +50,4 @@ function valueCycles(files: readonly SourceFile[]): string[] {
     return (imports.get(path) ?? []).flatMap((target) => visit(target, [...importers, path]));
   };
   return files.flatMap(({ path }) => visit(path, []));
-}
-
-function valueImports({ path, text }: SourceFile): string[] {
-  const notLoaded = /^(?:import|export) type [^;"=]*from "[^"]+";|\bimport\(\s*"[^"]+"/gm;
-  return [...new Set(localImports(parse(path, text.replace(notLoaded, ""))))];
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { localImports, parse, ROOT, SOURCES, type SourceFile } from "./sources.js";
+import { localImports, parse, ROOT, SOURCES, type SourceFile, valueImports } from "./sources.js";
 
 const RANDOM = ["engine/random.ts", "engine/variates.ts"];
 const WORKLOAD_KINDS = "kube/rules/workload-kinds.ts";
@@ -49,8 +49,10 @@ const ANALYSES = [
 ];
 /** The words for a diagnosis. */
 const PHRASES = "report/phrases";
+/** The diagnosis of a Pending pod is a sentence in the JSON of `explain` and `schedule`. */
+const CONSTRAINTS = `${PHRASES}/constraints.ts`;
 /** The released formats of these folders hold sentences, such as the message of a finding. */
-const STORE_TEXT = ["remedies", "assessment", "capacity", "check"];
+const STORE_TEXT = ["assessment", "capacity", "check"];
 const LIBRARY = [...MODEL, "scenario", ...ANALYSES, "report", "app/experiments"];
 
 /**
@@ -105,15 +107,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   outages: [...MODEL, "scenario", "experiments", "placement/cluster.ts", "placement/small-losses.ts"],
   // Placing pods and explaining why one is Pending need no simulation and no files. Only these sub-folders read a scenario.
   placement: [...OBJECTS, ...RANDOM, "kube", "policies"],
-  snapshot: [
-    ...OBJECTS,
-    ...RANDOM,
-    "kube",
-    "policies",
-    "placement",
-    "outages/diagnosis",
-    "remedies/constraints.ts",
-  ],
+  snapshot: [...OBJECTS, ...RANDOM, "kube", "policies", "placement", "outages/diagnosis", CONSTRAINTS],
   ...Object.fromEntries(
     ["placement/pools", "placement/sampling"].map((folder) => [
       folder,
@@ -123,16 +117,23 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(
     ["snapshot/isolation", "snapshot/queries"].map((folder) => [
       folder,
-      [...MODEL, "scenario", "experiments", "outages", "remedies", "placement", "snapshot"],
+      [...MODEL, "scenario", "experiments", "outages", "remedies", "placement", "snapshot", CONSTRAINTS],
     ]),
   ),
-  report: [...MODEL, "scenario", ...ANALYSES],
+  // Some analyses import it, so it imports none of those, and no other part of `report`.
+  [PHRASES]: [...OBJECTS, "outages", "remedies/list"],
+  report: [...MODEL, "scenario", ...ANALYSES, PHRASES],
   "report/ui": [WORKLOAD_KINDS, "base", "report", "assessment/choice/layouts/layout-sketch.ts"],
   "app/experiments": [...MODEL, "scenario", ...ANALYSES, "report"],
   "app/web": LIBRARY,
   "app/cli": LIBRARY,
   library: LIBRARY,
   "index.ts": [...LIBRARY, "library"],
+};
+
+/** What a layer may import in addition if it uses only types, which cannot close a cycle when the modules load. */
+const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
+  [PHRASES]: ["assessment/judgement"],
 };
 
 /** The files and folders that may import each dependency and each module of Node.js. */
@@ -385,6 +386,17 @@ describe("the checks themselves", () => {
   });
 
   it.each([
+    ["report/phrases/x.ts", 'import { y } from "../causes.js";', 1],
+    ["report/phrases/x.ts", 'import { y } from "../../check/y.js";', 1],
+    ["report/phrases/x.ts", 'import { y } from "../../assessment/judgement/y.js";', 1],
+    ["report/phrases/x.ts", 'import type { Y } from "../../assessment/judgement/y.js";', 0],
+    ["remedies/x.ts", 'import { y } from "../report/phrases/y.js";', 1],
+    ["outages/x.ts", 'import { y } from "../report/phrases/y.js";', 1],
+  ])("keep the phrases apart from their importers: %s with `%s`", (path, code, count) => {
+    expect(forbiddenImports(parse(path, code))).toHaveLength(count);
+  });
+
+  it.each([
     ['const status = isLate ? "warn" : other;', 1],
     ['return { status: "pass" };', 1],
     ["const best = choose(layouts, []);", 1],
@@ -412,8 +424,12 @@ function judgingIn({ path, text, code }: SourceFile): string[] {
 function forbiddenImports(file: SourceFile): string[] {
   const layer = layerOf(file.path);
   const allowed = MAY_IMPORT[layer ?? ""] ?? [];
+  const isAllowedType = (target: string): boolean =>
+    (MAY_IMPORT_TYPES[layer ?? ""] ?? []).some((path) => isWithin(target, path)) &&
+    !valueImports(file).includes(target);
   return localImports(file)
     .filter((target) => layerOf(target) !== layer && !allowed.some((path) => isWithin(target, path)))
+    .filter((target) => !isAllowedType(target))
     .map((target) => `${file.path} imports ${target}`);
 }
 

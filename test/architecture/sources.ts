@@ -53,3 +53,9 @@ export function localImports(file: SourceFile): string[] {
     )
     .map((path) => (COMPONENT_FILES.has(`${path}x`) ? `${path}x` : path));
 }
+
+/** Those of {@link localImports} that are loaded together with the file, which excludes types and `import()`. */
+export function valueImports({ path, text }: SourceFile): string[] {
+  const notLoaded = /^(?:import|export) type [^;"=]*from "[^"]+";|\bimport\(\s*"[^"]+"/gm;
+  return [...new Set(localImports(parse(path, text.replace(notLoaded, ""))))];
+}

@@ -14,7 +14,7 @@ import type { Model } from "../../src/cluster/model/model.js";
 import type { Survival } from "../../src/outages/survivals.js";
 import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { constraintsOf } from "../../src/remedies/constraints.js";
+import { constraintsOf } from "../../src/report/phrases/constraints.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { memory } from "../scenario/support.js";
 

@@ -5,7 +5,7 @@
 
 import { describe, expect, it } from "vitest";
 import { parseReasons } from "../../src/base/metrics/reasons-from-messages.js";
-import { bindingConstraints } from "../../src/remedies/constraints.js";
+import { bindingConstraints } from "../../src/report/phrases/constraints.js";
 
 const TAINTED = "1 node(s) had untolerated taint {dedicated: gpu}";
 

@@ -10,7 +10,7 @@ import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
 import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { constraintsOf } from "../../src/remedies/constraints.js";
+import { constraintsOf } from "../../src/report/phrases/constraints.js";
 import { Explainer } from "../../src/snapshot/explain.js";
 import { placementRows } from "../../src/snapshot/queries/placement-report.js";
 import { clusterOf, nodeJson, objectsOf, podJson } from "./support.js";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { lacksCapacity } from "../../src/base/metrics/pending-reasons.js";
 import { simulate } from "../../src/cluster/simulate.js";
-import { bindingConstraints, constraintsOf } from "../../src/remedies/constraints.js";
+import { bindingConstraints, constraintsOf } from "../../src/report/phrases/constraints.js";
 import { compiledOf } from "../cluster/scenarios.js";
 
 const { model, policies } = compiledOf(

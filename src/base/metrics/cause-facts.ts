@@ -222,6 +222,16 @@ export type NodeRule =
   | "resources.requests"
   | "tolerations";
 
+/** How both a diagnosis and its remedy name each rule. "Its" refers to the workload. */
+export const NODE_RULE_TEXTS: Readonly<Record<NodeRule, string>> = {
+  nodeName: "its nodeName",
+  nodeSelector: "its nodeSelector",
+  nodeAffinity: "its node affinity",
+  volumes: "the location of its volumes",
+  "resources.requests": "its resource requests",
+  tolerations: "its tolerations",
+};
+
 /** Why the pods of a workload were on the nodes that failed. */
 export type PlacementCause =
   | { readonly kind: "nowhereElse" }

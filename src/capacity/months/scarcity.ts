@@ -1,7 +1,7 @@
 /** Finds the pool that runs out first in a plan by month, and the scarcest resource of each pool. */
 import { groupedBy } from "../../base/units/lists.js";
 import type { Counts } from "../../placement/pools/counts.js";
-import { constraintsOf } from "../../remedies/constraints.js";
+import { constraintsOf } from "../../report/phrases/constraints.js";
 import {
   capacityOf,
   confinedTo,

@@ -3,7 +3,7 @@
 import type { Finding } from "../../base/check/result.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { capitalised } from "../../base/words.js";
-import { lateBindingAdvice } from "../../outages/diagnosis/pending-remedies.js";
+import { lateBindingAdvice } from "../../remedies/list/rejections.js";
 import { ruleOf } from "../rules/list.js";
 import type { Treatment } from "../rules/rule.js";
 

@@ -8,7 +8,7 @@ import type { Slowness } from "../../base/metrics/state-facts.js";
 import { formatSubject, parseSubject } from "../../base/metrics/subject.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import type { Binding } from "./binding.js";
-import { resourceOfPressure } from "./pending-remedies.js";
+import { resourceOfPressure } from "./rejections.js";
 import type { BlamedField, Root } from "./types.js";
 
 /** `workload` is the object of the cause. */

@@ -18,7 +18,7 @@ import { MINUTE } from "../../base/units/time.js";
 import { type Binding, bindingOf } from "./binding.js";
 import { fieldOfRoot, strategyOf } from "./blame.js";
 import { mainCause } from "./main-cause.js";
-import { resourceOfPressure } from "./pending-remedies.js";
+import { resourceOfPressure } from "./rejections.js";
 import { stagesOf } from "./stages.js";
 import type {
   BlamedField,

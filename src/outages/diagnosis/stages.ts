@@ -9,37 +9,33 @@
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { CauseName } from "../../base/metrics/conditions.js";
-import { type Milestone, spansUpTo, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
+import { type Milestone, spansUpTo, type UserStage } from "../../base/metrics/recovery-breakdown.js";
 import type { FailureRow, StageName } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { PROPAGATION_US } from "../propagation.js";
 import type { DiagnosedPeriod, DiagnosedRun } from "./types.js";
 
-/** Each stage with the event that ends it. */
-export const OUTAGE_STAGES = {
-  ...USER_STAGES,
-  step: "the runbook's steps are done",
-  restarted: "the provider restarts the node",
-  terminated: "the provider terminates the node",
-  clusterUp: "a lost cluster is repaired and has booted",
-  tainted: "the lost nodes get the NoExecute taint",
-  evicted: "the lost pods are evicted (tolerationSeconds)",
-  created: "new pods are created",
-  launched: "a new node is launched and takes the pods (autoscaling.nodes.provisioning)",
-  scheduled: "the new pods are scheduled",
-  attached: "the volumes are attached",
-  storage: "the storage serves the volumes",
-  pulled: "the images are pulled",
-  addressed: "the pods have IP addresses",
-  quorum: "the application has a quorum",
-  primary: "the primary runs again",
-  writable: "writes no longer wait for a lost member",
-  serving: "a new or restarted pod gets requests",
-  recovered: "requests succeed again",
-} as const;
-
-export type OutageStage = keyof typeof OUTAGE_STAGES;
+/** A stage is named after the event that ends it. report/phrases/stages.ts describes each event. */
+export type OutageStage =
+  | UserStage
+  | "restarted"
+  | "terminated"
+  | "clusterUp"
+  | "tainted"
+  | "evicted"
+  | "created"
+  | "launched"
+  | "scheduled"
+  | "attached"
+  | "storage"
+  | "pulled"
+  | "addressed"
+  | "quorum"
+  | "primary"
+  | "writable"
+  | "serving"
+  | "recovered";
 
 export interface TimedStage {
   readonly stage: OutageStage;

@@ -1,9 +1,10 @@
 /** The remedies for pods that find no node, and for a cluster with too little capacity. */
 import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
 import { subjectText } from "../../base/words.js";
-import { moreNodesHelp, pendingAdvice } from "../../outages/diagnosis/pending-remedies.js";
+import { moreNodesHelp } from "../../outages/diagnosis/rejections.js";
 import type { Root } from "../../outages/diagnosis/types.js";
 import { spareReplicas } from "./pods.js";
+import { pendingAdvice } from "./rejections.js";
 import { fix, type Remedies, type Words } from "./remedy.js";
 
 /** By the harm that `spec.requirements` does not allow. */

@@ -1,10 +1,9 @@
 /** The remedies for each root of a diagnosis. A change that the scenario may already have goes through `unlessSet`. */
-import { type Recoveries, USUAL_RECOVERIES } from "../../base/metrics/cause-facts.js";
+import { NODE_RULE_TEXTS, type Recoveries, USUAL_RECOVERIES } from "../../base/metrics/cause-facts.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { listText, nameText, subjectText } from "../../base/words.js";
 import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../../kube/api/well-known.js";
 import type { RecoveryStep, Root } from "../../outages/diagnosis/types.js";
-import { NODE_RULE_TEXTS } from "../../report/phrases/roots.js";
 import { LABEL_REGION } from "../../topology/topology.js";
 import { pendingPods } from "./capacity.js";
 import { CAUSE_REMEDIES } from "./causes.js";

@@ -7,7 +7,7 @@ import type { CheckedCounts } from "../../capacity/plan.js";
 import { workersIn } from "../../capacity/pools.js";
 import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
 import type { Counts } from "../../placement/pools/counts.js";
-import { constraintsOf } from "../../remedies/constraints.js";
+import { constraintsOf } from "../phrases/constraints.js";
 import { againstToday, costToday, type Money, moneyOf } from "../plan/money.js";
 import { lossesText, shortfallText } from "../plan/words.js";
 import type { AnyChart, Quantity, ResponsePoint } from "./chart-types.js";

@@ -1,4 +1,4 @@
-/** Describes harms. Plans and searches store these texts, and the reports show them. */
+/** Puts harms and lasting outages into words, as clauses without a full stop. Plans and searches store these texts. */
 
 import type { JudgedHarm } from "../../assessment/judgement/harms.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
@@ -13,14 +13,17 @@ import type { LastingOutage } from "../../outages/survivals.js";
 /** Says how a harm misses the requirements. */
 export function harmText(harm: JudgedHarm): string {
   const { of, cluster } = harm;
-  const until = harm.atRepair ? " until the repair" : "";
+  const untilRepair = harm.atRepair ? " until the repair" : "";
   switch (harm.kind) {
     case "pending":
-      return `${counted(harm.pods, "pod")} of ${nameText(of)} ${harm.pods === 1 ? "stays" : "stay"} Pending${until}`;
-    case "unreplaced":
-      return `${counted(harm.pods, "pod")} of ${of} not replaced${until}${harm.cause === null ? "" : `: ${CAUSES[harm.cause]}`}`;
+      return `${counted(harm.pods, "pod")} of ${nameText(of)} ${harm.pods === 1 ? "stays" : "stay"} Pending${untilRepair}`;
+    case "unreplaced": {
+      const cause = harm.cause === null ? "" : `: ${CAUSES[harm.cause]}`;
+      return `${counted(harm.pods, "pod")} of ${of} not replaced${untilRepair}${cause}`;
+    }
     case "leaderless": {
-      const effect = `has no leader${harm.cause === null ? "" : ` (${CAUSES[harm.cause]})`}, so no lost pod is replaced`;
+      const cause = harm.cause === null ? "" : ` (${CAUSES[harm.cause]})`;
+      const effect = `has no leader${cause}, so no lost pod is replaced`;
       return cluster === undefined
         ? `${of} ${effect}`
         : `${of} in cluster ${cluster} ${effect}, and no other cluster takes over`;
@@ -39,17 +42,25 @@ export function harmText(harm: JudgedHarm): string {
   }
 }
 
-const OUTAGES: Readonly<Record<LastingOutage["kind"], (names: string) => string>> = {
+const OUTAGE_CLAUSES: Readonly<Record<LastingOutage["kind"], (names: string) => string>> = {
   data: (names) => `no copy of ${names} is left`,
   quorum: (names) => `there is no quorum or primary of ${names} until the repair`,
   service: (names) => `requests to ${names} fail until the repair`,
   down: (names) => `requests to ${names} are already failing`,
 };
 
-/** An application without a copy has no quorum either, so each name appears once. */
+/**
+ * Joins outages of the same kind, as in "requests to shop/web and shop/api fail until the repair". Only the first outage of
+ * each subject is named, because an application without a copy has no quorum either.
+ */
 export function outagesText(outages: readonly LastingOutage[]): string {
-  const first = outages.filter((one) => outages.find(({ of }) => of === one.of) === one);
-  return [...groupedBy(first, ({ kind }) => kind)]
-    .map(([kind, own]) => OUTAGES[kind](listText(own.map(({ of }) => qualifiedName(of)))))
-    .join(", and ");
+  const firstOfEach = outages.filter((outage) => outages.find(({ of }) => of === outage.of) === outage);
+  const clauses = Array.from(
+    groupedBy(firstOfEach, ({ kind }) => kind),
+    ([kind, ofKind]) => {
+      const names = ofKind.map(({ of }) => qualifiedName(of));
+      return OUTAGE_CLAUSES[kind](listText(names));
+    },
+  );
+  return clauses.join(", and ");
 }

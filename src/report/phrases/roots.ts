@@ -1,18 +1,25 @@
-/** Puts the chain of a diagnosis into words. */
+/**
+ * Puts the cause of an outage, and the chain of roots that explains it, into words.
+ *
+ * Each root has one clause, and a conjunction joins it to the one before. Most roots explain their predecessor, and follow
+ * "because". For example, the chain `oneReplica`, `webhook` reads "it has one replica; also, the admission webhook policy does
+ * not respond, so its new pods are rejected", because the webhook prolongs the outage but does not explain the replica.
+ */
 
 import { unreachable } from "../../base/assert.js";
-import type { LastHealthyPod, NodeRule } from "../../base/metrics/cause-facts.js";
+import type { LastHealthyPod } from "../../base/metrics/cause-facts.js";
 import { causeKind } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { budgetText, countText, listText, nameText, subjectText } from "../../base/words.js";
-import type { Binding } from "../../outages/diagnosis/binding.js";
-import { pendingRemedy } from "../../outages/diagnosis/pending-remedies.js";
 import type { Root } from "../../outages/diagnosis/types.js";
 import { LABEL_HOSTNAME } from "../../topology/topology.js";
+import { bindingText, rulesAllowText } from "./rejections.js";
 import { stateRootText } from "./state-roots.js";
+
+type RootOf<Kind extends Root["kind"]> = Extract<Root, { kind: Kind }>;
 
 /** Says what happened, as a clause in the past tense. */
 export function causeText(cause: Cause): string {
@@ -27,40 +34,39 @@ export function causeText(cause: Cause): string {
   return withCluster(clause, cause, true);
 }
 
-/** Names one of several clusters, unless the clause includes the cause's detail, and that names it already. */
+/**
+ * Names the cluster of a cause if there are several. `hasDetail` says that the clause includes the cause's object and detail,
+ * which can name the cluster already.
+ */
 export function withCluster(clause: string, { cluster, object, facts }: Cause, hasDetail: boolean): string {
   const isInDetail = object === `cluster/${cluster}` || facts?.placeCluster === cluster;
   return cluster === undefined || (hasDetail && isInDetail) ? clause : `in cluster ${cluster}, ${clause}`;
 }
 
-/** Returns a clause in which "it" is the workload, or "" for an empty chain. */
+/** Returns a clause without a full stop in which "it" is the workload, or "" for an empty chain. */
 export function chainText(chain: readonly Root[]): string {
   return chain.map((root, index) => `${conjunction(chain[index - 1], root)}${rootText(root)}`).join("");
 }
 
 /** These roots add to the one before them, and do not explain it. */
-const FURTHER_OBSTACLES: readonly Root["kind"][] = ["zeroMaxUnavailable", "newNodes", "daemonPod"];
+const FURTHER_OBSTACLES: readonly Root["kind"][] = [
+  "zeroMaxUnavailable",
+  "newNodes",
+  "daemonPod",
+  "noProcedure",
+];
 
 function conjunction(previous: Root | undefined, root: Root): string {
   const { kind } = root;
   if (previous === undefined) return "";
+  // A full database explains the root before it, even if that is a control plane without a leader.
   if (kind === "databaseFull") return ", because ";
   // A control plane without a leader and a webhook prolong an outage, but explain no other link.
   const isAboutEtcd = kind === "needsRunbook" && root.step === "forceNewCluster";
   if (previous.kind === "noLeader" || kind === "webhook" || isAboutEtcd) return "; also, ";
   if (previous.kind === "slow" || FURTHER_OBSTACLES.includes(kind)) return ", and ";
-  if (kind === "noProcedure") return ", and ";
   return kind === "needsRunbook" ? ", so " : ", because ";
 }
-
-export const NODE_RULE_TEXTS: Readonly<Record<NodeRule, string>> = {
-  nodeName: "its nodeName",
-  nodeSelector: "its nodeSelector",
-  nodeAffinity: "its node affinity",
-  volumes: "the location of its volumes",
-  "resources.requests": "its resource requests",
-  tolerations: "its tolerations",
-};
 
 const LAST_HEALTHY_POD_TEXTS: Readonly<Record<LastHealthyPod, string>> = {
   rolledOut: "the update strategy did not keep a healthy pod",
@@ -82,7 +88,7 @@ export function rootText(root: Root): string {
     case "nowhereElse":
       return "the cluster has no worker node outside the failure";
     case "pinned":
-      return `${allowText(root.rules)} ${root.node ? `only the node ${root.node}` : "no node elsewhere"}`;
+      return `${rulesAllowText(root.rules)} ${root.node ? `only the node ${root.node}` : "no node elsewhere"}`;
     case "drawnTogether":
       return "its pod affinity keeps its pods in one place";
     case "sharedClaim":
@@ -114,30 +120,15 @@ export function rootText(root: Root): string {
     case "noNewNode":
       return `${root.autoscaler} adds no node (${root.reason})`;
     case "notKeptApart":
-      if (root.state === "selectsOthers")
-        return "the labelSelector of its spread constraint does not match its own pods";
-      if (root.otherMember)
-        return `no rule keeps its pods apart from those of ${subjectText(root.otherMember)}`;
-      if (root.topologyKey === LABEL_HOSTNAME) return "its pods are spread over nodes, but not over zones";
-      if (root.topologyKey !== undefined) return `its pods are spread only by ${root.topologyKey}`;
-      return `its ${root.rule === "podAntiAffinity" ? "pod anti-affinity" : root.rule} did not keep its pods apart`;
+      return notKeptApartText(root);
     case "noRule":
       return `no rule spreads its pods over ${root.domain}s`;
-    case "tooFewMembers": {
-      const { members, quorum, over } = root;
-      const needs = `it needs ${quorum} of its ${members} members`;
-      if (over === undefined) return `${needs}, so it cannot lose any of them`;
-      return `${needs}, and however they are spread over ${countText(over.count, over.domain)}, one has ${Math.ceil(members / over.count)} of them`;
-    }
+    case "tooFewMembers":
+      return tooFewMembersText(root);
     case "maxReplicas":
       return `its autoscaler may not exceed ${countText(root.maxReplicas, "replica")}`;
-    case "rejected": {
-      const { holder } = root;
-      const held =
-        holder &&
-        ` (${subjectText(holder.of)} has ${percentText(holder.fraction)} of the ${holder.resource === "pods" ? "pods" : "requests"})`;
-      return `${bindingText(root)}${held ?? ""}`;
-    }
+    case "rejected":
+      return `${bindingText(root)}${holderText(root)}`;
     case "cordoned":
       return `${root.nodes === 1 ? "the only" : "every"} node that can run its pods is cordoned`;
     case "blockedDrain":
@@ -155,31 +146,30 @@ export function rootText(root: Root): string {
   }
 }
 
-function allowText(rules: readonly NodeRule[]): string {
-  const isSingular = rules.length === 1 && rules[0] !== "tolerations" && rules[0] !== "resources.requests";
-  return `${listText(rules.map((rule) => NODE_RULE_TEXTS[rule]))} ${isSingular ? "allows" : "allow"}`;
+function notKeptApartText({ state, otherMember, topologyKey, rule }: RootOf<"notKeptApart">): string {
+  if (state === "selectsOthers")
+    return "the labelSelector of its spread constraint does not match its own pods";
+  if (otherMember) return `no rule keeps its pods apart from those of ${subjectText(otherMember)}`;
+  if (topologyKey === LABEL_HOSTNAME) return "its pods are spread over nodes, but not over zones";
+  if (topologyKey !== undefined) return `its pods are spread only by ${topologyKey}`;
+  return `its ${rule === "podAntiAffinity" ? "pod anti-affinity" : rule} did not keep its pods apart`;
 }
 
-function bindingText(binding: Binding): string {
-  const { reasons, rules, ownNodes, immediateClass } = binding;
-  const only = `only nodes that are ${ownNodes}`;
-  const clauses = reasons.map((reason) => {
-    const { code } = reason;
-    if (code === "nodeSelector" && rules.length > 0)
-      return `${allowText(rules)} ${ownNodes ? only : "no node"}`;
-    if (code === "volumeZone" && ownNodes)
-      return ownNodes === "gone"
-        ? "the cluster has no node that can mount its volume"
-        : `its volume can only be mounted on nodes that are ${ownNodes}`;
-    if (code === "taint" && ownNodes && ownNodes !== "gone") return `${allowText(["tolerations"])} ${only}`;
-    return pendingRemedy(reason, binding).problem;
-  });
-  const isConfined = immediateClass !== undefined && reasons.every(({ code }) => code !== "volumeZone");
-  const where = isConfined ? ` where StorageClass ${immediateClass} created its volume` : "";
-  return `${[...new Set(clauses)].join(", and ")}${where}`;
+function tooFewMembersText({ members, quorum, over }: RootOf<"tooFewMembers">): string {
+  const needs = `it needs ${quorum} of its ${members} members`;
+  if (over === undefined) return `${needs}, so it cannot lose any of them`;
+  const inFullestDomain = Math.ceil(members / over.count);
+  return `${needs}, and however they are spread over ${countText(over.count, over.domain)}, one has ${inFullestDomain} of them`;
 }
 
-function evictionText(root: Extract<Root, { kind: "evicted" }>): string {
+/** Names the workload that holds the capacity which the pod lacks, if there is one. */
+function holderText({ holder }: RootOf<"rejected">): string {
+  if (holder === undefined) return "";
+  const held = holder.resource === "pods" ? "pods" : "requests";
+  return ` (${subjectText(holder.of)} has ${percentText(holder.fraction)} of the ${held})`;
+}
+
+function evictionText(root: RootOf<"evicted">): string {
   switch (root.by) {
     case "scheduler":
       return `${subjectText(root.preemptor)} has the priority ${root.priority}, and its own is ${root.victimPriority}`;
@@ -196,16 +186,19 @@ function evictionText(root: Extract<Root, { kind: "evicted" }>): string {
     }
     case "clusterAutoscaler":
       return `the node's requests were at most ${percentText(root.threshold)} of its capacity (scale-down-utilization-threshold)`;
-    case "descheduler": {
-      const { plugin, threshold } = root;
-      if (threshold === undefined) return `the DeschedulerPolicy enables the plugin ${plugin}`;
-      const { resource, target, podRequests, nodeRequests } = threshold;
-      const rule = `the plugin ${plugin} evicts from nodes above ${percentText(target / 100)} of their ${resource} (targetThresholds)`;
-      return podRequests > target
-        ? `${rule}, and one of its pods alone requests ${percentText(podRequests / 100)}`
-        : `${rule}, and its node was at ${percentText(nodeRequests / 100)}`;
-    }
+    case "descheduler":
+      return deschedulerText(root);
     default:
       return unreachable(root);
   }
+}
+
+/** The descheduler's thresholds are percentages, and not fractions. */
+function deschedulerText({ plugin, threshold }: Extract<Root, { by: "descheduler" }>): string {
+  if (threshold === undefined) return `the DeschedulerPolicy enables the plugin ${plugin}`;
+  const { resource, target, podRequests, nodeRequests } = threshold;
+  const rule = `the plugin ${plugin} evicts from nodes above ${percentText(target / 100)} of their ${resource} (targetThresholds)`;
+  return podRequests > target
+    ? `${rule}, and one of its pods alone requests ${percentText(podRequests / 100)}`
+    : `${rule}, and its node was at ${percentText(nodeRequests / 100)}`;
 }

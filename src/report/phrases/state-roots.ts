@@ -1,4 +1,7 @@
-/** Puts the links that explain bad states into words, as root-text.ts does for the others. */
+/**
+ * Puts the roots that explain a bad state, such as a stuck rollout or slow requests, into words. As in roots.ts, each is a
+ * clause without a full stop in which "it" is the workload.
+ */
 
 import { unreachable } from "../../base/assert.js";
 import type { CommitFacts } from "../../base/metrics/cause-facts.js";
@@ -11,7 +14,7 @@ import type { StateRoot } from "../../outages/diagnosis/types.js";
 
 type RootOf<Kind extends StateRoot["kind"]> = Extract<StateRoot, { kind: Kind }>;
 
-const NEW_NODES: Readonly<Record<RootOf<"newNodes">["outcome"], string>> = {
+const NEW_NODE_OUTCOMES: Readonly<Record<RootOf<"newNodes">["outcome"], string>> = {
   joined: "had to start first",
   provisioning: "have not joined yet",
   zoneDown: "never joined, as their zone had no power",
@@ -41,7 +44,7 @@ export function stateRootText(root: StateRoot): string {
     case "overlappingJobs":
       return `${root.jobs} Jobs of ${subjectText(root.of)} run at once, and have ${percentText(root.fraction)} of the ${root.resource === "pods" ? "pods" : `${root.resource} requests`}`;
     case "newNodes":
-      return `the nodes that ${root.autoscaler} requested in ${listText(root.pools)} ${NEW_NODES[root.outcome]}`;
+      return `the nodes that ${root.autoscaler} requested in ${listText(root.pools)} ${NEW_NODE_OUTCOMES[root.outcome]}`;
     case "providerWait":
       return `the provider failed in ${root.places}, and ${root.call === "launches" ? "launched no node" : "registered no target"}`;
     case "daemonPod":
@@ -77,14 +80,18 @@ export function stateRootText(root: StateRoot): string {
   }
 }
 
+/** `holder` is the workload that uses up the memory or the disk. */
 function shortageText(root: RootOf<"shortage">): string {
   const { resource, limit, holder, isOwn, hasNodeAutoscaler, isNodeTooSmall } = root;
   if (holder === undefined) return "data that belongs to no pod fills the disk of the node";
   const { of, usedBytes, requestBytes, growsWith, isOnHost } = holder;
-  const [pods, used] = [isOwn ? "its pods" : `the pods of ${subjectText(of)}`, bytesText(usedBytes)];
+  const pods = isOwn ? "its pods" : `the pods of ${subjectText(of)}`;
+  const used = bytesText(usedBytes);
   if (isOnHost) return `${pods} fill the disk through a hostPath or local volume, which no eviction frees`;
-  const use = resource === "memory" ? "memory" : "disk use";
-  const growth = `the ${use} of ${pods} grows with ${growsWith === "queue" ? "the requests in their queue" : "their age"}`;
+
+  const usage = resource === "memory" ? "memory" : "disk use";
+  const driver = growsWith === "queue" ? "the requests in their queue" : "their age";
+  const growth = `the ${usage} of ${pods} grows with ${driver}`;
   if (limit !== undefined)
     return growsWith === undefined
       ? `each of ${pods} needs ${used}, and its limit is ${bytesText(limit.bytes)}`
@@ -92,8 +99,10 @@ function shortageText(root: RootOf<"shortage">): string {
   if (growsWith !== undefined)
     return `${growth} (to ${used}), and no limit stops it before the eviction threshold`;
   if (isNodeTooSmall) return `each of ${pods} needs ${used}, which is more than its node has`;
+
+  const requested = requestBytes === 0 ? "none" : bytesText(requestBytes);
   const scaling = hasNodeAutoscaler ? ", and the node autoscaler sees no Pending pod" : "";
-  return `each of ${pods} uses ${used} of ${resource} but requests ${requestBytes === 0 ? "none" : bytesText(requestBytes)}, so the scheduler puts too many pods on a node${scaling}`;
+  return `each of ${pods} uses ${used} of ${resource} but requests ${requested}, so the scheduler puts too many pods on a node${scaling}`;
 }
 
 function slownessText(slowness: Slowness): string {
@@ -128,18 +137,19 @@ function slownessText(slowness: Slowness): string {
   }
 }
 
+/** A store replaces a member only if its heartbeats stop, so one behind a bad link keeps slowing the writes. */
 function commitText(commit: CommitFacts, store: string): string {
   const link = `${commit.isLossy ? "lossy" : "slow"} link`;
-  const stays = "as long as its heartbeats arrive";
+  const whileAlive = "as long as its heartbeats arrive";
   switch (commit.delayedBy) {
     case "primary":
-      return `the primary of ${store} in ${commit.centre} has only ${link}s, but does not fail over ${stays}`;
+      return `the primary of ${store} in ${commit.centre} has only ${link}s, but does not fail over ${whileAlive}`;
     case "standby":
-      return `${store} keeps its synchronous standby in ${commit.centre}, behind a ${link}, ${stays}`;
+      return `${store} keeps its synchronous standby in ${commit.centre}, behind a ${link}, ${whileAlive}`;
     case "anyMember":
-      return `${store} waits for every member, and keeps the one behind a ${link} in ${commit.centre} ${stays}`;
+      return `${store} waits for every member, and keeps the one behind a ${link} in ${commit.centre} ${whileAlive}`;
     case "member":
-      return `the member of ${store} in ${commit.centre} takes part in writes over a ${link} ${stays}`;
+      return `the member of ${store} in ${commit.centre} takes part in writes over a ${link} ${whileAlive}`;
     case "everyPath":
       return `each write to ${store} must cross a ${link} to be confirmed, so a failover would not help`;
     case "distance":
@@ -150,10 +160,8 @@ function commitText(commit: CommitFacts, store: string): string {
 }
 
 function databaseText({ cause, quotaBytes, liveBytes, compactionUs = 0 }: RootOf<"databaseFull">): string {
-  const [quota, live] = [
-    `etcd's quota of ${bytesText(quotaBytes)}`,
-    `the live data is ${bytesText(liveBytes)}`,
-  ];
+  const quota = `etcd's quota of ${bytesText(quotaBytes)}`;
+  const live = `the live data is ${bytesText(liveBytes)}`;
   if (cause === "liveData") return `${bytesText(liveBytes)} of live data fill ${quota}`;
   if (cause === "neverCompacted")
     return `nothing compacts the database, so old revisions fill ${quota}; ${live}`;

@@ -7,7 +7,7 @@ import { lossText } from "../../capacity/detail-text.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
 import type { PlanPool, PricedPools } from "../../capacity/pools.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import { constraintsOf } from "../../remedies/constraints.js";
+import { constraintsOf } from "../phrases/constraints.js";
 import type { Money } from "./money.js";
 import type { Terms } from "./words.js";
 

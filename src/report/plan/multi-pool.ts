@@ -10,8 +10,8 @@ import type { MultiPoolReport, PlanAlternative } from "../../capacity/multi-pool
 import { workersIn } from "../../capacity/pools.js";
 import type { Proof } from "../../capacity/verifier.js";
 import type { Counts } from "../../placement/pools/counts.js";
-import { constraintsOf } from "../../remedies/constraints.js";
 import type { Note } from "../data/report.js";
+import { constraintsOf } from "../phrases/constraints.js";
 import { riskClause } from "../risk-text.js";
 import type { PlanTable, SearchAnswer } from "./answer.js";
 import { growthText, lastingText } from "./growth.js";

@@ -5,7 +5,7 @@ import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
 import { gatheringText, lossText } from "../../capacity/detail-text.js";
 import type { Survival } from "../../outages/survivals.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
-import { constraintsOf } from "../../remedies/constraints.js";
+import { constraintsOf } from "../phrases/constraints.js";
 import { outagesText } from "../phrases/harms.js";
 
 export type Terms = TopologyTerms | undefined;

@@ -6,7 +6,8 @@ import type { MetricRef } from "../../base/metrics/ranking.js";
 import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { SECOND } from "../../base/units/time.js";
-import { OUTAGE_STAGES, stagesOf } from "../../outages/diagnosis/stages.js";
+import { stagesOf } from "../../outages/diagnosis/stages.js";
+import { STAGE_ENDS } from "../phrases/stages.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst, rowOfService, slowestFailure } from "./services.js";
 import { lowerCased, metricTitle, type PolicyResults, runValueText } from "./spread.js";
 import type { ServiceRow, WorstRun } from "./types.js";
@@ -60,7 +61,7 @@ export function slowestRecovery(
   const stages = stagesOf(run, causes, [period]).map(({ stage, durationUs }) => ({
     stage,
     seconds: durationUs / SECOND,
-    text: `until ${OUTAGE_STAGES[stage]}`,
+    text: `until ${STAGE_ENDS[stage]}`,
   }));
   return { stages, row: own };
 }

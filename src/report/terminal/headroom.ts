@@ -2,8 +2,8 @@
 
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { counted, listLines } from "../../base/text-table.js";
-import { constraintsOf } from "../../remedies/constraints.js";
 import type { Headroom } from "../../snapshot/headroom.js";
+import { constraintsOf } from "../phrases/constraints.js";
 
 /** The maximum number of nodes to list. The output gives only the number of the rest. */
 const NODES_SHOWN = 20;

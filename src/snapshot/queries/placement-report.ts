@@ -9,7 +9,7 @@ import type { QueuedWorkload } from "../../placement/queues.js";
 import type { ScheduledChanges } from "../../placement/schedule-after-changes.js";
 import type { ChangedSnapshot } from "../../placement/what-if.js";
 import { withObstacles } from "../../policies/framework/obstacles.js";
-import { constraintOf } from "../../remedies/constraints.js";
+import { constraintOf } from "../../report/phrases/constraints.js";
 import { Explainer } from "../explain.js";
 import type { ZoneUtilisation } from "../utilisation.js";
 import type { DryRun } from "./autoscaler/types.js";

@@ -5,7 +5,7 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { storageAssumptions } from "../../../src/kube/rules/storage-assumptions.js";
 import { VolumeTable } from "../../../src/policies/framework/volumes.js";
 import { bindImmediateClaims } from "../../../src/policies/kubernetes/volume-controller.js";
-import { constraintOf } from "../../../src/remedies/constraints.js";
+import { constraintOf } from "../../../src/report/phrases/constraints.js";
 import { estimateLayout } from "../../../src/scenario/init/nodes.js";
 import { scenarioSnapshot } from "../../../src/snapshot/queries/scenario-snapshot.js";
 import { compiledOf } from "../scenarios.js";

@@ -6,7 +6,8 @@ import type {
   SchedulerReason,
 } from "../../../src/base/metrics/pending-reasons.js";
 import { type Binding, bindingOf } from "../../../src/outages/diagnosis/binding.js";
-import { moreNodesHelp, pendingAdvice } from "../../../src/outages/diagnosis/pending-remedies.js";
+import { moreNodesHelp } from "../../../src/outages/diagnosis/rejections.js";
+import { pendingAdvice } from "../../../src/remedies/list/rejections.js";
 import { rootText } from "../../../src/report/phrases/roots.js";
 
 function reasonOf(word: string): SchedulerReason {

@@ -6,8 +6,8 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { nameText, subjectText } from "../../../base/words.js";
 import { capacityExpiry, type Expiry, rtoExpiry } from "../../../outages/diagnosis/expiry.js";
-import { OUTAGE_STAGES } from "../../../outages/diagnosis/stages.js";
 import { causeText, chainText } from "../../phrases/roots.js";
+import { STAGE_ENDS } from "../../phrases/stages.js";
 import { worstVerdict } from "../objectives.js";
 import type { Fact, FactSources } from "./fact.js";
 
@@ -65,7 +65,7 @@ function expiryText({ object, cause, wait, step }: Expiry): string {
   const subject = subjectText(object);
   if (wait === undefined) {
     if (step !== undefined || cause === undefined)
-      return `${subject} was waiting until ${OUTAGE_STAGES[step ?? "serving"]}`;
+      return `${subject} was waiting until ${STAGE_ENDS[step ?? "serving"]}`;
     return `requests were failing because ${causeText(cause)}`;
   }
   const why = wait.cause ? causeText(wait.cause) : chainText(wait.chain);

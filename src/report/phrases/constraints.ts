@@ -1,12 +1,15 @@
-/** Gives `explain`, `schedule` and `plan` the diagnosis of Pending pods, together with its remedy. */
-import { NO_REASONS, type PendingReasons, type ReasonCode } from "../base/metrics/pending-reasons.js";
-import { parseReasons } from "../base/metrics/reasons-from-messages.js";
-import type { Setting } from "../base/metrics/settings.js";
-import { bindingOf, type ConstraintKind, kindOfReason } from "../outages/diagnosis/binding.js";
-import { diagnosePending } from "../outages/diagnosis/diagnose.js";
-import { moreNodesHelp } from "../outages/diagnosis/pending-remedies.js";
-import { chainText } from "../report/phrases/roots.js";
-import { adviceFor } from "./list/list.js";
+/**
+ * Puts the diagnosis of Pending pods and its remedy into one sentence, for `explain`, `schedule` and `plan`. Pods with the same
+ * sentence are counted together.
+ */
+import { NO_REASONS, type PendingReasons, type ReasonCode } from "../../base/metrics/pending-reasons.js";
+import { parseReasons } from "../../base/metrics/reasons-from-messages.js";
+import type { Setting } from "../../base/metrics/settings.js";
+import { bindingOf, type ConstraintKind, kindOfReason } from "../../outages/diagnosis/binding.js";
+import { diagnosePending } from "../../outages/diagnosis/diagnose.js";
+import { moreNodesHelp } from "../../outages/diagnosis/rejections.js";
+import { adviceFor } from "../../remedies/list/list.js";
+import { chainText } from "./roots.js";
 
 /** The constraint that keeps a number of pods Pending. */
 export interface BindingConstraint {
@@ -28,13 +31,13 @@ export interface BindingConstraint {
 export function constraintsOf(
   pending: Iterable<{ readonly reasons?: PendingReasons | undefined; readonly pods?: number }>,
 ): BindingConstraint[] {
-  const found = new Map<string, BindingConstraint>();
+  const byText = new Map<string, BindingConstraint>();
   for (const { reasons = NO_REASONS, pods = 1 } of pending) {
     const constraint = constraintOf(reasons);
     if (constraint === undefined) continue;
-    found.set(constraint.text, { ...constraint, pods: pods + (found.get(constraint.text)?.pods ?? 0) });
+    byText.set(constraint.text, { ...constraint, pods: pods + (byText.get(constraint.text)?.pods ?? 0) });
   }
-  return [...found.values()].sort((a, b) => b.pods - a.pods);
+  return [...byText.values()].sort((a, b) => b.pods - a.pods);
 }
 
 /** Returns undefined if the scheduler gave no reason. */
