@@ -21,6 +21,7 @@ import { findingsUnder } from "./challenge/risk-reasons.js";
 import type { PlacementFindings } from "./challenge/risks.js";
 import type { TriedPolicy } from "./choice/loss-trials.js";
 import type { PolicyNeed } from "./choice/policies/policy-needs.js";
+import type { ObjectiveMeasurement } from "./judgement/judge.js";
 import type { Reason } from "./judgement/reasons.js";
 import { recoveryTable, worstTable } from "./judgement/recovery-table.js";
 
@@ -41,8 +42,24 @@ export type MetricSummary = Pick<
   | "chosenRuns"
 >;
 
-/** An objective with its result under one policy. */
-export type EvaluatedObjective = Omit<Verdict, "mean" | "detail">;
+/** What the judgement and the reports read of a run. */
+type ReportedRun = Pick<
+  Replication,
+  | "policy"
+  | "replication"
+  | "clusters"
+  | "facts"
+  | "failures"
+  | "unfelt"
+  | "conditions"
+  | "requests"
+  | "causes"
+  | "metrics"
+  | "warnings"
+> &
+  Partial<
+    Pick<Replication, "backends" | "failureCost" | "isolation" | "jobs" | "series" | "queues" | "endUs">
+  >;
 
 export interface ScenarioResults extends StoreTraits {
   readonly name: string;
@@ -63,31 +80,13 @@ export interface ScenarioResults extends StoreTraits {
   readonly finishJobs?: true;
   /** The number of replications planned for each policy. */
   readonly replications: number;
-  readonly runs: readonly (Pick<
-    Replication,
-    | "policy"
-    | "replication"
-    | "clusters"
-    | "facts"
-    | "failures"
-    | "unfelt"
-    | "conditions"
-    | "requests"
-    | "causes"
-    | "metrics"
-    | "warnings"
-  > &
-    Partial<
-      Pick<
-        Replication,
-        "backends" | "facts" | "failureCost" | "isolation" | "jobs" | "series" | "queues" | "endUs"
-      >
-    >)[];
+  readonly runs: readonly ReportedRun[];
   /** The runs that ended in an error. */
   readonly failedRuns?: readonly { readonly policy: string; readonly error: string }[];
   readonly summary: readonly MetricSummary[];
   readonly comparison: readonly ComparisonRow[];
-  readonly objectives: readonly EvaluatedObjective[];
+  /** The verdict on each objective, for each policy, subject and failure. */
+  readonly objectives: readonly ObjectiveMeasurement[];
   /** The policies, ranked by each metric that matters. The deciding metric comes first. */
   readonly rankings?: readonly Ranking[];
   /** The metrics that the scenario declares, the primary one first. */
@@ -105,32 +104,29 @@ export interface ScenarioResults extends StoreTraits {
   readonly separateFailures?: readonly string[];
   /** Whether the scenario has failures, even if none occurred. */
   readonly hasFailures?: boolean;
-  /** Set if the runs are only those of this one of the `separateFailures`. */
+  /** Set by {@link resultsUnder}, if the results are narrowed to the runs of this failure. */
   readonly failure?: string;
-  /** If the failures take turns: the one whose runs `rankings` and `comparison` cover. It is the worst under any policy. */
+  /** If the failures take turns, `rankings` and `comparison` cover only the runs of this one, the worst under any policy. */
   readonly rankedUnder?: string;
   /** A table for each policy whose runs had a failure. */
   readonly recovery?: readonly RecoveryTable[];
   /** Set if the placements were challenged. */
   readonly placements?: PlacementFindings | undefined;
+  /** Why the challenge, or a part of it, is missing. */
   readonly omission?: Reason<"unchallenged"> | undefined;
   /** The name that `--failure` gave, if the scenario has other failures. */
   readonly onlyFailure?: string;
-  /** Set if the scenario's loss could occur in other places: the policies that were tried under those. */
+  /** If the scenario's loss could occur in other places, these are the policies that were tried under those losses. */
   readonly tried?: readonly TriedPolicy[];
-  /** Set with `--survive`. */
+  /** The nodes that each policy needs. It is set with `--survive`. */
   readonly needs?: readonly PolicyNeed[] | undefined;
-  /** With `--survive`: the results of each policy that has a plan, on its planned cluster. */
+  /** The results of each policy that has a plan, on its planned cluster. It is set with `--survive`. */
   readonly planned?: readonly ScenarioResults[] | undefined;
-  /** Set if these results join those of several clusters, each of which has one policy. */
+  /** If these results join those of several clusters, each of which has one policy, these are the parts. */
   readonly apart?: readonly ScenarioResults[];
 }
 
-/**
- * Collects an experiment's result. Unlike comparison.csv, the reports treat a
- * difference between policies that is identical in every replication as significant, because it held in all
- * of these runs. A separate warning says that it may not hold for other inputs.
- */
+/** `hasBusyMargin` is set if `--margins` has found how busy the pods may be. */
 export function scenarioResultsOf(
   result: CompactResult,
   verdicts: readonly Verdict[],
@@ -143,19 +139,18 @@ export function scenarioResultsOf(
   const comparison = withConstantsSignificant(result.comparison);
   const placeholders = placeholdersOf(model);
   const rankings = policyRankings(header.policies, summary, declaredMetrics, placeholders);
-  const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
   const separateFailures = separateFailuresOf(model);
-  const own = trialFactsOf(model);
-  const trialFacts =
-    hasBusyMargin && own.simplifications
-      ? { ...own, simplifications: { ...own.simplifications, hasBusyMargin } }
-      : own;
+  const trialFacts = hasBusyMargin ? withBusyMargin(trialFactsOf(model)) : trialFactsOf(model);
   const sources = { ...trialFacts, runs: replications, verdicts, placements };
-  const input = {
+  return rankedUnderWorstFailure({
     ...header,
     question,
     terms: model.terms,
-    ...tables,
+    runs: replications,
+    summary,
+    comparison,
+    objectives: verdicts,
+    rankings,
     failedRuns: result.failed,
     declaredMetrics,
     placeholders,
@@ -170,44 +165,60 @@ export function scenarioResultsOf(
     separateFailures,
     hasFailures: model.failures.length > 0,
     recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
-  };
-  const worst = worstTable(input.recovery)?.failures[0]?.failure;
-  if (worst === undefined || separateFailures.length < 2 || header.policies.length < 2) return input;
-  const under = resultsUnder(input, worst);
-  return { ...input, rankedUnder: worst, rankings: under.rankings ?? [], comparison: under.comparison };
+  });
 }
 
-/** Narrows the input to the runs of one failure. If the failures do not take turns, it is returned as it is. */
-export function resultsUnder(input: ScenarioResults, failure: string): ScenarioResults {
-  const { policies, separateFailures = [], declaredMetrics = [] } = input;
-  if (separateFailures.length < 2) return input;
-  const runs = input.runs.filter(
+/** Narrows the results to the runs of one failure. If the failures do not take turns, they are returned as they are. */
+export function resultsUnder(results: ScenarioResults, failure: string): ScenarioResults {
+  const { policies, separateFailures = [], declaredMetrics = [] } = results;
+  if (separateFailures.length < 2) return results;
+  const runs = results.runs.filter(
     ({ replication }) => failureOfRun(replication, separateFailures) === failure,
   );
   const { rows, comparison } = summarise(policies, runs);
   return {
-    ...input,
+    ...results,
     failure,
     separateFailures: [],
-    ...(input.trialFacts && { trialFacts: factsUnder(input.trialFacts, failure, separateFailures) }),
-    ...(input.placements && { placements: findingsUnder(input.placements, failure) }),
-    replications: Math.ceil(input.replications / separateFailures.length),
+    ...(results.trialFacts && { trialFacts: factsUnder(results.trialFacts, failure, separateFailures) }),
+    ...(results.placements && { placements: findingsUnder(results.placements, failure) }),
+    replications: Math.ceil(results.replications / separateFailures.length),
     runs,
     summary: rows,
     comparison: withConstantsSignificant(comparison),
-    objectives: input.objectives.filter((one) => (one.failure ?? failure) === failure && !one.untested),
-    rankings: policyRankings(policies, rows, declaredMetrics, input.placeholders),
+    objectives: results.objectives.filter(
+      (verdict) => (verdict.failure ?? failure) === failure && !verdict.untested,
+    ),
+    rankings: policyRankings(policies, rows, declaredMetrics, results.placeholders),
   };
-}
-
-function withConstantsSignificant(comparison: readonly ComparisonRow[]): ComparisonRow[] {
-  return comparison.map(({ difference, ...row }) => ({
-    ...row,
-    difference: { ...difference, significant: difference.constant || difference.significant },
-  }));
 }
 
 /** Whether the objectives were generated, and not chosen by the user. */
 export function areObjectivesAssumed({ assumptions = [] }: Pick<ScenarioResults, "assumptions">): boolean {
   return assumptions.some(({ field }) => field === "objectives");
+}
+
+/** Failures that take turns are alternatives, so a mean over the runs of all would describe none of them. */
+function rankedUnderWorstFailure(results: ScenarioResults): ScenarioResults {
+  const { recovery = [], separateFailures = [], policies } = results;
+  const worst = worstTable(recovery)?.failures[0]?.failure;
+  if (worst === undefined || separateFailures.length < 2 || policies.length < 2) return results;
+  const { rankings = [], comparison } = resultsUnder(results, worst);
+  return { ...results, rankedUnder: worst, rankings, comparison };
+}
+
+function withBusyMargin(facts: TrialFacts): TrialFacts {
+  const { simplifications } = facts;
+  return simplifications ? { ...facts, simplifications: { ...simplifications, hasBusyMargin: true } } : facts;
+}
+
+/**
+ * Unlike comparison.csv, the reports treat a difference between policies that is identical in every replication as
+ * significant, because it held in all of these runs. A separate warning says that it may not hold for other inputs.
+ */
+function withConstantsSignificant(comparison: readonly ComparisonRow[]): ComparisonRow[] {
+  return comparison.map(({ difference, ...row }) => ({
+    ...row,
+    difference: { ...difference, significant: difference.constant || difference.significant },
+  }));
 }

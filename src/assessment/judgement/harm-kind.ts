@@ -1,21 +1,23 @@
+/** Says which diagnosis explains a reason: that of failed requests, of lost data, or of a bad state. */
+
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import type { JudgedHarm } from "./harms.js";
 import { REQUEST_METRICS } from "./judge.js";
 import type { Reason } from "./reasons.js";
 
-/** Says which diagnosis explains a reason. It is undefined for a reason that is no harm, such as an untested failure. */
-export function harmKindOf(reason: Reason): "requests" | "data" | "state" | undefined {
+type DiagnosedHarm = "requests" | "data" | "state";
+
+/** Returns undefined for a reason that is no harm, such as an untested failure. */
+export function harmKindOf(reason: Reason): DiagnosedHarm | undefined {
   switch (reason.kind) {
     case "objective":
     case "missedRuns":
+      return kindOfMetric(reason.metric);
     case "requirement":
+      return kindOfHarm(reason.harm);
     case "runTooShort":
-      if ("metric" in reason) {
-        if (DATA_METRICS.includes(reason.metric)) return "data";
-        return REQUEST_METRICS.includes(reason.metric) ? "requests" : "state";
-      }
-      if (!("harm" in reason)) return undefined;
-      if (reason.harm.kind === "data") return "data";
-      return ["service", "down", "quorum"].includes(reason.harm.kind) ? "requests" : "state";
+      if (reason.about === "objective") return kindOfMetric(reason.metric);
+      return reason.about === "requirement" ? kindOfHarm(reason.harm) : undefined;
     case "dataLoss":
       return "data";
     case "wasDown":
@@ -31,4 +33,14 @@ export function harmKindOf(reason: Reason): "requests" | "data" | "state" | unde
     default:
       return undefined;
   }
+}
+
+function kindOfMetric(metric: string): DiagnosedHarm {
+  if (DATA_METRICS.includes(metric)) return "data";
+  return REQUEST_METRICS.includes(metric) ? "requests" : "state";
+}
+
+function kindOfHarm({ kind }: JudgedHarm): DiagnosedHarm {
+  if (kind === "data") return "data";
+  return ["service", "down", "quorum"].includes(kind) ? "requests" : "state";
 }

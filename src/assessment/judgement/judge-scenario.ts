@@ -1,4 +1,14 @@
-/** Judges the results of a scenario: each policy, each objective, and the whole. */
+/**
+ * Judges the results of a scenario: each policy, each objective, and the whole.
+ *
+ * A scenario can compare several policies, but has one label. A policy that misses something makes that label FAIL, whichever
+ * policy is chosen. A warning counts only if it is about a chosen policy, because the user is not advised to use the others.
+ * The reasons that belong to no policy, such as input that is not simulated, are added last.
+ *
+ * For example, `default` and `BestFit` both meet the objectives, but `BestFit` has a placement that misses one. If `default`
+ * is chosen, the label is PASS, and if `BestFit` is, WARN. If the own runs of `BestFit` missed the objective, the label would be
+ * FAIL in both cases.
+ */
 
 import { assert } from "../../base/assert.js";
 import type { Problem } from "../../base/problem.js";
@@ -16,52 +26,84 @@ import {
   withReasons,
 } from "./judge.js";
 import { judgeOutcomes, outcomesOf } from "./outcomes.js";
-import type { Reason } from "./reasons.js";
+import type { Reason, ReasonKind } from "./reasons.js";
 import { type Requirements, requirementsOf } from "./requirements.js";
 
-/** A miss of any policy counts, but only the doubts about the `chosen` ones do. */
+export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
+export const DOUBTFUL_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
+
+/** With a reason of one of these kinds, the absence of harm proves nothing. */
+export const NO_TEST: readonly ReasonKind[] = ["lateFailure", "didNotOccur", "wasDown"];
+
+/** `chosen` are the policies that a comparison has chosen. */
 export function judgeResults(
   results: ScenarioResults,
-  isChoiceDoubtful = false,
+  isChoiceUnreliable = false,
   chosen = results.policies,
 ): Judgement {
   const { policies, failedRuns = [], omission, placements } = results;
-  const parts = policies.map((policy) =>
-    policies.length === 1 ? judgePolicy(results, policy) : ofCandidate(judgePolicy(results, policy), policy),
-  );
-  const whole = combined(
-    parts.filter((part, index) => chosen.includes(policies[index] ?? "") || isDecisive(part)),
-  );
-  const isWhole = results.failure === undefined && failedRuns.length === 0;
+  const parts = policies.flatMap((policy) => {
+    const judgement = judgePolicy(results, policy);
+    if (!countsForLabel(judgement, policy, chosen)) return [];
+    return policies.length === 1 ? judgement : ofCandidate(judgement, policy);
+  });
+  const whole = combined(parts);
+
+  const hasAllRuns = results.failure === undefined && failedRuns.length === 0;
+  const hasUnsearchedObjective = placements?.searches?.some(({ missed }) => missed);
   assert(
-    fails(whole) || !isWhole || !placements?.searches?.some(({ missed }) => missed),
+    fails(whole) || !hasAllRuns || !hasUnsearchedObjective,
     "the challenge leaves out only objectives that are missed",
   );
   return withReasons(whole, [
     ...(failedRuns.length > 0 ? [RUN_ERROR] : interruptionReasons(omission)),
-    ...(isChoiceDoubtful ? [DOUBTFUL_CHOICE] : []),
+    ...(isChoiceUnreliable ? [DOUBTFUL_CHOICE] : []),
     ...inputReasons(unmodelledIn(results)),
   ]);
 }
 
-/** A policy without a finished run may be the best one. */
-function isDecisive(judgement: Judgement): boolean {
-  return fails(judgement) || judgement.reasons.some(({ kind }) => kind === "noRun");
+export function judgePolicy(results: ScenarioResults, policy: string): Judgement {
+  const verdicts = results.objectives.filter((verdict) => verdict.policy === policy);
+  return judgeOutcomes(outcomesIn(results, policy), verdicts, requirementsIn(results));
 }
 
-export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
-export const DOUBTFUL_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
+/** `verdicts` are those of one objective. It is judged alone, so harm that it does not bound is no reason against it. */
+export function judgeObjective(
+  results: ScenarioResults,
+  verdicts: readonly ObjectiveMeasurement[],
+  chosen = results.policies,
+): Judgement {
+  const requirements = {
+    objectives: verdicts.slice(0, 1).map(({ objective }) => objective),
+    areAssumed: areObjectivesAssumed(results),
+  };
+  const hasValue = verdicts.some(({ runs }) => runs > 0);
+  const parts = [...groupedBy(verdicts, ({ policy }) => policy)].flatMap(([policy, policyVerdicts]) => {
+    const concernsObjective = ({ kind, of }: Reason): boolean =>
+      QUALIFYING_KINDS.includes(kind) ||
+      (!hasValue && NO_TEST.includes(kind)) ||
+      (kind === "wasDown" && hasRtoOf(of, policyVerdicts, results));
+    const outcomes = outcomesIn(results, policy).map(({ doubts = [], ...outcome }) => ({
+      ...outcome,
+      doubts: doubts.filter(concernsObjective),
+    }));
+    const judgement = judgeOutcomes(outcomes, policyVerdicts, requirements);
+    return countsForLabel(judgement, policy, chosen) ? judgement : [];
+  });
+  return combined(parts);
+}
+
+/** Judges the verdicts alone, for runs of which nothing else is known. */
+export function judgeVerdicts(verdicts: readonly ObjectiveMeasurement[]): Judgement {
+  return judgeOutcomes([], verdicts, { objectives: verdicts.map(({ objective }) => objective) });
+}
 
 /** A challenge that was interrupted must not look like one that found nothing. */
 export function interruptionReasons(omission: Reason<"unchallenged"> | undefined): Reason[] {
   return omission?.cause === "stopped" ? [omission] : [];
 }
 
-export function unmodelledReasons(unmodelled: readonly Problem[]): Reason[] {
-  return unmodelled.length === 0 ? [] : [{ kind: "unmodelled", of: "cluster" }];
-}
-
-/** Adds what a drill has missed. No number of nodes changes that, so it is only a doubt in a plan. */
+/** Returns the reasons that the input gives without any run: what a drill has missed, and what is not simulated. */
 export function inputReasons(unmodelled: readonly Problem[]): Reason[] {
   const misses: Reason[] = unmodelled.some(({ isMiss }) => isMiss)
     ? [{ kind: "missedInDrill", of: "cluster" }]
@@ -69,43 +111,47 @@ export function inputReasons(unmodelled: readonly Problem[]): Reason[] {
   return [...misses, ...unmodelledReasons(unmodelled)];
 }
 
-export function judgePolicy(results: ScenarioResults, policy: string): Judgement {
-  const verdicts = results.objectives.filter((one) => one.policy === policy);
-  return judgeOutcomes(outcomesIn(results, policy), verdicts, requirementsIn(results));
+/** A plan uses this instead of {@link inputReasons}, because no number of nodes changes what a drill has missed. */
+export function unmodelledReasons(unmodelled: readonly Problem[]): Reason[] {
+  return unmodelled.length === 0 ? [] : [{ kind: "unmodelled", of: "cluster" }];
 }
 
-/** With one of these, the absence of harm proves nothing. */
-export const NO_TEST: readonly Reason["kind"][] = ["lateFailure", "didNotOccur", "wasDown"];
+export function requirementsIn(results: ScenarioResults): Requirements {
+  const objectives = results.objectives.map(({ objective }) => objective);
+  return requirementsOf(objectives, factsOf(results), areObjectivesAssumed(results));
+}
 
-/** Judges the verdicts of one objective alone. Of the doubts, only those about its own result count. */
-export function judgeObjective(
-  results: ScenarioResults,
-  verdicts: readonly ObjectiveMeasurement[],
-  chosen = results.policies,
-): Judgement {
-  const objectives = verdicts.slice(0, 1).map(({ objective }) => objective);
-  const hasValue = verdicts.some(({ runs }) => runs > 0);
-  const parts = Array.from(
-    groupedBy(verdicts, ({ policy }) => policy),
-    ([policy, own]) => {
-      const outcomes = outcomesIn(results, policy).map(({ doubts = [], ...outcome }) => ({
-        ...outcome,
-        doubts: doubts.filter(
-          ({ kind, of }) =>
-            kind === "simplification" ||
-            kind === "doubt" ||
-            kind === "runTooShort" ||
-            kind === "atRisk" ||
-            (!hasValue && NO_TEST.includes(kind)) ||
-            (kind === "wasDown" && hasRtoOf(of, own, results)),
-        ),
-      }));
-      const part = judgeOutcomes(outcomes, own, { objectives, areAssumed: areObjectivesAssumed(results) });
-      return chosen.includes(policy) || isDecisive(part) ? [part] : [];
-    },
+export function factsOf({ trialFacts, horizonUs, placeholders = [] }: ScenarioResults): TrialFacts {
+  return trialFacts ?? { horizonUs, placeholders, hasEtcd: false };
+}
+
+/** Finding the outcomes takes a diagnosis of every run, and a summary asks for them once for each objective. */
+const OUTCOME_CACHE = new WeakMap<ScenarioResults, Map<string, PolicyOutcome[]>>();
+
+export function outcomesIn(results: ScenarioResults, policy: string): PolicyOutcome[] {
+  const byPolicy = OUTCOME_CACHE.get(results) ?? new Map<string, PolicyOutcome[]>();
+  const outcomes = byPolicy.get(policy) ?? findOutcomes(results, policy);
+  OUTCOME_CACHE.set(results, byPolicy.set(policy, outcomes));
+  return outcomes;
+}
+
+function findOutcomes(results: ScenarioResults, policy: string): PolicyOutcome[] {
+  const { runs, objectives: verdicts, recovery, separateFailures, placements } = results;
+  const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
+  // Results that are narrowed to one failure still have the tables of all.
+  const withRuns = failures.filter(({ failure }) => failure === (results.failure ?? failure));
+  return outcomesOf({ ...factsOf(results), separateFailures, runs, verdicts, placements }, policy, withRuns);
+}
+
+/** A policy that was not chosen counts if it fails, or if it has no finished run and so may be the best one. */
+function countsForLabel(judgement: Judgement, policy: string, chosen: readonly string[]): boolean {
+  return (
+    chosen.includes(policy) || fails(judgement) || judgement.reasons.some(({ kind }) => kind === "noRun")
   );
-  return combined(parts.flat());
 }
+
+/** These can call a met objective into question. judge.ts checks whether a reason is about the objective at hand. */
+const QUALIFYING_KINDS: readonly ReasonKind[] = ["simplification", "doubt", "runTooShort", "atRisk"];
 
 /** A failure that prolongs a Service's start has an RTO, although that Service was down before. */
 function hasRtoOf(
@@ -119,35 +165,4 @@ function hasRtoOf(
       runs > 0 &&
       results.runs.some(({ backends }) => backends?.[service]?.includes(of)),
   );
-}
-
-/** Judges bounds alone, for runs of which nothing else is known. */
-export function judgeVerdicts(verdicts: readonly ObjectiveMeasurement[]): Judgement {
-  return judgeOutcomes([], verdicts, { objectives: verdicts.map(({ objective }) => objective) });
-}
-
-export function requirementsIn(results: ScenarioResults): Requirements {
-  const objectives = results.objectives.map(({ objective }) => objective);
-  return requirementsOf(objectives, factsOf(results), areObjectivesAssumed(results));
-}
-
-/** Finding the doubts takes a diagnosis of every run, and a summary asks for them once for each objective. */
-const KNOWN = new WeakMap<ScenarioResults, Map<string, PolicyOutcome[]>>();
-
-export function outcomesIn(results: ScenarioResults, policy: string): PolicyOutcome[] {
-  const known = KNOWN.get(results) ?? new Map<string, PolicyOutcome[]>();
-  const outcomes = known.get(policy) ?? findOutcomes(results, policy);
-  KNOWN.set(results, known.set(policy, outcomes));
-  return outcomes;
-}
-
-function findOutcomes(results: ScenarioResults, policy: string): PolicyOutcome[] {
-  const { runs, objectives: verdicts, recovery, separateFailures, placements } = results;
-  const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
-  const own = failures.filter(({ failure }) => failure === (results.failure ?? failure));
-  return outcomesOf({ ...factsOf(results), separateFailures, runs, verdicts, placements }, policy, own);
-}
-
-export function factsOf({ trialFacts, horizonUs, placeholders = [] }: ScenarioResults): TrialFacts {
-  return trialFacts ?? { horizonUs, placeholders, hasEtcd: false };
 }

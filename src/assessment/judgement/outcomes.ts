@@ -33,11 +33,6 @@ import { untriedRequirements } from "./required-recovery.js";
 import type { Requirements } from "./requirements.js";
 import { lossesWithoutFailure, reasonsInRuns, rowReasons } from "./run-reasons.js";
 
-export function judgeRuns(sources: RecoverySources, policy: string, requirements: Requirements): Judgement {
-  const verdicts = sources.verdicts.filter((verdict) => verdict.policy === policy);
-  return judgeOutcomes(outcomesOf(sources, policy), verdicts, requirements);
-}
-
 /** `verdicts` are all verdicts of one policy. They replace those that the outcomes have. */
 export function judgeOutcomes(
   outcomes: readonly PolicyOutcome[],

@@ -1,6 +1,7 @@
 /** Converts the statistics of a metric into what the charts draw. */
 
-import type { EvaluatedObjective, MetricSummary } from "../../assessment/scenario-results.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
+import type { MetricSummary } from "../../assessment/scenario-results.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
@@ -60,7 +61,7 @@ export function directionOf(metric: string, amount: number): ComparisonOutcome {
 }
 
 /** The line for an objective. `label` gives its bound as text. */
-export function limitOf({ atLeast, atMost = 0 }: EvaluatedObjective["objective"], label: string): Limit {
+export function limitOf({ atLeast, atMost = 0 }: ObjectiveMeasurement["objective"], label: string): Limit {
   return {
     value: atLeast ?? atMost,
     label: `objective: ${label}`,

@@ -1,7 +1,7 @@
 /** Shows which policies or variants meet which objectives. */
 
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
 import { isMissed } from "../../assessment/judgement/judge.js";
-import type { EvaluatedObjective } from "../../assessment/scenario-results.js";
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
@@ -25,7 +25,7 @@ const OBJECTIVE_STATES = {
 const ROWS_MAX = 40;
 
 /** The verdicts of each policy or variant, by its name. */
-export type Candidates = ReadonlyMap<string, readonly EvaluatedObjective[]>;
+export type Candidates = ReadonlyMap<string, readonly ObjectiveMeasurement[]>;
 
 /** An objective with a wildcard is shown for the subject that is furthest from meeting it. */
 export function objectiveMatrix(
@@ -73,13 +73,13 @@ export function objectiveNumber(candidates: Candidates, plural: string): LargeNu
 /** The line of the first objective on this metric and subject, if there is one. */
 export function limitFor(
   { metric, of }: MetricRef,
-  verdicts: readonly EvaluatedObjective[],
+  verdicts: readonly ObjectiveMeasurement[],
 ): Limit | undefined {
   const verdict = verdicts.find((one) => one.objective.metric === metric && one.of === of && one.unit !== "");
   return verdict && limitOf(verdict.objective, boundText(verdict.objective, verdict.unit));
 }
 
-export function byObjective<Verdict extends EvaluatedObjective>(
+export function byObjective<Verdict extends ObjectiveMeasurement>(
   verdicts: readonly Verdict[],
 ): Map<string, Verdict[]> {
   return groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
@@ -91,19 +91,19 @@ export function objectiveSubject({ metric, of }: MetricRef, metrics: MetricTable
 }
 
 /** The value that was compared with the bound, with enough digits to tell them apart. */
-export function verdictValueText({ value, missedRuns, unit, objective }: EvaluatedObjective): string {
+export function verdictValueText({ value, missedRuns, unit, objective }: ObjectiveMeasurement): string {
   if (value === null) return missedRuns > 0 ? "not reached" : NO_VALUE;
   return valueNearBoundText(value, objective.atLeast ?? objective.atMost ?? 0, unit);
 }
 
-function objectiveTitle(verdicts: readonly EvaluatedObjective[], metrics: MetricTable): string {
+function objectiveTitle(verdicts: readonly ObjectiveMeasurement[], metrics: MetricTable): string {
   const verdict = verdicts.find(({ unit }) => unit !== "") ?? verdicts[0];
   return verdict
     ? `${objectiveSubject(verdict.objective, metrics)}: ${boundText(verdict.objective, verdict.unit)}`
     : "";
 }
 
-function objectiveCell(verdicts: readonly EvaluatedObjective[], areAssumed: boolean): HeatCell | null {
+function objectiveCell(verdicts: readonly ObjectiveMeasurement[], areAssumed: boolean): HeatCell | null {
   const worst = worstVerdict(verdicts);
   if (worst === undefined) return null;
   const { value, runs, missedRuns, of, failure } = worst;

@@ -1,11 +1,8 @@
 /** The tables below the first screen of the report, with every value formatted. */
 
 import { isChosen } from "../../assessment/challenge/chosen-runs.js";
-import {
-  areObjectivesAssumed,
-  type EvaluatedObjective,
-  type ScenarioResults,
-} from "../../assessment/scenario-results.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
+import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { isOneCluster, qualifiedName } from "../../base/metrics/subject.js";
@@ -164,7 +161,7 @@ function objectiveResultText({
   unharmed,
   missedRuns,
   objective,
-}: EvaluatedObjective): string {
+}: ObjectiveMeasurement): string {
   if (judged === false) return "not evaluated";
   if (!met) return "missed";
   if (runs === 0 && !unharmed) return "not tested";

@@ -1,6 +1,6 @@
 /** Puts the result of one objective into words, always with the value that was measured. */
 
-import type { EvaluatedObjective } from "../../assessment/scenario-results.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { partsOfName } from "../../base/failures/occurrence-names.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
@@ -13,10 +13,10 @@ import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
 
 export interface ObjectiveVerdicts {
   /** One for each subject, policy and failure. */
-  readonly group: readonly EvaluatedObjective[];
-  readonly missed: readonly EvaluatedObjective[];
+  readonly group: readonly ObjectiveMeasurement[];
+  readonly missed: readonly ObjectiveMeasurement[];
   /** The one that is furthest from meeting the objective. */
-  readonly worst: EvaluatedObjective;
+  readonly worst: ObjectiveMeasurement;
   readonly hasPolicies: boolean;
   /** The number of failures that take turns. */
   readonly failureCount: number;
@@ -99,7 +99,7 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
 }
 
 /** Names the failures that objectives are limited to and that did not occur. Returns "" if there are none. */
-export function untestedSentence(verdicts: readonly EvaluatedObjective[], terms?: TopologyTerms): string {
+export function untestedSentence(verdicts: readonly ObjectiveMeasurement[], terms?: TopologyTerms): string {
   const selectors = verdicts.flatMap(({ untested }) => untested ?? []);
   const distinct = [...new Map(selectors.map((one) => [JSON.stringify(one), one])).values()];
   return distinct.length === 0
@@ -117,7 +117,7 @@ function untestedText({ worst: { met, untested, sharedWith }, terms }: Objective
 }
 
 /** The value that decides the objective, and which runs it stands for if they differ. */
-function valueText({ objective, value, worst, unit }: EvaluatedObjective, needsRepair = false): string {
+function valueText({ objective, value, worst, unit }: ObjectiveMeasurement, needsRepair = false): string {
   const bound = objective.atLeast ?? objective.atMost ?? 0;
   const text = (amount: number): string =>
     (closeAmountText(amount, unit) === closeAmountText(bound, unit) ? preciseValueText : closeAmountText)(
@@ -147,7 +147,7 @@ function whereText(verdicts: ObjectiveVerdicts): string {
 }
 
 /** For example ` when site city is lost`, or ` under power-cut`. */
-export function whenText(verdict: Pick<EvaluatedObjective, "failure">): string {
+export function whenText(verdict: Pick<ObjectiveMeasurement, "failure">): string {
   const parts = partsOfName(verdict.failure ?? "");
   return parts?.suffix === "" ? ` when ${parts.subject} is ${parts.state}` : underText(verdict);
 }
@@ -165,7 +165,7 @@ function agreementOf({ worst, group, failureCount }: ObjectiveVerdicts) {
 }
 
 /** A bound on the mean, or on a fraction of the runs, can be met although some runs miss it. */
-function runsText({ met, runs, missedRuns }: EvaluatedObjective): string {
+function runsText({ met, runs, missedRuns }: ObjectiveMeasurement): string {
   if (missedRuns === 0 || missedRuns === runs) return "";
   return `, ${met ? "but " : ""}missed in ${missedRuns} of ${runs} runs`;
 }
@@ -173,7 +173,7 @@ function runsText({ met, runs, missedRuns }: EvaluatedObjective): string {
 /** Names the other subjects, failures and policies that miss the objective, or returns "". */
 function othersText(verdicts: ObjectiveVerdicts, withFailures = true): string {
   const { worst, missed } = verdicts;
-  const others = (word: string, name: (one: EvaluatedObjective) => string | undefined): string[] => {
+  const others = (word: string, name: (one: ObjectiveMeasurement) => string | undefined): string[] => {
     const names = [...new Set(missed.flatMap((one) => name(one) ?? []))].filter((one) => one !== name(worst));
     return names.length === 0 ? [] : [`${word} ${listText(names, 2)}`];
   };

@@ -1,8 +1,9 @@
 /** Summarises the verdicts of each objective over all its subjects and policies. */
 
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
 import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../assessment/judgement/judge.js";
 import { judgeObjective, NO_TEST } from "../../assessment/judgement/judge-scenario.js";
-import type { EvaluatedObjective, ScenarioResults } from "../../assessment/scenario-results.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
@@ -17,7 +18,7 @@ import type { ObjectiveResult } from "./types.js";
  * is no pass. In a comparison, only the doubts about the `chosen` policies count.
  */
 export function objectiveResults(
-  verdicts: readonly EvaluatedObjective[],
+  verdicts: readonly ObjectiveMeasurement[],
   input: ScenarioResults,
   chosen?: readonly string[],
 ): ObjectiveResult[] {
@@ -42,12 +43,16 @@ export function statedObjectives(results: readonly ObjectiveResult[]): Objective
 const STATED_MAX = 2;
 
 /** Returns the verdict that is furthest from meeting its objective. */
-export function worstVerdict(verdicts: readonly EvaluatedObjective[]): EvaluatedObjective | undefined {
-  const excess = ({ objective: { atLeast, atMost = 0 }, value, missedRuns }: EvaluatedObjective): number => {
+export function worstVerdict(verdicts: readonly ObjectiveMeasurement[]): ObjectiveMeasurement | undefined {
+  const excess = ({
+    objective: { atLeast, atMost = 0 },
+    value,
+    missedRuns,
+  }: ObjectiveMeasurement): number => {
     if (value === null) return missedRuns > 0 ? Number.MAX_VALUE : -Number.MAX_VALUE;
     return atLeast === undefined ? value - atMost : atLeast - value;
   };
-  const rank = (one: EvaluatedObjective): number =>
+  const rank = (one: ObjectiveMeasurement): number =>
     isMissed(one) ? 3 : one.sharedWith ? 2 : Number(one.missedRuns > 0);
   return verdicts.toSorted(
     (a, b) =>
@@ -59,7 +64,7 @@ export function worstVerdict(verdicts: readonly EvaluatedObjective[]): Evaluated
 }
 
 function resultOf(
-  group: readonly EvaluatedObjective[],
+  group: readonly ObjectiveMeasurement[],
   hasPolicies: boolean,
   input: ScenarioResults,
   chosen: readonly string[] | undefined,
@@ -83,7 +88,7 @@ function resultOf(
       group.flatMap(({ judged, sharedWith, policy }) => (judged === false && !sharedWith ? policy : [])),
     ),
   ];
-  const outcomeOf = (verdict: EvaluatedObjective) =>
+  const outcomeOf = (verdict: ObjectiveMeasurement) =>
     recovery
       .find(({ policy }) => policy === verdict.policy)
       ?.failures.find(({ failure }) => failure === (verdict.failure ?? failure));
@@ -157,7 +162,7 @@ function resultOf(
 }
 
 /** An objective counts as healthy only if the user chose it and every run met it. */
-export function objectiveHealth(verdict: EvaluatedObjective, isAssumed: boolean): Health {
+export function objectiveHealth(verdict: ObjectiveMeasurement, isAssumed: boolean): Health {
   if (verdict.judged === false) return "unknown";
   if (!verdict.met) return "down";
   if (verdict.missedRuns > 0) return "degraded";

@@ -4,14 +4,11 @@ import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { plannedComparison } from "../../assessment/choice/policies/planned-results.js";
 import { isChoiceUnreliable } from "../../assessment/choice/policies/policy-reliability.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
 import { fails, isMissed, REQUEST_METRICS } from "../../assessment/judgement/judge.js";
 import { judgeResults } from "../../assessment/judgement/judge-scenario.js";
 import { worstTable } from "../../assessment/judgement/recovery-table.js";
-import {
-  type EvaluatedObjective,
-  resultsUnder,
-  type ScenarioResults,
-} from "../../assessment/scenario-results.js";
+import { resultsUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
 import { unmodelledIn } from "../../base/released-problems.js";
 import { capitalised } from "../../base/words.js";
@@ -49,7 +46,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   const inputs = inputsByFailure(input);
   // Of verdicts that are equally bad, the one that is reported is the first in the recovery table.
   const places = new Map([...inputs.keys()].map((failure, index) => [failure, index]));
-  const placeOf = ({ failure = "" }: EvaluatedObjective): number => places.get(failure) ?? 0;
+  const placeOf = ({ failure = "" }: ObjectiveMeasurement): number => places.get(failure) ?? 0;
   const verdicts = input.objectives.toSorted((a, b) => placeOf(a) - placeOf(b));
   const outcomeOf = (policy: string) => withFacts(sourcesOf(input, policy, inputs));
   const policies = input.policies.map(outcomeOf);

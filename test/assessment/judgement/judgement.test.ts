@@ -1,11 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { combined, judge } from "../../../src/assessment/judgement/judge.js";
-import {
-  judgeOutcomes,
-  judgeRuns,
-  mergedOutcomes,
-  outcomesOf,
-} from "../../../src/assessment/judgement/outcomes.js";
+import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../../src/assessment/judgement/outcomes.js";
 import { REASONS, RESULTS, type Reason } from "../../../src/assessment/judgement/reasons.js";
 import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.js";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
@@ -16,6 +11,7 @@ import { doubtSentences } from "../../../src/report/summary/reason-text.js";
 import { summaryOf } from "../../../src/report/summary/summary.js";
 import type { Objective } from "../../../src/scenario/objectives.js";
 import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "../../report/hand-made-runs.js";
+import { judgeRuns } from "./judge-runs.js";
 
 const FACTS = { horizonUs: 20 * MINUTE, hasEtcd: false, graceUs: 50 * SECOND };
 const WEB: Objective = { ...RTO, of: "statefulset/shop/web" };
@@ -77,6 +73,25 @@ describe("the judgement", () => {
     ],
   ])("covers %s", (_, runs, objectives, expected) => {
     expect(judged(runs, objectives)).toEqual(expected);
+  });
+
+  it("gives each Service the result of its own objectives, and the failure the worst", () => {
+    const runs = [
+      runOf(0, [
+        { name: "web", seconds: 300 },
+        { name: "admin", seconds: 9 },
+      ]),
+    ];
+    const table = recoveryTable({ ...FACTS, runs, verdicts: verdictsOf(runs, [WEB]) }, "default");
+    expect(table?.failures).toMatchObject([
+      {
+        result: "missed",
+        rows: [
+          { of: "service/shop/web", result: "missed" },
+          { of: "service/shop/admin", result: "none" },
+        ],
+      },
+    ]);
   });
 
   const declared = (name: string) => ({ name, settlingUs: 15 * MINUTE, getsHelp: false, untestedStores: [] });

@@ -1,6 +1,5 @@
 /** A database with one pod, on two nodes in each of the zones a and b (the city) and c. It starts in the zone a. */
 
-import { judgeRuns } from "../../../src/assessment/judgement/outcomes.js";
 import { releasedKindOf } from "../../../src/assessment/released-reasons.js";
 import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
@@ -9,6 +8,7 @@ import { evaluateObjectives } from "../../../src/experiments/runner/objectives.j
 import { summarise } from "../../../src/experiments/statistics/summary.js";
 import { trialFactsOf } from "../../../src/outages/trial-facts.js";
 import { compileObjectives } from "../../../src/scenario/objectives.js";
+import { judgeRuns } from "../../assessment/judgement/judge-runs.js";
 import { compiledOf } from "../scenarios.js";
 import { scenarioText, service } from "./harness.js";
 

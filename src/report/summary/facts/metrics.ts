@@ -1,8 +1,9 @@
 /** The facts that are metrics: those that the scenario asks for, and those that suit it. */
 
+import type { ObjectiveMeasurement } from "../../../assessment/judgement/judge.js";
 import { isMissed, REQUEST_METRICS } from "../../../assessment/judgement/judge.js";
 import { importantStoreFirst } from "../../../assessment/judgement/recovery-order.js";
-import { areObjectivesAssumed, type EvaluatedObjective } from "../../../assessment/scenario-results.js";
+import { areObjectivesAssumed } from "../../../assessment/scenario-results.js";
 import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
@@ -153,7 +154,7 @@ function isSame(a: MetricRef, b: MetricRef): boolean {
 }
 
 /** Of objectives that name their failures, it is the one under the failure with the worst value, unless only another is missed. */
-function objectiveOn({ input, results }: FactSources, name: MetricRef): EvaluatedObjective | undefined {
+function objectiveOn({ input, results }: FactSources, name: MetricRef): ObjectiveMeasurement | undefined {
   const all = input.objectives.filter(
     ({ policy, of, objective, untested }) =>
       policy === results.policy && isSame({ metric: objective.metric, of }, name) && untested === undefined,
@@ -209,7 +210,7 @@ function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, seve
 function spreadFor(
   { results, underFailures }: FactSources,
   name: MetricRef,
-  verdict?: EvaluatedObjective,
+  verdict?: ObjectiveMeasurement,
 ): Spread | null {
   const failure = verdict?.objective.under && verdict.failure;
   const own = underFailures?.find(({ input }) => input.failure === failure);
@@ -251,7 +252,11 @@ function withHealth(number: FactNumber, { metric, worst }: KeyNumber): FactNumbe
   return worst.censored ? { ...number, health: metric === "rto" ? "down" : "degraded" } : number;
 }
 
-function withObjective({ input }: FactSources, number: FactNumber, verdict: EvaluatedObjective): FactNumber {
+function withObjective(
+  { input }: FactSources,
+  number: FactNumber,
+  verdict: ObjectiveMeasurement,
+): FactNumber {
   const { objective, missedRuns, runs } = verdict;
   const isAssumed = areObjectivesAssumed(input);
   const health = objectiveHealth(verdict, isAssumed);
