@@ -25,8 +25,8 @@ it("takes the same samples when workers divide them", () =>
   keepingWorkers(async () => {
     const { version } = await openedOf(RUNBOOK, true);
     const samplesWith = async (workers: number) => {
-      const { own, samples } = await screenedSamples(version, { atUs, pool: { workers } }, 2);
-      return { own, samples };
+      const { ownPlacements, samples } = await screenedSamples(version, { atUs, pool: { workers } }, 2);
+      return { ownPlacements, samples };
     };
     const alone = await samplesWith(0);
     expect(alone.samples.length).toBeGreaterThan(100);

@@ -1,6 +1,11 @@
 /**
- * The pods that survive a loss take over the work of the others. The same number of them can therefore cope or not,
- * depending on which of them share a node. CPU requests stand for the work here, and the simulation decides.
+ * Estimates whether the pods that survive a loss overload a node.
+ *
+ * The survivors take over the work of the others. The same number of them can therefore cope or not, depending on which of
+ * them share a node. CPU requests stand for the work here, and the simulation decides.
+ *
+ * For example, the replicas of `web` request 8 CPUs in total, and those of `api` 12. If one pod of each survives, both on a
+ * node with 8 CPUs, that node has a ratio of (8 + 12) / 8 = 2.5.
  */
 
 import { greatest, sum } from "d3-array";
@@ -16,18 +21,8 @@ import { podRequestsOf } from "../../policies/framework/pod-requests.js";
 export interface CpuSizes {
   /** The requests of all replicas of each workload behind a Service. */
   readonly workloads: ReadonlyMap<string, number>;
+  /** The allocatable CPU of each node. */
   readonly nodes: ReadonlyMap<string, number>;
-}
-
-export function cpuSizesOf({ topology }: Model, workloads: readonly MovableWorkload[]): CpuSizes {
-  const requestsOf = ({ replicas }: MovableWorkload): number =>
-    sum(replicas, ({ revisions: [{ spec }] }) => milliValue(podRequestsOf(spec).nonZero.get("cpu") ?? 0n));
-  return {
-    workloads: new Map(
-      workloads.flatMap((one) => (one.services.length > 0 ? [[one.name, requestsOf(one)]] : [])),
-    ),
-    nodes: new Map(topology.nodes.map(({ name, allocatable }) => [name, milliValue(allocatable.cpu ?? 0n)])),
-  };
 }
 
 /** Returns the shared node with the highest ratio of work to CPU, if that is above 1. Its busiest workload comes first. */
@@ -35,16 +30,26 @@ export function mostCrowded(
   survivors: PodLayout,
   sizes: CpuSizes,
 ): { workloads: string[]; ratio: number } | undefined {
-  const serving = survivors.filter(({ workload }) => sizes.workloads.has(workload));
-  const peers = groupedBy(serving, ({ workload }) => workload);
+  const servingPods = survivors.filter(({ workload }) => sizes.workloads.has(workload));
+  const podsByWorkload = groupedBy(servingPods, ({ workload }) => workload);
   const workOf = ({ workload }: PodLayout[number]): number =>
     present(sizes.workloads.get(workload), "a serving workload has a size") /
-    present(peers.get(workload), "a pod is among its workload's pods").length;
-  const crowded = [...groupedBy(serving, ({ node }) => node)].flatMap(([node, pods]) => {
+    present(podsByWorkload.get(workload), "a pod is among its workload's pods").length;
+  const crowdedNodes = [...groupedBy(servingPods, ({ node }) => node)].flatMap(([node, pods]) => {
     const ratio = sum(pods, workOf) / present(sizes.nodes.get(node), "a pod's node is in the topology");
     if (pods.length < 2 || ratio <= 1) return [];
     const busiestFirst = pods.toSorted((a, b) => workOf(b) - workOf(a));
     return { workloads: [...new Set(busiestFirst.map(({ workload }) => workload))], ratio };
   });
-  return greatest(crowded, ({ ratio }) => ratio);
+  return greatest(crowdedNodes, ({ ratio }) => ratio);
+}
+
+export function cpuSizesOf({ topology }: Model, workloads: readonly MovableWorkload[]): CpuSizes {
+  const requestsOf = ({ replicas }: MovableWorkload): number =>
+    sum(replicas, ({ revisions: [{ spec }] }) => milliValue(podRequestsOf(spec).nonZero.get("cpu") ?? 0n));
+  const behindServices = workloads.filter(({ services }) => services.length > 0);
+  return {
+    workloads: new Map(behindServices.map((workload) => [workload.name, requestsOf(workload)])),
+    nodes: new Map(topology.nodes.map(({ name, allocatable }) => [name, milliValue(allocatable.cpu ?? 0n)])),
+  };
 }

@@ -1,9 +1,15 @@
-/** The two ways in which a challenge can end early. */
+/**
+ * The two ways in which a challenge can end early. Both are thrown, so that the many steps of a search need not check for them.
+ * An entry point turns an interrupt into `undefined` with {@link unlessStopped}.
+ */
+
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import type { RunOutcome } from "../../experiments/runner/runs.js";
 
+/** The command was interrupted. */
 export class ChallengeStopped extends Error {}
 
+/** A run or a sampling job has ended in an error. */
 export class FailedTrial extends Error {
   /** The error of the run, with its stack. */
   readonly text: string;
@@ -19,7 +25,7 @@ export function resultOfTrial<Result>(outcome: RunOutcome<Result>): Result {
   throw outcome.status === "failed" ? new FailedTrial(outcome.error) : new ChallengeStopped();
 }
 
-/** Returns undefined if `work` was interrupted. */
+/** Returns undefined if `work` was interrupted. The worker threads stay alive between its many small sets of jobs. */
 export async function unlessStopped<Result>(work: () => Promise<Result>): Promise<Result | undefined> {
   try {
     return await keepingWorkers(work);

@@ -1,10 +1,20 @@
-/** The search challenges each kind of run that a scenario has: the failure whose turn it is, with those that are in every run. */
+/**
+ * Lists the kinds of run that a scenario has, each of which is challenged by itself.
+ *
+ * Failures with `separateRuns` take turns: run 0 has the first, run 1 the second, and so on, until the next round begins. The
+ * other failures are in every run. A "turn" is the failure that stands for one kind of run. If no failure has runs of its
+ * own, all runs are alike, and the first failure is their turn.
+ */
+
 import { cross, min } from "d3-array";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 
-/** Returns one failure for each kind of run, in the order of the replications. */
+/** An estimate of the time that pods need to return after a repair. A failure within it can add to the harm. */
+const RETURN_US = 5 * MINUTE;
+
+/** Returns the turns in the order of the replications. */
 export function turnsOf({ failures }: Model): FailureModel[] {
   const separate = failures.filter(({ separateRuns }) => separateRuns);
   return separate.length > 0 ? separate : failures.slice(0, 1);
@@ -15,27 +25,36 @@ export function turnCountOf(model: Model): number {
   return Math.max(1, turnsOf(model).length);
 }
 
-/** `turn` replaces the model's failure of that name. */
+/** Returns all failures of a turn's runs. `turn` replaces the model's failure of that name, so it can have other targets. */
 export function failuresWith(turn: FailureModel, { failures }: Model): FailureModel[] {
-  return failures.flatMap((one) => (one.name === turn.name ? turn : one.separateRuns ? [] : one));
+  return failures.flatMap((failure) => {
+    if (failure.name === turn.name) return turn;
+    return failure.separateRuns ? [] : failure;
+  });
 }
 
-/** Returns when the first failure of the run begins, or undefined if one has random times. */
+/** Returns when the first failure of a turn's runs begins, or undefined if one of them has random times. */
 export function firstFailureUs(turn: FailureModel, model: Model): Micros | undefined {
-  const all = failuresWith(turn, model).map(({ occurrence }) => occurrence);
-  return all.every((one) => one.kind === "at") ? min(all.flatMap(({ timesUs }) => timesUs)) : undefined;
+  const failures = failuresWith(turn, model);
+  const haveFixedTimes = failures.every(({ occurrence }) => occurrence.kind === "at");
+  return haveFixedTimes ? min(failures.flatMap(fixedTimesUs)) : undefined;
 }
-
-/** An estimate of the time that pods need to return after a repair. A failure within it can add to the harm. */
-const RETURN_US = 5 * MINUTE;
 
 /** Returns the failures that are in effect whenever one begins, both without and with those that were just repaired. */
 export function overlapping(failures: readonly FailureModel[]): FailureModel[][] {
-  const timesOf = ({ occurrence }: FailureModel) => (occurrence.kind === "at" ? occurrence.timesUs : []);
-  return cross(new Set(failures.flatMap(timesOf)), [0, RETURN_US], (nowUs, afterUs) =>
-    failures.filter((one) => {
-      const lastsUs = one.repairUs?.kind === "constant" ? one.repairUs.value + afterUs : Infinity;
-      return timesOf(one).some((us) => us <= nowUs && nowUs < us + lastsUs);
-    }),
+  const startTimesUs = new Set(failures.flatMap(fixedTimesUs));
+  return cross(startTimesUs, [0, RETURN_US], (nowUs, afterRepairUs) =>
+    failures.filter((failure) => isInEffect(failure, nowUs, afterRepairUs)),
   );
+}
+
+/** A failure without a fixed duration counts as never repaired. */
+function isInEffect(failure: FailureModel, nowUs: Micros, afterRepairUs: Micros): boolean {
+  const durationUs =
+    failure.repairUs?.kind === "constant" ? failure.repairUs.value + afterRepairUs : Infinity;
+  return fixedTimesUs(failure).some((startUs) => startUs <= nowUs && nowUs < startUs + durationUs);
+}
+
+function fixedTimesUs({ occurrence }: FailureModel): readonly Micros[] {
+  return occurrence.kind === "at" ? occurrence.timesUs : [];
 }

@@ -1,17 +1,25 @@
-/** Names the first remedy for each risk. Only `--try-fixes` simulates it (assessment/fixes). */
+/**
+ * Names a change to try for each risk, without simulating it. Only `--try-fixes` does that (assessment/fixes).
+ *
+ * The candidates are the fixes that prevent the placement (risk-needs.ts), and those for the causes of the first run that was
+ * blamed on the risk. The one with the lowest rank that can be written into the user's files is named. For example, if both
+ * pods of `web` can be in one centre of a new cluster, it is "spread over zones".
+ */
 
+import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import type { ExposureKind } from "../../outages/placement-kinds.js";
 import { ChangeSet, caveatsOf } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
 import { FIXES } from "../../remedies/fixes/table.js";
-import { FIX_RANKS, type Need } from "../../remedies/list/remedy.js";
+import { FIX_RANKS } from "../../remedies/list/remedy.js";
 import { needsOf } from "../fixes/needs.js";
 import type { PlacementSearch } from "./placements.js";
-import type { PlacementFindings, RiskFix } from "./risks.js";
-import type { PlacementTrial } from "./search.js";
-import { mergedRisks } from "./witnessed-risks.js";
+import type { PlacementFindings, RiskFix, SubjectMiss } from "./risks.js";
+import { mergedRisks, type RiskEvidence } from "./witnessed-risks.js";
 
+/** No manifest can keep a role in its place, so this is work for people. */
 const SWITCH_BACK: RiskFix = {
   changes: ["move the primary and its standbys back after each failover or upgrade"],
   edits: [],
@@ -19,62 +27,57 @@ const SWITCH_BACK: RiskFix = {
   simulated: false,
 };
 
+const ROLE_KINDS: readonly ExposureKind[] = ["primary", "standby", "syncCopies"];
+
 /** Returns the findings of the search, with a fix for each risk to which one applies. */
 export function withFirstFixes({ files, findings, byStartTime }: PlacementSearch): PlacementFindings {
   if (findings.risks.length === 0) return findings;
   const editedFiles = new EditedFiles(files);
   const risks = byStartTime
     .flatMap((search) => search.risks)
-    .map(({ risk, blamedTrials }) => ({
-      ...risk,
-      fix: firstFix(risk.of, risk.needs ?? [], blamedTrials, editedFiles),
-    }));
+    .map((evidence) => ({ ...evidence.risk, fix: firstFix(evidence, editedFiles) }));
   return { ...findings, risks: mergedRisks(risks) };
 }
 
-/** Returns the change that `--try-fixes` would try first, or null. */
-function firstFix(
-  of: string,
-  needs: readonly Need[],
-  findings: readonly PlacementTrial[],
-  files: EditedFiles,
-): RiskFix | null {
-  const own = blamedOn(of, findings);
-  const [first] = own;
-  if (first === undefined) return null;
-  const { results, run, misses } = first;
-  const { model } = results;
-  const diagnosed = misses.flatMap(({ of: subject, objective }) => {
-    const kind =
-      objective === undefined ? "state" : DATA_METRICS.includes(objective.metric) ? "data" : "requests";
-    return needsOf(results, { kind, of: subject });
-  });
-  const all = [...needs.map((need) => ({ ...need, model, run, failures: model.failures })), ...diagnosed];
-  for (const wanted of all.sort((a, b) => FIX_RANKS[a.fix] - FIX_RANKS[b.fix]))
-    for (const alternative of FIXES[wanted.fix].alternatives) {
-      const candidate = new ChangeSet(files).with(wanted, alternative);
-      if (!candidate?.isPatchable()) continue;
-      const changes = candidate.shown();
-      return {
-        changes: changes.map((one) =>
-          one.of === undefined || one.of === nameText(of) ? one.summary : `${one.summary} for ${one.of}`,
-        ),
-        edits: candidate.files.fieldEdits(),
-        caveats: caveatsOf(changes),
-        simulated: false,
-      };
+function firstFix(evidence: RiskEvidence, files: EditedFiles): RiskFix | null {
+  for (const need of rankedNeeds(evidence))
+    for (const alternative of FIXES[need.fix].alternatives) {
+      const candidate = new ChangeSet(files).with(need, alternative);
+      if (candidate?.isPatchable()) return describedFix(candidate, evidence.risk.of);
     }
-  return areAboutRoles(of, own) ? SWITCH_BACK : null;
+  return hasOnlyMovedRoles(evidence) ? SWITCH_BACK : null;
 }
 
-function blamedOn(of: string, findings: readonly PlacementTrial[]): PlacementTrial[] {
-  return findings.filter(({ culprits }) => culprits.some((one) => one.of === of));
+function rankedNeeds({ risk, blamedTrials }: RiskEvidence) {
+  const { results, run, misses } = present(blamedTrials[0], "a risk has a trial");
+  const { model } = results;
+  const ofPlacement = (risk.needs ?? []).map((need) => ({ ...need, model, run, failures: model.failures }));
+  const ofCauses = misses.flatMap((miss) => needsOf(results, { kind: harmKindOfMiss(miss), of: miss.of }));
+  return [...ofPlacement, ...ofCauses].sort((a, b) => FIX_RANKS[a.fix] - FIX_RANKS[b.fix]);
 }
 
-function areAboutRoles(of: string, findings: readonly PlacementTrial[]): boolean {
-  return findings.every(
+function harmKindOfMiss({ objective }: SubjectMiss): "state" | "data" | "requests" {
+  if (objective === undefined) return "state";
+  return DATA_METRICS.includes(objective.metric) ? "data" : "requests";
+}
+
+function describedFix(candidate: ChangeSet, subject: string): RiskFix {
+  const changes = candidate.shown();
+  return {
+    changes: changes.map(({ of, summary }) =>
+      of === undefined || of === nameText(subject) ? summary : `${summary} for ${of}`,
+    ),
+    edits: candidate.files.fieldEdits(),
+    caveats: caveatsOf(changes),
+    simulated: false,
+  };
+}
+
+/** Whether every miss came from a role that a history has moved. */
+function hasOnlyMovedRoles({ risk, blamedTrials }: RiskEvidence): boolean {
+  return blamedTrials.every(
     ({ placement, culprits }) =>
       placement.history !== "new" &&
-      culprits.some((one) => one.of === of && ["primary", "standby", "syncCopies"].includes(one.kind)),
+      culprits.some(({ of, kind }) => of === risk.of && ROLE_KINDS.includes(kind)),
   );
 }

@@ -1,13 +1,15 @@
 /**
- * A policy can win because its pods are not where the scenario's failure is. This module moves that failure to each other
- * centre, site, rack or node, and searches for bad placements under all of them (challenge.ts).
+ * Tries a candidate of a comparison under the losses that its scenario does not have.
+ *
+ * A policy can win only because its pods are not where the scenario's failure is. For example, one that packs every pod into
+ * centre b loses nothing when centre a fails. This module therefore moves the failure to each other centre, site, rack or node
+ * (moved-failures.ts), simulates those runs, and searches for bad placements under all of them. choice/loss-trials.ts compares
+ * the results of two candidates.
  */
+
 import { present } from "../../base/assert.js";
-import { partsOfName, standardName } from "../../base/failures/occurrence-names.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
@@ -15,19 +17,15 @@ import { scenarioPlan } from "../../experiments/runner/experiment.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { heldRun, planRuns } from "../../experiments/runner/runs.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { failuresToTry } from "../../outages/each-failure.js";
-import { type LossKind, survivalOf } from "../../outages/loss-kinds.js";
-import { BEFORE_FAILURE_US, settlingUs } from "../../outages/settling.js";
+import type { LossKind } from "../../outages/loss-kinds.js";
 import type { LossTrial, LostPods } from "../choice/loss-trials.js";
 import { versionResults } from "../version-results.js";
 import { resultOfTrial, unlessStopped } from "./errors.js";
-import { failuresWith, turnsOf } from "./failure-runs.js";
+import { turnsOf } from "./failure-runs.js";
+import { isOfMachines, type MovedFailures, movedToEachPlace } from "./moved-failures.js";
 import { searchPlacements } from "./placements.js";
 import type { TrialOptions } from "./trials.js";
 import { worseRuns } from "./worse-runs.js";
-
-/** The search covers the placements that these few runs lack. */
-const ROUNDS_MAX = 2;
 
 /** `version` has one policy. Returns undefined if it was interrupted. */
 export function tryOtherLosses(
@@ -41,117 +39,66 @@ export function tryOtherLosses(
 
 async function tryKind(
   opened: OpenedScenario,
-  { compiled: given, objectives }: Version,
+  { compiled: scenario, objectives }: Version,
   kind: LossKind,
-  { known, ...runner }: TrialOptions,
+  options: TrialOptions,
 ): Promise<LossTrial> {
   const { survival, isLoss } = kind;
-  const { compiled, originals } = await inEachPlace(given, kind);
-  if (originals.length === 0) return { survival, isLoss, others: [], searched: [] };
-  const turns = turnsOf(given.model);
+  const moved = await movedToEachPlace(scenario, kind);
+  if (moved.originals.length === 0) return { survival, isLoss, others: [], searched: [] };
+  const runs = await runsOf(moved, scenario.model, options);
+
+  const version = { compiled: moved.compiled, objectives };
+  // As with `--each-failure`, the machines that were selected stand for all.
+  const files = { ...opened, options: { ...opened.options, eachFailure: isOfMachines(kind) } };
+  const known = (replication: number): CompactRun | undefined => runs[replication];
+  const search = await searchPlacements(files, version, { ...options, known }, "everything");
+  const challenge = { findings: search.findings, chosenRuns: await worseRuns(search) };
+
+  const outcomes = runs.map((run, replication) =>
+    heldRun({ variant: 0, policyIndex: 0, replication }, { ...run, replication }),
+  );
+  const originalNames = new Set(moved.originals.map((original) => original?.name));
+  const unchallenged = versionResults(version, outcomes, true).table.failures;
+  return {
+    survival,
+    isLoss,
+    lostPods: lostPodsIn(runs, moved.compiled),
+    others: unchallenged.filter(({ failure }) => !originalNames.has(failure)),
+    searched: versionResults(version, outcomes, true, challenge).table.failures,
+  };
+}
+
+/** Returns the runs by their number. Those that the scenario itself has made are not simulated again. */
+async function runsOf(
+  { compiled, originals }: MovedFailures,
+  originalModel: Model,
+  { known, ...runner }: TrialOptions,
+): Promise<CompactRun[]> {
+  const originalTurns = turnsOf(originalModel);
   const planned = planRuns(1, compiled.replications);
   const runs = planned.map(({ replication }) => {
     const original = originals[replication % originals.length];
     const round = Math.floor(replication / originals.length);
-    return original && known?.(round * turns.length + turns.indexOf(original));
+    return original && known?.(round * originalTurns.length + originalTurns.indexOf(original));
   });
   const missing = planned.filter(({ replication }) => runs[replication] === undefined);
   const plan = scenarioPlan(compiled, missing, ({ pods: _pods, nodes: _nodes, ...run }): CompactRun => run);
   for (const outcome of await runPlan(plan, runner)) runs[outcome.replication] = resultOfTrial(outcome);
-  const version = { compiled, objectives };
-  // As with `--each-failure`, the machines that were selected stand for all.
-  const files = { ...opened, options: { ...opened.options, eachFailure: isOfMachines(kind) } };
-  const options = { ...runner, known: (replication: number) => runs[replication] };
-  const search = await searchPlacements(files, version, options, "everything");
-  const challenge = { findings: search.findings, chosenRuns: await worseRuns(search) };
-  const ended = runs.flatMap((run, replication) =>
-    run ? heldRun({ variant: 0, policyIndex: 0, replication }, { ...run, replication }) : [],
-  );
-  const { failures } = versionResults(version, ended, true).table;
-  return {
-    survival,
-    isLoss,
-    lostPods: lostPodsIn(
-      runs.flatMap((run) => run?.failures ?? []),
-      compiled,
-    ),
-    others: failures.filter(({ failure }) => !originals.some((one) => one?.name === failure)),
-    searched: versionResults(version, ended, true, challenge).table.failures,
-  };
+  return runs.map((run) => present(run, "every run is known or simulated"));
 }
 
-function lostPodsIn(rows: CompactRun["failures"], { model }: ScenarioModel): LostPods[] {
-  const replicas = new Map(
-    model.objects.flatMap((one) =>
-      one.kind === "Deployment" || one.kind === "StatefulSet"
-        ? [[subjectOf(one), one.replicas] as const]
-        : [],
-    ),
-  );
+/** Returns how many pods each failure took from the Deployments and StatefulSets that have no RTO. */
+function lostPodsIn(runs: readonly CompactRun[], { model }: ScenarioModel): LostPods[] {
+  const replicasByWorkload = new Map<string, number | undefined>();
+  for (const object of model.objects)
+    if (object.kind === "Deployment" || object.kind === "StatefulSet")
+      replicasByWorkload.set(subjectOf(object), object.replicas);
+  const rows = runs.flatMap((run) => run.failures);
   return rows.flatMap(({ workload: of, failure, capacity, rtoUs, censored }): LostPods | [] => {
-    const [value, size] = [capacity?.lostPods ?? 0, replicas.get(of)];
-    if (rtoUs !== null || censored || size === undefined) return [];
-    return { measure: "lostPods", of, value, failure, isAll: size > 1 && value >= size };
+    const replicas = replicasByWorkload.get(of);
+    if (rtoUs !== null || censored || replicas === undefined) return [];
+    const value = capacity?.lostPods ?? 0;
+    return { measure: "lostPods", of, value, failure, isAll: replicas > 1 && value >= replicas };
   });
-}
-
-function isOfMachines({ survival }: LossKind): boolean {
-  return survival === "anyNode" || survival === "anyRack";
-}
-
-/** `originals` has the scenario's own failure for each place that has one, if that is alone in its runs. */
-async function inEachPlace(
-  given: ScenarioModel,
-  kind: LossKind,
-): Promise<{ compiled: ScenarioModel; originals: (FailureModel | undefined)[] }> {
-  const { model } = given;
-  const timed = kind.failures.find(({ occurrence }) => occurrence.kind === "at");
-  const occurrence =
-    timed?.occurrence.kind === "at"
-      ? timed.occurrence
-      : ({ kind: "at", timesUs: [model.warmUpUs + BEFORE_FAILURE_US] } as const);
-  const [atUs = 0] = occurrence.timesUs;
-  // Machines are selected by the pods that they hold, so one round has a bad case of each kind.
-  const rounds = isOfMachines(kind)
-    ? 1
-    : Math.min(ROUNDS_MAX, Math.ceil(given.replications / (turnsOf(model).length || 1)));
-  const standard = await failuresToTry(given, {
-    atUs,
-    rounds,
-    ...(isOfMachines(kind) ? { exhaustiveMax: 0 } : { survive: [kind.survival] }),
-  });
-  const places = standard.filter(
-    (one) => survivalOf(one) === kind.survival && one.kind === "power" && one.sampleOf === undefined,
-  );
-  const originals = places.map(({ targets }) =>
-    kind.failures.find(
-      (one) =>
-        one.occurrence.kind === "at" &&
-        isDeepEqual(one.targets, targets) &&
-        failuresWith(one, model).length === 1 &&
-        turnsOf(model).includes(one),
-    ),
-  );
-  const failures = places.map(({ name, targets }, index): FailureModel => {
-    const like = timed ?? kind.failures[0];
-    const parts = present(partsOfName(name), "a standard failure has a standard name");
-    const { expected: _, ...failure } = originals[index] ?? {
-      kind: "power",
-      ...like,
-      name: kind.isLoss
-        ? standardName({ ...parts, state: like?.kind === "isolate" ? "isolated" : "lost" })
-        : `${like?.kind} in ${parts.subject}${parts.suffix}`,
-      targets,
-      occurrence,
-    };
-    return { ...failure, separateRuns: true };
-  });
-  const horizonUs = timed ? model.horizonUs : atUs + settlingUs(model);
-  const compiled = {
-    ...given,
-    model: { ...model, failures, horizonUs },
-    replications: rounds * failures.length,
-    options: { ...given.options, controlRun: true },
-  };
-  return { compiled, originals };
 }

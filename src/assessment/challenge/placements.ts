@@ -19,8 +19,8 @@ import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import { REQUIREMENTS } from "../../outages/types.js";
-import type { Objective } from "../../scenario/objectives.js";
 import { reaches } from "../depth.js";
+import type { ObjectiveOrRequirements } from "./baselines.js";
 import { unlessStopped } from "./errors.js";
 import { type FailureFamily, failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
@@ -28,7 +28,8 @@ import { withFirstFixes } from "./first-fix.js";
 import { type PassResults, searchInPasses } from "./passes.js";
 import type { Challenge, PlacementFindings, Risk } from "./risks.js";
 import { stepFamilies } from "./step-families.js";
-import { FailureTrials, type TrialOptions, type TrialUse, trialUseFor } from "./trials.js";
+import type { TrialUse } from "./trial-simulator.js";
+import { FailureTrials, type TrialOptions, trialUseFor } from "./trials.js";
 import { mergedRisks, type RiskEvidence, witnessedRisks } from "./witnessed-risks.js";
 import { worseRuns } from "./worse-runs.js";
 
@@ -49,6 +50,7 @@ export interface PlacementSearch {
 
 /** The part of a search that covers the failures which begin at one time. */
 export interface StartTimeSearch extends PassResults {
+  readonly sampleCount: number;
   readonly trials: FailureTrials;
   readonly risks: readonly RiskEvidence[];
 }
@@ -95,8 +97,8 @@ export async function searchPlacements(
   const witnessFiles = new Set<string>();
   const byStartTime: StartTimeSearch[] = [];
   for (const { families, trials } of groups) {
-    trials.settle(missed);
-    const passes = await searchInPasses(files, families, trials, options, use);
+    trials.baselines.exclude(missed);
+    const passes = await searchInPasses(files, families, trials, options);
     const risks = await witnessedRisks(files, passes.simulated, trials, witnessFiles);
     byStartTime.push({ ...passes, trials, risks });
   }
@@ -149,13 +151,15 @@ function failuresByStartTime(
   });
 }
 
-/** Returns the objectives that the own runs miss for any subject under any failure. `undefined` stands for `spec.requirements`. */
+/** Returns the objectives that the own runs miss for any subject under any failure. */
 async function objectivesMissedAlready(
   groups: readonly (SimultaneousFailures & { readonly trials: FailureTrials })[],
-): Promise<(Objective | undefined)[]> {
-  const missed = new Set<Objective | undefined>();
+): Promise<ObjectiveOrRequirements[]> {
+  const missed = new Set<ObjectiveOrRequirements>();
   for (const { failures, trials } of groups) {
-    const byFailure = await concurrently(failures, trials.pool, (failure) => trials.certainMisses(failure));
+    const byFailure = await concurrently(failures, trials.pool, (failure) =>
+      trials.baselines.certainMisses(failure),
+    );
     for (const objective of byFailure.flat()) missed.add(objective);
   }
   return [...missed];

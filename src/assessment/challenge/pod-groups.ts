@@ -1,13 +1,20 @@
-/** Lists the sets of pods that must not be lost together, and what each needs in order to recover. */
+/**
+ * Lists the groups of pods that must not be lost together, and what each needs in order to recover.
+ *
+ * A pod can be in several groups. For example, the three pods of a ZooKeeper StatefulSet are the members of a store, of which
+ * two must survive, and also the pods of a workload, of which one must.
+ */
 
+import { present } from "../../base/assert.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
-import { replicaRules } from "../../placement/pools/replica-rules.js";
+import { type ReplicaRule, replicaRules } from "../../placement/pools/replica-rules.js";
 import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
 import type { Objective } from "../../scenario/objectives.js";
 
 export interface VitalPods {
+  /** It is unique within a cluster, unlike `of`. */
   readonly id: string;
   readonly of: string;
   readonly kind: "pods" | "members" | "shard";
@@ -24,65 +31,93 @@ export interface VitalPods {
   readonly dependencies: ReadonlySet<string>;
 }
 
-/** A store comes before its Services, and a Service before its workloads. `model` is that of one cluster. */
+type GroupMembers = Omit<VitalPods, "dependencies">;
+
+/** The workloads behind each Service, by its namespace and name. */
+type BackendsByService = ReadonlyMap<string, readonly string[]>;
+
+/**
+ * `model` is that of one cluster. A store comes before its Services, and a Service before its workloads, because a miss is
+ * blamed on the first of them.
+ */
 export function podGroups(
   model: Model,
   workloads: readonly MovableWorkload[],
   objectives: readonly Objective[],
 ): VitalPods[] {
-  const endpoints = groupedBy(
-    workloads.flatMap(({ name, services }) => services.map((service) => ({ name, service }))),
-    ({ service }) => service,
-  );
-  const backendsOf = (service: string): string[] => endpoints.get(service)?.map(({ name }) => name) ?? [];
-  const patterns = objectives.map(({ of }) => namePattern(of));
-  const group = (of: string, own: readonly string[], isUsed: boolean) =>
-    ({ id: of, of, kind: "pods", workloads: own, needed: 1, isUsed }) as const;
+  const backends = backendsByService(workloads);
+  const webhookServices = webhookServicesOf(model);
+  const callsByWorkload = groupedBy(model.discovery?.calls ?? [], ({ from }) => from);
   const groups = [
     ...storeGroups(model),
-    ...[...endpoints.keys()].flatMap((service) =>
-      backendsOf(service).length > 1 ? group(`service/${service}`, backendsOf(service), true) : [],
-    ),
-    ...workloads.map(({ name, services, replicas }) => ({
-      ...group(name, [name], services.length > 0 || patterns.some((one) => one.test(name))),
-      replicas: replicas.length,
-    })),
+    ...serviceGroups(backends),
+    ...workloadGroups(workloads, objectives),
   ];
-  const webhooks = model.objects
-    .flatMap((one) => ("webhooks" in one ? one.webhooks : []))
-    .flatMap(({ service, asksForNewPods }) =>
-      service && asksForNewPods ? `${service.namespace}/${service.name}` : [],
-    );
-  const calls = groupedBy(model.discovery?.calls ?? [], ({ from }) => from);
-  return groups.map((one) => {
-    const called = one.workloads
-      .flatMap((name) => calls.get(name) ?? [])
+  return groups.map((group) => {
+    const calledServices = group.workloads
+      .flatMap((workload) => callsByWorkload.get(workload) ?? [])
       .map(({ namespace, service }) => `${namespace}/${service}`);
-    const needed = [...webhooks, ...called]
-      .flatMap(backendsOf)
-      .filter((name) => !one.workloads.includes(name));
-    return { ...one, dependencies: new Set(needed) };
+    const dependencies = [...webhookServices, ...calledServices]
+      .flatMap((service) => backends.get(service) ?? [])
+      .filter((workload) => !group.workloads.includes(workload));
+    return { ...group, dependencies: new Set(dependencies) };
   });
 }
 
-/** The rules about the same pods form one group. Those that depend on the roles are left to the roles' own exposures. */
-function storeGroups(model: Model): Omit<VitalPods, "dependencies">[] {
-  const rules = replicaRules(model).filter(
-    ({ keeps, pods }) => keeps !== "spread" && keeps !== "syncCopy" && !(keeps === "quorum" && pods),
-  );
-  return [...groupedBy(rules, ({ workloads, pods }) => `members ${workloads} ${pods}`)].flatMap(
-    ([id, alike]) =>
-      alike
-        .toSorted((a, b) => b.needed - a.needed)
-        .slice(0, 1)
-        .map(({ of, workloads, pods, needed }) => ({
-          id,
-          of,
-          workloads,
-          pods,
-          needed,
-          kind: pods ? "shard" : "members",
-          isUsed: true,
-        })),
-  );
+function backendsByService(workloads: readonly MovableWorkload[]): BackendsByService {
+  const backends = new Map<string, string[]>();
+  for (const { name, services } of workloads)
+    for (const service of services) backends.set(service, [...(backends.get(service) ?? []), name]);
+  return backends;
+}
+
+/** Returns the Services that the API server calls before it admits a new pod. */
+function webhookServicesOf({ objects }: Model): string[] {
+  return objects
+    .flatMap((object) => ("webhooks" in object ? object.webhooks : []))
+    .flatMap(({ service, asksForNewPods }) =>
+      service && asksForNewPods ? `${service.namespace}/${service.name}` : [],
+    );
+}
+
+/** The rules about the same pods form one group, which needs as many as the strictest of them. */
+function storeGroups(model: Model): GroupMembers[] {
+  const rules = replicaRules(model).filter((rule) => rule.keeps !== "spread" && !dependsOnRoles(rule));
+  const rulesByPods = groupedBy(rules, ({ workloads, pods }) => `members ${workloads} ${pods}`);
+  return Array.from(rulesByPods, ([id, rulesOfPods]) => {
+    const [strictest] = rulesOfPods.toSorted((a, b) => b.needed - a.needed);
+    const { of, workloads, pods, needed } = present(strictest, "a group has a rule");
+    return { id, of, workloads, pods, needed, kind: pods ? "shard" : "members", isUsed: true };
+  });
+}
+
+/** Roles move between pods, so role-exposures.ts screens them in each placement. */
+function dependsOnRoles({ keeps, pods }: ReplicaRule): boolean {
+  return keeps === "syncCopy" || (keeps === "quorum" && pods !== undefined);
+}
+
+/** A Service with a single workload needs no group, because that workload has one. */
+function serviceGroups(backends: BackendsByService): GroupMembers[] {
+  return [...backends]
+    .filter(([, workloads]) => workloads.length > 1)
+    .map(([service, workloads]) => {
+      const of = `service/${service}`;
+      return { id: of, of, kind: "pods", workloads, needed: 1, isUsed: true };
+    });
+}
+
+function workloadGroups(
+  workloads: readonly MovableWorkload[],
+  objectives: readonly Objective[],
+): GroupMembers[] {
+  const subjectsOfObjectives = objectives.map(({ of }) => namePattern(of));
+  return workloads.map(({ name, services, replicas }) => ({
+    id: name,
+    of: name,
+    kind: "pods",
+    workloads: [name],
+    replicas: replicas.length,
+    needed: 1,
+    isUsed: services.length > 0 || subjectsOfObjectives.some((pattern) => pattern.test(name)),
+  }));
 }

@@ -1,36 +1,56 @@
-/** Translates the culprits of a risk into the fixes that would prevent its placements. */
+/**
+ * Translates the culprits of a risk into the fixes that would prevent its placements.
+ *
+ * For example, both pods of `web` were in one centre in a new cluster, and on one node after an upgrade. That gives one need:
+ * spread `web` over zones and nodes, in a way that holds through an upgrade.
+ */
 
+import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { fixesForRisk, type RiskNeed } from "../../remedies/list/risks.js";
+import type { PlaceExposure } from "./exposures.js";
 import type { PlacementTrial } from "./search.js";
 
-/** Returns the fixes that prevent the placements which are blamed on `of`. */
-export function riskNeeds(of: string, findings: readonly PlacementTrial[]): RiskNeed[] {
-  const found = findings.flatMap(({ culprits, family: { topologyKey }, placement: { history }, results }) => {
-    const { operators = [] } = results.model.applications?.find(({ name }) => name === of) ?? {};
-    return culprits.flatMap(({ kind, size, amount, workloads, ...one }) => {
-      if (one.of !== of || of === "cluster") return [];
-      const subjects =
-        kind === "operator" ? operators : kind === "dependency" && size === 1 ? [of] : workloads;
-      const others = workloads.filter((name) => !subjects.includes(name));
-      return fixesForRisk(kind, kind === "primary" ? amount : size).flatMap((fix) =>
-        subjects.map((subject) => ({ fix, subject, topologyKey, history, others })),
-      );
-    });
-  });
-  return [...groupedBy(found, ({ fix, subject }) => `${fix} ${subject}`).values()].flatMap((own) => {
-    // What holds through a history also holds in a new cluster, and the loss of a centre needs the strictest constraint.
-    const worst =
-      own.find(({ history }) => history === "centreLoss") ??
-      own.find(({ history }) => history !== "new") ??
-      own[0];
-    const topologyKeys = [...new Set(own.map(({ topologyKey }) => topologyKey))];
-    return worst
-      ? {
-          fix: worst.fix,
-          subject: worst.subject,
-          risk: { history: worst.history, topologyKeys, others: worst.others },
-        }
-      : [];
-  });
+/** Returns one need for each fix and workload. `blamedTrials` are those whose misses were blamed on `of`. */
+export function riskNeeds(of: string, blamedTrials: readonly PlacementTrial[]): RiskNeed[] {
+  // No constraint on a workload prevents a shortage of the whole cluster.
+  if (of === "cluster") return [];
+  const needs = blamedTrials.flatMap((trial) =>
+    trial.culprits
+      .filter((culprit) => culprit.of === of)
+      .flatMap((culprit) => needsOfCulprit(culprit, trial)),
+  );
+  return Array.from(groupedBy(needs, ({ fix, subject }) => `${fix} ${subject}`).values(), joinedNeeds);
+}
+
+function needsOfCulprit(culprit: PlaceExposure, trial: PlacementTrial): RiskNeed[] {
+  const { kind, size, amount, workloads } = culprit;
+  const subjects = workloadsToChange(culprit, trial);
+  const risk = {
+    history: trial.placement.history,
+    topologyKeys: [trial.family.topologyKey],
+    others: workloads.filter((workload) => !subjects.includes(workload)),
+  };
+  // A spread helps a primary only if it shares its place, which its amount tells: the members there, or the primaries of shards.
+  const podCount = kind === "primary" ? amount : size;
+  return fixesForRisk(kind, podCount).flatMap((fix) => subjects.map((subject) => ({ fix, subject, risk })));
+}
+
+function workloadsToChange(
+  { of, kind, size, workloads }: PlaceExposure,
+  { results }: PlacementTrial,
+): readonly string[] {
+  if (kind === "operator")
+    return results.model.applications?.find(({ name }) => name === of)?.operators ?? [];
+  return kind === "dependency" && size === 1 ? [of] : workloads;
+}
+
+/** What holds through a history also holds in a new cluster, and the loss of a centre needs the strictest constraint. */
+function joinedNeeds(needs: readonly RiskNeed[]): RiskNeed {
+  const strictest =
+    needs.find(({ risk }) => risk.history === "centreLoss") ??
+    needs.find(({ risk }) => risk.history !== "new") ??
+    present(needs[0], "a group has a need");
+  const topologyKeys = [...new Set(needs.flatMap(({ risk }) => risk.topologyKeys))];
+  return { ...strictest, risk: { ...strictest.risk, topologyKeys } };
 }

@@ -1,4 +1,10 @@
-/** Samples the placements of one version of the files, as far as its objectives can depend on them. */
+/**
+ * Takes the sampled placements of a scenario on the worker pool, and prepares their screening.
+ *
+ * It first simulates the start of each own run up to the failure, which gives the own placements and a started cluster. The
+ * sampler (placement/sampling) then rebuilds that cluster many times, and takes the copies through each history.
+ */
+
 import { range } from "d3-array";
 import { present } from "../../base/assert.js";
 import { PolicyRunError } from "../../base/policy-run-error.js";
@@ -12,62 +18,66 @@ import { workOfRuns } from "../../experiments/runner/work-estimate.js";
 import { actualPlacement, type SampledPlacement, simplestFirst } from "../../placement/sampling/samples.js";
 import type { LostNodes, SamplingResult, SamplingTask } from "../../placement/sampling/task.js";
 import { ChallengeStopped, FailedTrial } from "./errors.js";
-import { type Division, placeOfLoss, Screening } from "./exposures.js";
+import type { SearchPass } from "./passes.js";
+import { type Division, placeOfLoss } from "./places.js";
+import { Screening } from "./screening.js";
 
-interface ScreenedSamples {
-  /** The placements of the scenario's own runs. */
-  readonly own: readonly SampledPlacement[];
+export interface ScreenedSamples {
+  /** The placements of the scenario's own runs, one for each round. */
+  readonly ownPlacements: readonly SampledPlacement[];
+  /** Those with the simplest history come first. */
   readonly samples: readonly SampledPlacement[];
   readonly screening: Screening;
 }
 
-/** The divisions for which the samples will be screened. */
-export interface Screened {
-  readonly inNewCluster: readonly Division[];
-  readonly afterHistory: readonly Division[];
-}
-
 /** All samples together take about as long as this many runs. */
 const RUNS_PER_SAMPLING = 10;
-/** Each part builds the cluster again. */
+
+/** The samples are divided into at most this many jobs, because each job builds the cluster again. */
 const PARTS_MAX = 20;
 
-/** Without `screened`, the samples serve any division. */
+/**
+ * `divisions` are those for which each pass will screen the samples. A shortage takes a copy of the cluster, so only those after
+ * the losses of their places are worked out. Without `divisions`, the samples serve any.
+ */
 export async function screenedSamples(
   { compiled, objectives }: Version,
   { atUs, pool }: { readonly atUs: Micros; readonly pool: PoolOptions },
   rounds: number,
-  screened?: Screened,
+  divisions?: Readonly<Record<SearchPass, readonly Division[]>>,
 ): Promise<ScreenedSamples> {
   const { model, policies } = compiled;
   const policy = present(policies[0], "a version has a policy");
-  const run = async (jobCount: number, runCount: number, from?: SamplingTask["from"]) => {
-    const task = { kind: "sampling", model, policy, atUs, ...(from && { from }) } as const;
-    return runSampling(task, jobCount, workOfRuns(compiled, runCount), pool);
-  };
-  const starts = (await run(rounds, rounds)).map((one) => present(one.started, "a job starts its round"));
-  const started = present(starts[0], "there is a first round");
+  const task: SamplingTask = { kind: "sampling", model, policy, atUs };
+  const starts = await runSampling(task, rounds, workOfRuns(compiled, rounds), pool);
+  const startedByRound = starts.map(({ started }) => present(started, "a job starts its round"));
+  const started = present(startedByRound[0], "there is a first round");
   const screening = new Screening(model, objectives, started);
+
   // A policy file can keep state between samples, which must not depend on the number of workers.
   const parts = policy.file === undefined ? Math.max(1, Math.min(PARTS_MAX, pool.workers)) : 1;
-  const results = await run(parts, RUNS_PER_SAMPLING, {
+  const from: SamplingTask["from"] = {
     started,
     parts,
-    // History changes no figure, and can only put at risk what is required.
+    // A run after a history is never shown, so it can only put at risk what is required.
     hasHistory: objectives.length > 0 || model.requirements !== undefined,
     countsPods: screening.countsPods,
-    ...(screened && {
+    ...(divisions && {
       shortages: {
-        inNewCluster: lostNodesOf(screened.inNewCluster, model),
-        afterHistory: lostNodesOf(screened.afterHistory, model),
+        inNewCluster: lostNodesOf(divisions.inNewCluster, model),
+        afterHistory: lostNodesOf(divisions.afterHistory, model),
       },
     }),
-  });
-  const steps = results.flatMap(({ samples }) => [...present(samples, "a part has samples")]);
-  const samples = steps.sort(([a], [b]) => a - b).flatMap(([, own]) => own);
-  return { own: starts.map(actualPlacement), samples: simplestFirst(samples), screening };
+  };
+  const results = await runSampling({ ...task, from }, parts, workOfRuns(compiled, RUNS_PER_SAMPLING), pool);
+  return {
+    ownPlacements: startedByRound.map(actualPlacement),
+    samples: simplestFirst(inOrderOfSteps(results)),
+    screening,
+  };
 }
 
+/** Returns the result of each job. It throws an error of a policy file again in this thread. */
 export async function runSampling(
   task: SamplingTask,
   jobCount: number,
@@ -75,8 +85,13 @@ export async function runSampling(
   pool: PoolOptions,
 ): Promise<SamplingResult[]> {
   const load = () => import("../../placement/sampling/task.js");
-  const set = { bundle: "sampling", load, endsWorkers: task.policy.file !== undefined, workInStarts };
-  const outcomes = await outcomesOf<SamplingTask, number, SamplingResult>(task, range(jobCount), set, pool);
+  const jobSet = { bundle: "sampling", load, endsWorkers: task.policy.file !== undefined, workInStarts };
+  const outcomes = await outcomesOf<SamplingTask, number, SamplingResult>(
+    task,
+    range(jobCount),
+    jobSet,
+    pool,
+  );
   return outcomes.map((outcome) => {
     if (outcome.status !== "done")
       throw outcome.status === "failed" ? new FailedTrial(outcome.error) : new ChallengeStopped();
@@ -86,15 +101,19 @@ export async function runSampling(
   });
 }
 
+/** The order of the samples breaks the ties of the search, so it must not depend on how they were divided into jobs. */
+function inOrderOfSteps(results: readonly SamplingResult[]): SampledPlacement[] {
+  const steps = results.flatMap(({ samples }) => [...present(samples, "a part has samples")]);
+  return steps.sort(([a], [b]) => a - b).flatMap(([, samplesOfStep]) => samplesOfStep);
+}
+
 function lostNodesOf(divisions: readonly Division[], { topology }: Model): LostNodes {
-  const names = topology.nodes.map(({ name }) => name);
-  const byLabel = groupedBy(divisions, ({ topologyKey }) => topologyKey);
-  return new Map(
-    Array.from(byLabel, ([topologyKey, own]) => [
-      topologyKey,
-      new Set(
-        names.filter((node) => own.some((one) => placeOfLoss({ topologyKey, node }, one) !== undefined)),
-      ),
-    ]),
-  );
+  const nodes = topology.nodes.map(({ name }) => name);
+  const lostNodes = new Map<string, Set<string>>();
+  for (const [topologyKey, divisionsOfLabel] of groupedBy(divisions, (division) => division.topologyKey)) {
+    const canBeLost = (node: string): boolean =>
+      divisionsOfLabel.some((division) => placeOfLoss({ topologyKey, node }, division) !== undefined);
+    lostNodes.set(topologyKey, new Set(nodes.filter(canBeLost)));
+  }
+  return lostNodes;
 }

@@ -1,22 +1,29 @@
 /**
- * Chooses the few sampled placements that need a simulation, and runs them.
+ * Chooses the few sampled placements that need a simulation under one family of failures.
  *
- * An exposure is suspect if it exceeds what has been simulated under the same failure. Each step takes the placement that
- * has the worst value of the most suspects, so that one harmless run clears them all. A run that misses an objective is
- * put down to the suspects that its own causes name.
+ * An exposure (exposures.ts) is a suspect while its amount exceeds what a harmless run has had. Each step takes the placement
+ * that has the worst amount of the most suspects, by their weights. If its run misses nothing, that clears them all at once.
+ * If it misses an objective, the causes of the run decide which suspects are the culprits (culprits.ts). The others are
+ * masked: the miss may have hidden what they do, so the serious ones are tried again, preferably without the culprit.
+ *
+ * For example, three placements expose {web, db}, {web, db} and {db}, all by the same amounts. The first has the most suspects,
+ * and its run misses because of `web`. The third is next, because it has the masked `db` without the culprit. If it is
+ * harmless, no suspect is left, and the second is never simulated.
+ *
+ * This file simulates nothing. passes.ts asks it for the next placement, and reports each result back.
  */
-import { greatest, range, sum } from "d3-array";
-import { present } from "../../base/assert.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
-import { clustersOf } from "../../cluster/model/clusters.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+
+import { greatest, sum } from "d3-array";
+import type { Micros } from "../../base/units/time.js";
 import { wasDownBefore } from "../../outages/recovery-time.js";
 import type { SampledPlacement } from "../../placement/sampling/samples.js";
-import { REQUEST_METRICS } from "../judgement/judge.js";
-import { type PlaceExposure, type Screening, WEIGHTS } from "./exposures.js";
+import { culpritsOf } from "./culprits.js";
+import { isSerious, type PlaceExposure } from "./exposures.js";
 import type { AimedFailure, FailureFamily } from "./failure-families.js";
-import type { FailureTrials, OwnRunBaseline, TrialResult, TrialUse } from "./trials.js";
+import type { Screening } from "./screening.js";
+import type { TrialResult } from "./trials.js";
 
+/** A placement, and a place of it whose loss may be harmful. */
 export interface SuspectPlacement {
   readonly placement: SampledPlacement;
   readonly place: string;
@@ -26,28 +33,39 @@ export interface SuspectPlacement {
 
 export interface PlacementTrial extends SuspectPlacement, TrialResult {
   readonly family: FailureFamily;
-  /** At most one for each subject. It is empty if nothing was missed. */
+  /** The suspects on which its misses are blamed. It is empty if nothing was missed. */
   readonly culprits: readonly PlaceExposure[];
 }
 
-/** For each family and each of two passes: that over new clusters, and that over their histories. */
-const RUNS_MAX = 12;
+/** A subject with a suspect that no run has had. */
+export interface UntriedSuspect {
+  readonly of: string;
+  readonly failure: string;
+}
 
-/** The worst value of each exposure that needs no further run. */
-type ExposureAmounts = Map<string, number>;
+/** A pass gives up on a suspect that this many runs have left open, because they missed or had another placement. */
+const ATTEMPTS_MAX = 2;
+
+/** A race that is lost one time in three is won this often in a row with a probability of 4 %. */
+const RACE_WINS = 8;
+
+/** Divides the score of a placement with a known culprit. It misses anyway, which can hide what its other suspects do. */
+const MASKED_PENALTY = 1000;
 
 export class FamilySearch {
   readonly family: FailureFamily;
   readonly #screening: Screening;
-  readonly #harmless: ExposureAmounts = new Map();
-  readonly #blamed: ExposureAmounts = new Map();
-  /** How often a run has left a suspect open, because it missed for another reason or had another placement. */
+  /** The exposures of the runs that missed nothing. */
+  readonly #harmless = new HighestAmounts();
+  /** The exposures on which a miss was blamed. */
+  readonly #blamed = new HighestAmounts();
+  /** The suspects of the runs that missed an objective, whether they were blamed or not. */
+  readonly #masked = new HighestAmounts();
+  /** By key, the number of runs in this pass that were meant to decide a suspect. */
   readonly #attempts = new Map<string, number>();
-  /** The suspects of runs that missed an objective for another reason. */
-  readonly #masked: ExposureAmounts = new Map();
-  /** The number of harmless runs of each race. */
-  readonly #wins = new Map<string, number>();
-  readonly #tried = new WeakSet<SuspectPlacement>();
+  /** By key, the number of harmless runs of each race. */
+  readonly #raceWins = new Map<string, number>();
+  readonly #simulated = new WeakSet<SuspectPlacement>();
   #candidates: SuspectPlacement[] = [];
 
   constructor(family: FailureFamily, screening: Screening) {
@@ -55,226 +73,159 @@ export class FamilySearch {
     this.#screening = screening;
   }
 
-  /** Clears what the scenario's own runs have covered: in any of them, or with `inAll` in each. */
-  clear(placements: readonly SampledPlacement[], inAll: boolean): void {
-    const seen = placements.map((one) => raised(new Map(), [...this.#exposures(one).values()].flat()));
-    for (const key of new Set(seen.flatMap((one) => [...one.keys()])))
-      this.#harmless.set(key, (inAll ? Math.min : Math.max)(...seen.map((one) => one.get(key) ?? 0)));
+  /** Clears the exposures that any of the scenario's own runs has had, or with `mustBeInEach` those that all have had. */
+  clear(ownPlacements: readonly SampledPlacement[], mustBeInEach: boolean): void {
+    const byRun = ownPlacements.map((placement) => [...this.#exposuresOf(placement).values()].flat());
+    const highestByRun = byRun.map((exposures) => new HighestAmounts(exposures));
+    const isInEach = (exposure: PlaceExposure): boolean =>
+      highestByRun.every((highest) => !highest.isExceededBy(exposure));
+    this.#harmless.raise(mustBeInEach ? byRun.flat().filter(isInEach) : byRun.flat());
   }
 
-  /** Starts a pass over these placements. */
+  /** Starts a pass over these placements. What earlier passes have cleared or blamed stays so. */
   offer(placements: readonly SampledPlacement[]): void {
     this.#attempts.clear();
     this.#candidates = placements.flatMap((placement) =>
-      [...this.#exposures(placement)].flatMap(([place, all]) => {
-        const suspects = all.filter((one) => exceeds(one, this.#harmless));
+      [...this.#exposuresOf(placement)].flatMap(([place, exposures]) => {
+        const suspects = this.#suspectsAmong(exposures);
         return suspects.length > 0 ? { placement, place, suspects, failure: this.family.aimedAt(place) } : [];
       }),
     );
   }
 
+  /** Returns the candidate to simulate next, or undefined if the pass is over. Of equal candidates, the first offered wins. */
   next(): SuspectPlacement | undefined {
-    const open = (one: SuspectPlacement): PlaceExposure[] =>
-      this.#open(one).filter(
-        ({ key }) => (this.#attempts.get(key) ?? 0) < ATTEMPTS_MAX + (this.#wins.get(key) ?? 0),
+    const worst = new HighestAmounts(this.#candidates.flatMap((candidate) => this.#suspectsToTry(candidate)));
+    const scoreOf = (candidate: SuspectPlacement): number => {
+      const atTheirWorst = this.#suspectsToTry(candidate).filter(
+        ({ key, amount }) => amount === worst.of(key),
       );
-    const worst = raised(new Map(), this.#candidates.flatMap(open));
-    const score = (one: SuspectPlacement): number =>
-      sum(open(one), ({ key, amount, weight }) => (amount === worst.get(key) ? weight : 0)) /
-      (this.#known(one).length > 0 ? MASKED_PENALTY : 1);
-    const best = greatest(
-      this.#candidates.filter((one) => !this.#tried.has(one)),
-      score,
-    );
-    return best && score(best) > 0 ? best : undefined;
+      const score = sum(atTheirWorst, ({ weight }) => weight);
+      return this.#knownCulprits(candidate).length > 0 ? score / MASKED_PENALTY : score;
+    };
+    const remaining = this.#candidates.filter((candidate) => !this.#simulated.has(candidate));
+    const best = greatest(remaining, scoreOf);
+    return best && scoreOf(best) > 0 ? best : undefined;
   }
 
-  /** Leaves out a failure under which nothing can change. */
-  drop({ own }: AimedFailure): void {
-    this.#candidates = this.#candidates.filter(({ failure }) => failure.own !== own);
+  /** Leaves a failure out of this pass, because no placement can change the answer under it. */
+  drop({ turn }: AimedFailure): void {
+    this.#candidates = this.#candidates.filter(({ failure }) => failure.turn !== turn);
   }
 
+  /** `actual` is the placement that the run had at `atUs`, when the failure began. Only that is cleared or blamed. */
   record(
     candidate: SuspectPlacement,
     result: TrialResult,
     actual: SampledPlacement,
     atUs: Micros,
   ): PlacementTrial {
-    this.#tried.add(candidate);
-    for (const { key } of this.#open(candidate)) this.#attempts.set(key, (this.#attempts.get(key) ?? 0) + 1);
-    const byPlace = this.#exposures(actual);
-    const exposures = [...byPlace.values()].flat();
-    const suspects = (byPlace.get(candidate.place) ?? []).filter((one) => exceeds(one, this.#harmless));
-    const culprits = result.misses.length === 0 ? [] : culpritsOf(suspects, result, atUs);
-    const tested =
-      exposures.some(({ kind }) => kind === "pending") && hidesRecovery(result)
-        ? suspects.filter(({ kind }) => kind === "pending")
-        : suspects;
-    if (result.misses.length === 0) this.#recordHarmless(tested);
-    else raised(this.#masked, tested);
-    raised(this.#blamed, culprits);
+    this.#simulated.add(candidate);
+    for (const { key } of this.#openSuspects(candidate)) increment(this.#attempts, key);
+
+    const exposuresByPlace = this.#exposuresOf(actual);
+    const suspects = this.#suspectsAmong(exposuresByPlace.get(candidate.place) ?? []);
+    // If Pending pods have kept a Service down since before the failure, the run shows nothing about the other suspects.
+    const isSpoilt = [...exposuresByPlace.values()].flat().some(isPending) && hidesRecovery(result);
+    const tested = isSpoilt ? suspects.filter(isPending) : suspects;
+    if (result.misses.length === 0) {
+      this.#recordHarmless(tested);
+      return { ...candidate, ...result, family: this.family, culprits: [] };
+    }
+    const culprits = culpritsOf(suspects, result, atUs);
+    this.#masked.raise(tested);
+    this.#blamed.raise(culprits);
     return { ...candidate, ...result, family: this.family, culprits };
   }
 
+  /** Returns the serious suspects of this pass that no run has had. A race counts while it has further placements. */
+  untried(): UntriedSuspect[] {
+    return this.#candidates.flatMap((candidate) => {
+      const hasWonRace = ({ key, isRace }: PlaceExposure): boolean =>
+        isRace === true && this.#raceWins.has(key) && this.#simulated.has(candidate);
+      return this.#openSuspects(candidate)
+        .filter((suspect) => isSerious(suspect) && this.#masked.isExceededBy(suspect) && !hasWonRace(suspect))
+        .map(({ of }) => ({ of, failure: candidate.failure.turn.name }));
+    });
+  }
+
   #recordHarmless(tested: readonly PlaceExposure[]): void {
-    for (const { key, isRace } of tested) if (isRace) this.#wins.set(key, (this.#wins.get(key) ?? 0) + 1);
-    raised(
-      this.#harmless,
-      tested.filter(({ key, isRace }) => !isRace || this.#wins.get(key) === RACE_WINS),
+    for (const { key, isRace } of tested) if (isRace) increment(this.#raceWins, key);
+    this.#harmless.raise(
+      tested.filter(({ key, isRace }) => !isRace || this.#raceWins.get(key) === RACE_WINS),
     );
   }
 
-  /** The candidates' suspects that could cause an outage, and that no run has had. A race counts while it has further placements. */
-  untried(): { of: string; failure: string }[] {
-    return this.#candidates.flatMap((one) =>
-      this.#open(one).flatMap((suspect) =>
-        suspect.weight >= WEIGHTS.role &&
-        exceeds(suspect, this.#masked) &&
-        !(suspect.isRace && this.#wins.has(suspect.key) && this.#tried.has(one))
-          ? { of: suspect.of, failure: one.failure.own.name }
-          : [],
-      ),
+  /** Returns the open suspects on which this pass has not given up. A race that was won uses up no attempt. */
+  #suspectsToTry(candidate: SuspectPlacement): PlaceExposure[] {
+    return this.#openSuspects(candidate).filter(
+      ({ key }) => (this.#attempts.get(key) ?? 0) < ATTEMPTS_MAX + (this.#raceWins.get(key) ?? 0),
     );
   }
 
-  /** The suspects that are known to cause a miss. */
-  #known({ suspects }: SuspectPlacement): PlaceExposure[] {
-    return suspects.filter(({ key, amount }) => amount >= (this.#blamed.get(key) ?? Infinity));
-  }
-
-  #open(candidate: SuspectPlacement): PlaceExposure[] {
-    const known = this.#known(candidate);
+  /**
+   * Returns the suspects about which a run of the candidate could tell something new. A minor suspect that was masked is not
+   * worth another run, and neither is one whose subject has a known culprit in the same placement.
+   */
+  #openSuspects(candidate: SuspectPlacement): PlaceExposure[] {
+    const culprits = this.#knownCulprits(candidate);
     return candidate.suspects.filter(
-      (one) =>
-        exceeds(one, this.#harmless) &&
-        exceeds(one, this.#blamed) &&
-        (one.weight > WEIGHTS.partial || exceeds(one, this.#masked)) &&
-        !known.some((other) => other !== one && other.of === one.of),
+      (suspect) =>
+        this.#harmless.isExceededBy(suspect) &&
+        this.#blamed.isExceededBy(suspect) &&
+        (isSerious(suspect) || this.#masked.isExceededBy(suspect)) &&
+        !culprits.some((culprit) => culprit !== suspect && culprit.of === suspect.of),
     );
   }
 
-  #exposures(placement: SampledPlacement): Map<string, PlaceExposure[]> {
-    return this.#screening.of(placement, this.family);
+  /** Returns the suspects that are at least as bad as one on which a miss was blamed. */
+  #knownCulprits({ suspects }: SuspectPlacement): PlaceExposure[] {
+    return suspects.filter(({ key, amount }) => amount >= (this.#blamed.of(key) ?? Infinity));
+  }
+
+  #suspectsAmong(exposures: readonly PlaceExposure[]): PlaceExposure[] {
+    return exposures.filter((exposure) => this.#harmless.isExceededBy(exposure));
+  }
+
+  #exposuresOf(placement: SampledPlacement): Map<string, PlaceExposure[]> {
+    return this.#screening.exposuresOf(placement, this.family);
   }
 }
 
-const ATTEMPTS_MAX = 2;
+/** The highest amount of each key among some exposures. */
+class HighestAmounts {
+  readonly #byKey = new Map<string, number>();
 
-/** A race that is lost one time in three is won this often in a row with a probability of 4 %. */
-const RACE_WINS = 8;
-
-/** A placement with a known culprit misses anyway, which can hide what the other suspects do. */
-const MASKED_PENALTY = 1000;
-
-/** Runs the offered candidates of one search. With `needsBound`, a failure must have an objective. */
-export async function runSearch(
-  search: FamilySearch,
-  trials: FailureTrials,
-  files: OpenedScenario,
-  needsBound: boolean,
-  use: TrialUse = "misses",
-): Promise<PlacementTrial[]> {
-  const findings: PlacementTrial[] = [];
-  while (findings.length < RUNS_MAX) {
-    const candidate = search.next();
-    if (candidate === undefined) break;
-    if (isWorthTrying(await trials.baseline(candidate.failure.own), needsBound)) {
-      const result = present((await trials.run(files, [candidate], use))[0], "every trial has a result");
-      findings.push(search.record(candidate, result, actualOf(candidate.placement, result), trials.atUs));
-    } else search.drop(candidate.failure);
+  constructor(exposures: readonly PlaceExposure[] = []) {
+    this.raise(exposures);
   }
-  return findings;
+
+  of(key: string): number | undefined {
+    return this.#byKey.get(key);
+  }
+
+  isExceededBy({ key, amount }: PlaceExposure): boolean {
+    return amount > (this.#byKey.get(key) ?? 0);
+  }
+
+  raise(exposures: readonly PlaceExposure[]): void {
+    for (const exposure of exposures)
+      if (this.isExceededBy(exposure)) this.#byKey.set(exposure.key, exposure.amount);
+  }
 }
 
-/** Lists the first run of each search, then the second, and so on, because a search tries its worst placement first. */
-export function inTurns(bySearch: readonly (readonly PlacementTrial[])[]): PlacementTrial[] {
-  return range(RUNS_MAX).flatMap((step) => bySearch.flatMap((findings) => findings[step] ?? []));
+function increment(counts: Map<string, number>, key: string): void {
+  counts.set(key, (counts.get(key) ?? 0) + 1);
 }
 
-/** Leaves out the families of which such a pass is known to run no candidate, whatever the samples are. */
-export async function familiesToTry(
-  families: readonly FailureFamily[],
-  trials: FailureTrials,
-  needsBound: boolean,
-): Promise<FailureFamily[]> {
-  const kept = new Set<FailureFamily>();
-  for (const family of families)
-    for (const failure of family.failures) {
-      if (kept.has(family)) break;
-      const baseline = await trials.knownBaseline(failure);
-      if (baseline === undefined || isWorthTrying(baseline, needsBound)) kept.add(family);
-    }
-  return [...kept];
+function isPending({ kind }: PlaceExposure): boolean {
+  return kind === "pending";
 }
 
-function isWorthTrying({ isOpen, isBounded }: OwnRunBaseline, needsBound: boolean): boolean {
-  return isOpen || !(isBounded || needsBound);
-}
-
-/** A manual action or a descheduler can move pods before the failure. A run clears only what it really had. */
-function actualOf(
-  placement: SampledPlacement,
-  { run, pods, results: { model } }: TrialResult,
-): SampledPlacement {
-  const isRefused = run.facts?.isPlacementRefused === true;
-  const clusters = placement.clusters.map((one, index) => {
-    const name = clustersOf(model)[index]?.name;
-    const own = pods.filter(({ cluster = name }) => cluster === name);
-    return {
-      ...one,
-      roles: isRefused ? [] : one.roles,
-      layout: own.map(({ pod, workload, node }) => ({
-        pod: pod.slice(pod.lastIndexOf("/") + 1),
-        workload,
-        node,
-      })),
-    };
-  });
-  return { ...placement, clusters };
-}
-
-/** A Service that was down before the failure has no recovery to miss, whatever else the failure took. */
+/** Whether a Service with an objective was down before the failure. It then has no recovery to miss. */
 function hidesRecovery({ run, results: { verdicts } }: TrialResult): boolean {
   return Object.entries(run.backends ?? {}).some(
     ([service, workloads]) =>
       verdicts.some(({ of }) => of === service || workloads.includes(of)) && wasDownBefore(run, service),
   );
-}
-
-function culpritsOf(
-  suspects: readonly PlaceExposure[],
-  { run, misses }: TrialResult,
-  atUs: Micros,
-): PlaceExposure[] {
-  const named = new Set(
-    misses.flatMap(({ of, objective }) => {
-      if (objective !== undefined && !REQUEST_METRICS.includes(objective.metric)) return [of];
-      const causes = (run.causes ?? []).filter(
-        (one) => !objective || of === "cluster" || one.of === of || run.backends?.[one.of]?.includes(of),
-      );
-      const expiresUs = atUs + (objective?.metric === "rto" ? (objective.atMost ?? 0) * SECOND : 0);
-      const late = causes.filter(({ untilUs, ongoing }) => ongoing || (objective && untilUs > expiresUs));
-      return late.length > 0
-        ? late.flatMap(({ object }) => [object, ...(run.backends?.[object] ?? [])])
-        : [of];
-    }),
-  );
-  const heaviestFirst = suspects.toSorted((a, b) => b.weight - a.weight);
-  const blamed = heaviestFirst.filter(({ workloads }) => workloads.some((one) => named.has(one)));
-  // The workloads of one store or Service are one subject.
-  const distinct = blamed.filter(
-    (one, index) =>
-      !blamed.slice(0, index).some(({ workloads }) => one.workloads.some((name) => workloads.includes(name))),
-  );
-  const serious = distinct.filter(({ weight }) => weight > WEIGHTS.partial);
-  return [serious, distinct].find(({ length }) => length > 0) ?? heaviestFirst.slice(0, 1);
-}
-
-function exceeds({ key, amount }: PlaceExposure, amounts: ExposureAmounts): boolean {
-  return amount > (amounts.get(key) ?? 0);
-}
-
-function raised(amounts: ExposureAmounts, exposures: readonly PlaceExposure[]): ExposureAmounts {
-  for (const one of exposures) if (exceeds(one, amounts)) amounts.set(one.key, one.amount);
-  return amounts;
 }

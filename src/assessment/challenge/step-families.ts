@@ -1,4 +1,11 @@
-/** A runbook that drains nodes at a fixed time takes whatever pods are there, so the placement decides its outage too. */
+/**
+ * Forms the families for the steps of runbooks. A step that drains, upgrades or deletes nodes at a fixed time takes whatever
+ * pods are there, so the placement decides its outage as it does that of a failure.
+ *
+ * The step is screened like a loss of power on its nodes, but the trial injects no such failure. It runs the scenario as it is,
+ * with the step. For example, a drain of centre a at `3m` is tried on a placement that has both pods of `web` there.
+ */
+
 import type { FailureTarget } from "../../base/failures/targets.js";
 import { placeText } from "../../base/topology-terms.js";
 import type { Micros } from "../../base/units/time.js";
@@ -11,6 +18,7 @@ import type { Version } from "../../experiments/input/derived-scenario.js";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
 import { type FailureFamily, failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
+import type { Division } from "./places.js";
 
 export interface StepFamily {
   /** The placement matters at this time, at which neither the runbook nor a failure has begun. */
@@ -18,55 +26,57 @@ export interface StepFamily {
   readonly family: FailureFamily;
 }
 
-/** A step is in every run, so those of the first failure stand for all. Only an objective without `under` bounds its outage. */
 export function stepFamilies({ compiled: { model }, objectives }: Version): StepFamily[] {
+  // Only an objective without `under` bounds the outage of a step.
   if (objectives.every(({ under }) => under !== undefined)) return [];
-  const [turn] = turnsOf(model);
-  const failureUs = turn ? firstFailureUs(turn, model) : Infinity;
+  // A step is in every run, so the runs of the first turn stand for all.
+  const [firstTurn] = turnsOf(model);
+  const failureUs = firstTurn ? firstFailureUs(firstTurn, model) : Infinity;
   if (failureUs === undefined) return [];
   return model.actors.flatMap((actor) => {
-    const startUs = startOf(actor);
+    const startUs = fixedStartUs(actor);
     if (startUs >= model.horizonUs) return [];
+    const atUs = Math.min(failureUs, startUs);
     return actor.steps.flatMap((step) => {
-      const targets = targetsOf(step);
-      if (targets.length === 0) return [];
-      const occurrence = { kind: "at", timesUs: [startUs] } as const;
-      const loss: FailureModel = { name: `${actor.name}/${step.kind}`, kind: "power", targets, occurrence };
-      const own = turn ?? loss;
-      const aimedAt = () => ({ own, targets: own.targets, scope: undefined });
-      return divisionsOf(step, loss, clustersOf(model)[step.cluster ?? 0]?.model ?? model).map(
-        (division) => ({
-          atUs: Math.min(failureUs, startUs),
-          family: { ...division, failures: [own], aimedAt },
-        }),
-      );
+      const loss = lossLike(step, actor, startUs);
+      if (loss.targets.length === 0) return [];
+      const turn = firstTurn ?? loss;
+      const aimedAt = () => ({ turn, targets: turn.targets, scope: undefined });
+      const modelOfCluster = clustersOf(model)[step.cluster ?? 0]?.model ?? model;
+      return divisionsOf(step, loss, modelOfCluster).map((division) => ({
+        atUs,
+        family: { ...division, failures: [turn], aimedAt },
+      }));
     });
   });
 }
 
 /** It is infinite for a runbook that reacts to something, or that comes only with a failure. */
-function startOf({ trigger, onlyWith }: ActorModel): Micros {
+function fixedStartUs({ trigger, onlyWith }: ActorModel): Micros {
   return trigger.kind === "at" && !onlyWith ? Math.min(...trigger.timesUs) : Infinity;
 }
 
-function targetsOf(step: ActorStep): readonly FailureTarget[] {
+/** Returns a failure that takes the same nodes as the step. */
+function lossLike(step: ActorStep, actor: ActorModel, startUs: Micros): FailureModel {
   const takesNodes = step.kind === "drain" || step.kind === "upgrade" || step.kind === "deleteNode";
-  return takesNodes && step.nodes !== "observed" ? step.nodes : [];
+  const targets: readonly FailureTarget[] = takesNodes && step.nodes !== "observed" ? step.nodes : [];
+  const occurrence = { kind: "at", timesUs: [startUs] } as const;
+  return { name: `${actor.name}/${step.kind}`, kind: "power", targets, occurrence };
 }
 
 /** An upgrade takes its nodes one by one, unless it has a higher concurrency. `model` is that of the step's cluster. */
-function divisionsOf(step: ActorStep, loss: FailureModel, model: Model) {
-  const whole = failureFamilies([loss], { ...model, failures: [loss] }, false);
-  if (step.kind !== "upgrade") return whole;
+function divisionsOf(step: ActorStep, loss: FailureModel, model: Model): Division[] {
+  const allAtOnce = failureFamilies([loss], { ...model, failures: [loss] }, false);
+  if (step.kind !== "upgrade") return allAtOnce;
   const { topology } = model;
-  const names = new Set(
-    loss.targets.flatMap((one) => nodesOf(topology, one)).map((id) => topology.nodes[id]?.name),
+  const upgradedNodes = new Set(
+    loss.targets.flatMap((target) => nodesOf(topology, target)).map((id) => topology.nodes[id]?.name),
   );
-  const single = {
+  const oneByOne: Division = {
     topologyKey: LABEL_HOSTNAME,
     isInterchangeable: true,
-    placeOf: (node: string) => (names.has(node) ? placeText("node", node) : undefined),
+    placeOf: (node) => (upgradedNodes.has(node) ? placeText("node", node) : undefined),
     cutOff: [],
   };
-  return step.concurrency > 1 ? [single, ...whole] : [single];
+  return step.concurrency > 1 ? [oneByOne, ...allAtOnce] : [oneByOne];
 }

@@ -1,4 +1,8 @@
-/** A witness is the user's scenario with one placement and one failure, so that `seatrial run` repeats a finding. */
+/**
+ * Makes the scenario of a witness from its fields (witness.ts). A challenge stores only those fields and the scenario to which
+ * they apply, so that `seatrial merge` can write the witnesses without the user's files.
+ */
+
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { withFields } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
@@ -24,14 +28,17 @@ export function witnessBases(
 
 const SUFFIX = /-risk$/;
 
+/** With the suffix, a name has at most the 63 characters of a DNS label. */
+const NAME_LENGTH_MAX = 58;
+
 export function witnessOf({ witness }: Pick<Risk, "witness">, base: PortableScenario): PortableScenario {
   const { spec, ...head } = withFields(base.scenario, witness.fields);
   // With the same name, its run would replace the results that it belongs to.
-  const name = `${head.metadata.name.replace(SUFFIX, "").slice(0, 58)}-risk`;
+  const name = `${head.metadata.name.replace(SUFFIX, "").slice(0, NAME_LENGTH_MAX)}-risk`;
   return { ...base, scenario: { ...head, metadata: { name }, spec } };
 }
 
-/** A witness asks about one placement, which either its nodes or the seed of a sample give. */
+/** A witness is about one placement, so it is not challenged. It gives that placement by its nodes, or by the seed of a sample. */
 export function isWitness({ metadata, spec }: Scenario): boolean {
   const isPlaced = spec.workload?.placement?.some(({ exact }) => exact === true) === true;
   return SUFFIX.test(metadata.name) && (isPlaced || /^placement-\d+$/.test(String(spec.seed)));

@@ -1,64 +1,103 @@
-/** Finds the fields and the file name of a witness, with which `seatrial run` repeats a finding. */
+/**
+ * A witness is the user's scenario with one placement and one failure, with which `seatrial run` repeats a finding. This file
+ * finds the fields in which it differs, and its file name. witness-scenario.ts makes the whole scenario.
+ */
 
 import { parseSubject } from "../../base/metrics/subject.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import type { SampledPlacement } from "../../placement/sampling/samples.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { fullReference } from "../../scenario/scalars.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { SubjectMiss } from "./risks.js";
 import type { PlacementTrial } from "./search.js";
+import type { FailureTrials } from "./trials.js";
 
 export const WITNESS_FOLDER = "risks";
 
-/** Returns the fields besides the placement. `compiled` has one objective for each of the file's. */
-export function failureFields(
-  { failure: { own, scope }, run, results }: PlacementTrial,
+const FILE_NAME_LENGTH_MAX = 80;
+
+/** Returns the fields that repeat a trial. A witness with a failure of its own keeps only the `wanted` objectives. */
+export function witnessFields(
   files: OpenedScenario,
-  compiled: readonly Objective[],
+  trial: PlacementTrial,
+  { original, atUs }: FailureTrials,
+  wanted: readonly Pick<SubjectMiss, "objective">[],
+): ScenarioFields {
+  return {
+    ...placementFields(files, trial.placement),
+    ...failureFields(trial, files, original.objectives, wanted, atUs),
+  };
+}
+
+/** Returns the fields with which a scenario starts on the placement. The user's entries for other workloads stay. */
+export function placementFields(
+  { parsed }: OpenedScenario,
+  { clusters, seed }: SampledPlacement,
+): ScenarioFields {
+  if (seed !== undefined) return { seed };
+  const pods = clusters.flatMap(({ layout }) => layout);
+  const podsByWorkload = groupedBy(pods, ({ workload }) => workload);
+  const sampledEntries = Array.from(podsByWorkload, ([of, podsOfWorkload]) => {
+    const roles = clusters.flatMap((cluster) => cluster.roles).filter((entry) => entry.of === of);
+    const primaryOn = roles.map(({ primary }) => primary);
+    const synchronousOn = roles.flatMap(({ synchronous }) => synchronous);
+    return {
+      of,
+      nodes: podsOfWorkload.map(({ node }) => node),
+      exact: true,
+      ...(primaryOn.length > 0 && { primaryOn }),
+      ...(synchronousOn.length > 0 && { synchronousOn }),
+    };
+  });
+  const writtenEntries = parsed.scenario.spec.workload?.placement ?? [];
+  const keptEntries = writtenEntries.filter(({ of }) => !podsByWorkload.has(fullReference(of)));
+  return { workload: { placement: [...keptEntries, ...sampledEntries] } };
+}
+
+/** Returns the fields besides the placement. A failure without a `scope` cannot be stated alone, so the file's failures stay. */
+export function failureFields(
+  { failure: { turn, scope }, run, results }: PlacementTrial,
+  files: OpenedScenario,
+  compiledObjectives: readonly Objective[],
   wanted: readonly Pick<SubjectMiss, "objective">[],
   atUs: Micros,
 ): ScenarioFields {
   if (scope === undefined) return { replications: 1, horizon: formatDuration(results.model.horizonUs) };
-  const objectives = writtenObjectives(files, compiled, wanted);
-  const repair = own.repairUs?.kind === "constant" && { for: formatDuration(own.repairUs.value) };
+  const repair = turn.repairUs?.kind === "constant" && { for: formatDuration(turn.repairUs.value) };
   return {
     replications: 1,
     horizon: formatDuration(run.endUs ?? results.model.horizonUs),
-    failures: [{ kind: own.kind, scope, at: formatDuration(atUs), ...repair }],
-    objectives,
+    failures: [{ kind: turn.kind, scope, at: formatDuration(atUs), ...repair }],
+    objectives: writtenObjectives(files, compiledObjectives, wanted),
   };
 }
 
-/** Returns the wanted objectives as the file has them, for a witness with one failure. */
+/**
+ * Returns the wanted objectives as the file has them, but without `under`, because the witness has one failure.
+ * `compiledObjectives` has one objective for each of the file's, in the same order.
+ */
 export function writtenObjectives(
   { parsed }: OpenedScenario,
-  compiled: readonly Objective[],
+  compiledObjectives: readonly Objective[],
   wanted: readonly Pick<SubjectMiss, "objective">[],
 ): NonNullable<ScenarioFields["objectives"]> {
-  return (parsed.scenario.spec.objectives ?? []).flatMap(({ under: _, ...written }, index) =>
-    wanted.some(({ objective }) => objective === compiled[index]) ? written : [],
-  );
+  return (parsed.scenario.spec.objectives ?? [])
+    .filter((_, index) => wanted.some(({ objective }) => objective === compiledObjectives[index]))
+    .map(({ under: _under, ...written }) => written);
 }
 
-const NAME_MAX = 80;
-
-/** For example `risks/zk-in-a.yaml`. It adds the name to `taken`. */
+/** For example `risks/zk-in-a.yaml` for the place `centre a`. It adds the name to `taken`. */
 export function witnessFile(of: string, place: string, taken: Set<string>): string {
   return fileNamed(`${parseSubject(of).name || "pods"}-in-${place.split(" ").at(-1)}`, taken);
 }
 
-/** For example `risks/web-unlisted-call.yaml`. */
+/** For example `risks/web-unlisted-call.yaml`. It adds the name to `taken`. */
 export function doubtFile(of: string, name: SimplificationName, taken: Set<string>): string {
   return fileNamed(`${parseSubject(of).name || "cluster"}-${name.replace(/[A-Z]/g, "-$&")}`, taken);
-}
-
-function fileNamed(words: string, taken: Set<string>): string {
-  const stem = `${WITNESS_FOLDER}/${words
-    .toLowerCase()
-    .replace(/[^a-z0-9]+/g, "-")
-    .slice(0, NAME_MAX)}`;
-  return withDistinctFile(`${stem}.yaml`, taken);
 }
 
 /** Adds a number to a name that is taken. It adds the result to `taken`. */
@@ -67,4 +106,9 @@ export function withDistinctFile(wanted: string, taken: Set<string>): string {
   for (let count = 2; taken.has(file); count++) file = wanted.replace(/\.yaml$/, `-${count}.yaml`);
   taken.add(file);
   return file;
+}
+
+function fileNamed(words: string, taken: Set<string>): string {
+  const stem = words.toLowerCase().replace(/[^a-z0-9]+/g, "-");
+  return withDistinctFile(`${WITNESS_FOLDER}/${stem.slice(0, FILE_NAME_LENGTH_MAX)}.yaml`, taken);
 }

@@ -17,8 +17,8 @@ import type { PlaceExposure } from "./exposures.js";
 import { riskNeeds } from "./risk-needs.js";
 import type { Risk, SubjectMiss } from "./risks.js";
 import type { PlacementTrial } from "./search.js";
-import { type FailureTrials, placementFields } from "./trials.js";
-import { failureFields, witnessFile } from "./witness.js";
+import type { FailureTrials } from "./trials.js";
+import { witnessFields, witnessFile } from "./witness.js";
 
 export interface RiskEvidence {
   readonly risk: Risk;
@@ -60,10 +60,7 @@ async function firstWitnessed(
   trials: FailureTrials,
 ): Promise<WitnessedTrial | undefined> {
   for (const { trial, culprit } of blames) {
-    const fields = {
-      ...placementFields(files, trial.placement),
-      ...failureFields(trial, files, trials.original.objectives, trial.misses, trials.atUs),
-    };
+    const fields = witnessFields(files, trial, trials, trial.misses);
     if (await trials.fails(files, fields, trial.failure)) return { trial, culprit, fields };
   }
   return undefined;

@@ -14,8 +14,8 @@ import { effectsBetween } from "../fixes/effects.js";
 import type { ChosenRun } from "./chosen-runs.js";
 import type { PlacementSearch } from "./placements.js";
 import type { PlacementTrial } from "./search.js";
-import { type FailureTrials, placementFields } from "./trials.js";
-import { failureFields } from "./witness.js";
+import type { FailureTrials } from "./trials.js";
+import { witnessFields } from "./witness.js";
 
 /** The search must have been made for the use `everything`. This step simulates nothing. */
 export async function worseRuns({ files, byStartTime }: PlacementSearch): Promise<ChosenRun[]> {
@@ -24,18 +24,15 @@ export async function worseRuns({ files, byStartTime }: PlacementSearch): Promis
     for (const trial of simulated) {
       if (trial.placement.history !== "new" || !(await isWorseThanOwnRuns(trial, trials))) continue;
       const tested = trial.results.verdicts.filter(({ untested }) => !untested);
-      const fields = {
-        ...placementFields(files, trial.placement),
-        ...failureFields(trial, files, trials.original.objectives, tested, trials.atUs),
-      };
-      chosen.push({ failure: trial.failure.own.name, run: trial.run, fields });
+      const fields = witnessFields(files, trial, trials, tested);
+      chosen.push({ failure: trial.failure.turn.name, run: trial.run, fields });
     }
   return chosen;
 }
 
 async function isWorseThanOwnRuns(trial: PlacementTrial, trials: FailureTrials): Promise<boolean> {
   if (trial.misses.length > 0) return true;
-  const { results: ownRuns } = await trials.baseline(trial.failure.own);
+  const { results: ownRuns } = await trials.baselines.of(trial.failure.turn);
   const worseEffects = ownRuns
     .flatMap((ownRun) => effectsBetween(ownRun, trial.results).worse)
     .filter(({ failure }) => failure !== null);

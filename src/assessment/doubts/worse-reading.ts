@@ -68,7 +68,7 @@ export class WorseReading {
 
   /** Returns the results of the first runs of a failure. */
   async ownResults(turn: FailureModel): Promise<readonly VersionResults[]> {
-    return (await this.#trialsOf(turn).baseline(turn)).results;
+    return (await this.#trialsOf(turn).baselines.of(turn)).results;
   }
 
   /** Whether those runs, with the search for placements, stand for all that the scenario has. */
@@ -117,7 +117,7 @@ export class WorseReading {
     const at = formatDuration(present(firstFailureUs(turn, model), "a standard failure has a time"));
     return {
       fields: {
-        replications: this.#trialsOf(turn).rounds,
+        replications: this.#trialsOf(turn).baselines.rounds,
         horizon: formatDuration(model.horizonUs),
         failures: [{ kind: turn.kind, scope, at }],
         objectives: writtenObjectives(files, this.version.objectives, objective ? [{ objective }] : []),

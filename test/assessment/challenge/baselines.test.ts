@@ -35,7 +35,7 @@ function baselineOfB(objectives: Objective[], rtos: number[], depth: ChallengeDe
     seconds(100),
     { workers: 0, known, depth, purpose: "plan" },
   );
-  return trials.baseline(present(compiled.model.failures[1], "there are two failures"));
+  return trials.baselines.of(present(compiled.model.failures[1], "there are two failures"));
 }
 
 it.each<[string, Objective[], number[], boolean]>([

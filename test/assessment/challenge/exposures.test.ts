@@ -1,6 +1,8 @@
 /** Screens hand-made placements. A node is named by the letter of its centre, and centre c never fails. */
 import { describe, expect, it } from "vitest";
-import { type Division, Screening, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
+import { WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
+import type { Division } from "../../../src/assessment/challenge/places.js";
+import { Screening } from "../../../src/assessment/challenge/screening.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import type { ClusterPlacement } from "../../../src/placement/sampling/samples.js";
 import { modelWith, type Partly, partly } from "../../hand-made.js";
@@ -38,9 +40,12 @@ function exposuresOf(
     ...(only !== undefined && { nodeIn: () => only }),
   };
   const screening = new Screening(modelWith(model), [partly({ metric, of: "web" })], [partly({ workloads })]);
-  const found = screening.of(partly({ clusters: [{ layout, roles: [], ...placement }] }), division);
-  return [...found].flatMap(([place, own]) =>
-    own.map(
+  const byPlace = screening.exposuresOf(
+    partly({ clusters: [{ layout, roles: [], ...placement }] }),
+    division,
+  );
+  return [...byPlace].flatMap(([place, exposures]) =>
+    exposures.map(
       ({ of, kind, count, size, amount, weight }) =>
         [`${place}: ${of} ${kind} ${count}/${size}`, amount, weight] as const,
     ),

@@ -80,7 +80,7 @@ describe("the losses of single machines", () => {
     ["c-web-0", 4, "loss 0"],
   ])("count the loss of %s under the most similar one", (node, id, name) => {
     expect(familiesOf(losses, true)[0]?.aimedAt(`node ${node}`)).toMatchObject({
-      own: { name },
+      turn: { name },
       targets: [{ node: id }],
       scope: { node },
     });

@@ -1,8 +1,9 @@
 /** Tests how often the search simulates a shortage whose victim depends on the order of the replacements. */
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { type PlaceExposure, type Screening, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
+import { type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
 import type { FailureFamily } from "../../../src/assessment/challenge/failure-families.js";
+import type { Screening } from "../../../src/assessment/challenge/screening.js";
 import { FamilySearch, type PlacementTrial } from "../../../src/assessment/challenge/search.js";
 import type { TrialResult } from "../../../src/assessment/challenge/trials.js";
 
@@ -11,6 +12,7 @@ const of = "deployment/default/web";
 function search(isRace: boolean, samples: number, losingRun: number, runsMax = Infinity) {
   const exposure: PlaceExposure = {
     key: "web",
+    place: "a",
     of,
     workloads: [of],
     kind: "unplaced",
@@ -20,20 +22,24 @@ function search(isRace: boolean, samples: number, losingRun: number, runsMax = I
     weight: WEIGHTS.fatal,
     isRace,
   };
-  const one = new FamilySearch(
-    { aimedAt: () => ({ own: { name: "a lost" } }) } as unknown as FailureFamily,
-    { of: () => new Map([["a", [exposure]]]) } as unknown as Screening,
+  const familySearch = new FamilySearch(
+    { aimedAt: () => ({ turn: { name: "a lost" } }) } as unknown as FailureFamily,
+    { exposuresOf: () => new Map([["a", [exposure]]]) } as unknown as Screening,
   );
-  one.offer(range(samples).map(() => ({ history: "new", clusters: [] })));
-  const findings: PlacementTrial[] = [];
-  for (let next = one.next(); next !== undefined && findings.length < runsMax; next = one.next()) {
-    const misses = findings.length + 1 === losingRun ? [{ failure: "a lost", of }] : [];
-    findings.push(one.record(next, { misses, run: {} } as unknown as TrialResult, next.placement, 0));
+  familySearch.offer(range(samples).map(() => ({ history: "new", clusters: [] })));
+  const trials: PlacementTrial[] = [];
+  for (
+    let next = familySearch.next();
+    next !== undefined && trials.length < runsMax;
+    next = familySearch.next()
+  ) {
+    const misses = trials.length + 1 === losingRun ? [{ failure: "a lost", of }] : [];
+    trials.push(familySearch.record(next, { misses, run: {} } as unknown as TrialResult, next.placement, 0));
   }
   return {
-    runs: findings.length,
-    culprits: findings.flatMap(({ culprits }) => culprits).length,
-    untried: one.untried(),
+    runs: trials.length,
+    culprits: trials.flatMap(({ culprits }) => culprits).length,
+    untried: familySearch.untried(),
   };
 }
 

@@ -1,9 +1,11 @@
 /** Tests which placements the search simulates and what it blames, on hand-made exposures and results. */
 import { describe, expect, it } from "vitest";
+import type { OwnRunBaseline, OwnRunBaselines } from "../../../src/assessment/challenge/baselines.js";
 import { type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
 import type { FailureFamily } from "../../../src/assessment/challenge/failure-families.js";
-import { FamilySearch, familiesToTry } from "../../../src/assessment/challenge/search.js";
-import type { FailureTrials, OwnRunBaseline, TrialResult } from "../../../src/assessment/challenge/trials.js";
+import { familiesToTry } from "../../../src/assessment/challenge/passes.js";
+import { FamilySearch } from "../../../src/assessment/challenge/search.js";
+import type { TrialResult } from "../../../src/assessment/challenge/trials.js";
 import { witnessFile } from "../../../src/assessment/challenge/witness.js";
 import { distinctMisses } from "../../../src/assessment/challenge/witnessed-risks.js";
 import { present } from "../../../src/base/assert.js";
@@ -14,7 +16,7 @@ import { causeRow, failureModel, type Partly, partly, SERVICE, seconds } from ".
 type Amounts = Partial<Record<keyof typeof WEIGHT_OF, number>>;
 
 const WEIGHT_OF = { web: WEIGHTS.fatal, cart: WEIGHTS.fatal, db: WEIGHTS.role, batch: WEIGHTS.partial };
-const FAILURE = { own: failureModel("power", []), targets: [], scope: undefined };
+const FAILURE = { turn: failureModel("power", []), targets: [], scope: undefined };
 
 function searchOf(offered: readonly Amounts[], own: readonly Amounts[] = [], inAll = false) {
   const exposures = new Map<SampledPlacement, PlaceExposure[]>();
@@ -28,7 +30,7 @@ function searchOf(offered: readonly Amounts[], own: readonly Amounts[] = [], inA
   };
   const search = new FamilySearch(
     partly({ aimedAt: () => FAILURE }),
-    partly({ of: (one) => new Map([["a", exposures.get(one) ?? []]]) }),
+    partly({ exposuresOf: (placement) => new Map([["a", exposures.get(placement) ?? []]]) }),
   );
   const placements = offered.map(placementOf);
   search.clear(own.map(placementOf), inAll);
@@ -60,11 +62,13 @@ it.each<[string, (Partly<OwnRunBaseline> | undefined)[], boolean, boolean]>([
   ["has one of several failures that meets an objective", [MISSED, MET], true, true],
 ])("a family that %s is tried in a new cluster or after its history", async (_, baselines, ...expected) => {
   const family = partly<FailureFamily>({ failures: baselines.map(() => failureModel("power", [])) });
-  const trials = partly<FailureTrials>({
-    knownBaseline: async (failure) =>
-      baselines[family.failures.indexOf(failure)] as OwnRunBaseline | undefined,
+  const known = partly<OwnRunBaselines>({
+    ifKnown: async (failure) => baselines[family.failures.indexOf(failure)] as OwnRunBaseline | undefined,
   });
-  const kept = [await familiesToTry([family], trials, false), await familiesToTry([family], trials, true)];
+  const kept = [
+    await familiesToTry([family], known, "inNewCluster"),
+    await familiesToTry([family], known, "afterHistory"),
+  ];
   expect(kept.map(({ length }) => length > 0)).toEqual(expected);
 });
 

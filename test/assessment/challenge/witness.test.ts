@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { placementFields } from "../../../src/assessment/challenge/trials.js";
-import { failureFields, witnessFile } from "../../../src/assessment/challenge/witness.js";
+import { failureFields, placementFields, witnessFile } from "../../../src/assessment/challenge/witness.js";
 import { withFields } from "../../../src/experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../../src/experiments/input/open-scenario.js";
 import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
@@ -38,7 +37,7 @@ describe("a witness", () => {
     ] as const;
     const opened = openedWith({ objectives: [rto, { ...rpo, under: ["anyCentre"] }] });
     const failure = {
-      own: { kind: "power", repairUs: constant(seconds(30)) },
+      turn: { kind: "power", repairUs: constant(seconds(30)) },
       scope: { centre: "a" },
     } as const;
     expect(

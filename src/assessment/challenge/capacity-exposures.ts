@@ -1,0 +1,102 @@
+/** Finds the exposures that come from a lack of capacity: before the failure, for the replacements, or among the survivors. */
+
+import { present } from "../../base/assert.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { LossShortage } from "../../placement/sampling/shortages.js";
+import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
+import type { Topology } from "../../topology/topology.js";
+import { type CpuSizes, mostCrowded } from "./crowding.js";
+import { type PlaceExposure, type ScreenedCluster, WEIGHTS } from "./exposures.js";
+import { isPartition, placeOfLoss } from "./places.js";
+
+/** Each place takes a pass over all pods, so only those with the most pods are screened for crowding. */
+const CROWDING_PLACES_MAX = 8;
+
+/**
+ * Finds the workloads with more Pending pods than in the scenario's first run. That is an exposure under the loss of any
+ * place, so the first place stands for all. The amount is the number of Pending pods.
+ */
+export function pendingExposures(
+  cluster: ScreenedCluster,
+  workloads: readonly MovableWorkload[],
+  topology: Topology,
+): PlaceExposure[] {
+  return workloads.flatMap(({ name: of, replicas, services }): PlaceExposure | [] => {
+    const size = replicas.length;
+    const count = size - cluster.podsOf([of]).length;
+    const countInFirstRun = replicas.filter(({ node }) => node === undefined).length;
+    const areAllPending = count === size;
+    if (count <= countInFirstRun || !(areAllPending || cluster.countsPods)) return [];
+    const place = topology.nodes.map(({ name }) => cluster.division.placeOf(name)).find(Boolean);
+    if (place === undefined) return [];
+    return {
+      ...cluster.locate(`${of} pending`, place),
+      of,
+      workloads: [of],
+      kind: "pending",
+      count,
+      size,
+      amount: count,
+      weight: areAllPending && services.length > 0 ? WEIGHTS.fatal : WEIGHTS.partial,
+    };
+  });
+}
+
+/** Finds the replacements that would get no node after a loss. The sampler has rehearsed that loss with the scheduler alone. */
+export function shortageExposures(
+  cluster: ScreenedCluster,
+  shortages: readonly LossShortage[],
+): PlaceExposure[] {
+  return shortages.flatMap(({ pendingPods, stopped, ...loss }) => {
+    const place = placeOfLoss(loss, cluster.division);
+    if (place === undefined) return [];
+    const unplaced = (of: string) =>
+      ({ ...cluster.locate(`${of} unplaced`, place), of, workloads: [of], kind: "unplaced" }) as const;
+    const ofWorkloads = stopped.map(({ workload, isRace }): PlaceExposure => {
+      const size = cluster.podsOf([workload]).length;
+      // A workload that is left without pods in every order of the replacements is worse off than one that can win a race.
+      return {
+        ...unplaced(workload),
+        count: size,
+        size,
+        amount: isRace ? 1 : 2,
+        weight: WEIGHTS.fatal,
+        isRace,
+      };
+    });
+    if (!cluster.countsPods) return ofWorkloads;
+    const size = cluster.layout.length;
+    return [
+      ...ofWorkloads,
+      { ...unplaced("cluster"), count: pendingPods, size, amount: pendingPods, weight: WEIGHTS.role },
+    ];
+  });
+}
+
+/** Finds the most crowded node among those that survive the loss of each place. The amount is its ratio of work to CPU. */
+export function crowdingExposures(cluster: ScreenedCluster, cpuSizes: CpuSizes): PlaceExposure[] {
+  const { layout, division } = cluster;
+  if (isPartition(division)) return [];
+  const fullestPlaces = [...groupedBy(layout, ({ node }) => division.placeOf(node))]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .flatMap(([place]) => place ?? [])
+    .slice(0, CROWDING_PLACES_MAX);
+  return fullestPlaces.flatMap((place): PlaceExposure | [] => {
+    const survivors = layout.filter(({ node }) => division.placeOf(node) !== place);
+    const crowded = mostCrowded(survivors, cpuSizes);
+    if (crowded === undefined) return [];
+    const { workloads, ratio } = crowded;
+    const [busiest, secondBusiest] = workloads;
+    return {
+      ...cluster.locate("crowded", place),
+      of: present(busiest, "a crowded node has a workload"),
+      workloads,
+      kind: "crowded",
+      count: workloads.length,
+      size: workloads.length,
+      amount: ratio,
+      weight: WEIGHTS.role,
+      ...(secondBusiest && { dependent: secondBusiest }),
+    };
+  });
+}
