@@ -1,6 +1,6 @@
 /** The label of a check. Its requirement is the gate on the severity of the findings. */
 
-import type { VerdictStatus } from "../assessment/judgement/judge.js";
+import type { VerdictStatus } from "../assessment/label.js";
 import type { Finding } from "../base/check/result.js";
 import type { CheckReview } from "../base/check/review.js";
 

@@ -1,8 +1,9 @@
 /** Compares the records of a drill with the model, calibrates the model, and compares them again. */
 
-import { fails, isMissed, type ObjectiveMeasurement } from "../assessment/judgement/judge.js";
+import { isMissed, type ObjectiveMeasurement } from "../assessment/judgement/judge.js";
 import { judgeResults } from "../assessment/judgement/judge-scenario.js";
 import type { Reason } from "../assessment/judgement/reasons.js";
+import { fails } from "../assessment/label.js";
 import { areObjectivesAssumed } from "../assessment/scenario-results.js";
 import { durationText } from "../base/units/duration-text.js";
 import { MINUTE, type Micros } from "../base/units/time.js";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { missingChallenge, type PlanReasonKind } from "../../src/assessment/judgement/reasons.js";
-import { labelOf, planLabelOf } from "../../src/assessment/label.js";
+import { fixLabelOf, labelOf, partialFailLabel, planLabelOf } from "../../src/assessment/label.js";
 
 const DECLINED = missingChallenge({ cause: "declined" });
 
@@ -26,4 +26,18 @@ it.each<[PlanReasonKind[], string | undefined]>([
 ])("derives the released label of a plan from %j", (kinds, label) => {
   const reasons = kinds.map((kind) => ({ kind, of: "cluster" }));
   expect(planLabelOf({ result: "warn", reasons })).toBe(label);
+});
+
+it("counts the failing candidates only if some others pass", () => {
+  expect([0, 1, 3].map((missing) => partialFailLabel(missing, 3).label)).toEqual([
+    undefined,
+    "1 OF 3 FAIL",
+    undefined,
+  ]);
+});
+
+it("lets another seed turn only the pass of a fix into a warning", () => {
+  const labels = (["met", "missed"] as const).map((result) => labelOf({ result }, DECLINED));
+  expect(labels.map((label) => fixLabelOf(label, false))).toEqual(["MET", "FAIL"]);
+  expect(labels.map((label) => fixLabelOf(label, true))).toEqual(["WARN", "FAIL"]);
 });

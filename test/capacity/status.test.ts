@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
+import { type PlanEnd, planFails } from "../../src/assessment/exit-code.js";
 import type { JudgedResult, ReasonKind } from "../../src/assessment/judgement/reasons.js";
-import { decidingMisses, isRefuted } from "../../src/assessment/plan/judge.js";
+import { decidingMisses } from "../../src/assessment/plan/judge.js";
 import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
 import type { MultiPoolPlan } from "../../src/capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../src/capacity/plan-capacity.js";
@@ -61,7 +62,9 @@ it.each<[Partly<DesignPlan>, JudgedResult]>([
 
 it("any risk refutes a plan that must have none", () => {
   expect(
-    [{}, { placements: SAFE }, { placements: AT_RISK }].map((plan) => isRefuted(partly(plan), true)),
+    [{}, { placements: SAFE }, { placements: AT_RISK }].map((plan) =>
+      planFails({ isFeasible: true, ...partly<Partial<PlanEnd>>(plan) }, true),
+    ),
   ).toEqual([false, false, true]);
 });
 

@@ -1,11 +1,13 @@
 /** Law 3 for drills. A sheet that is filled in with its own expected times describes the runs that it was made from. */
+
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
 import { afterAll } from "vitest";
 import { compareDrill, writeSheet } from "../../src/app/experiments/drill.js";
-import { isMissed, type ObjectiveMeasurement, statusOf } from "../../src/assessment/judgement/judge.js";
+import { isMissed, type ObjectiveMeasurement } from "../../src/assessment/judgement/judge.js";
 import { judgeResults } from "../../src/assessment/judgement/judge-scenario.js";
+import { statusOf } from "../../src/assessment/label.js";
 import type { DrillComparison } from "../../src/drill/types.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Workspace } from "../app/cli/harness.js";

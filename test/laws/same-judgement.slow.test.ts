@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll } from "vitest";
-import { statusOf } from "../../src/assessment/judgement/judge.js";
+import { statusOf } from "../../src/assessment/label.js";
 import { assess, type ExperimentDetails } from "../../src/index.js";
 import { Workspace } from "../app/cli/harness.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";

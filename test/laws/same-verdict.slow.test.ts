@@ -1,6 +1,7 @@
 /** Law 9. The generated objectives are far from any recovery time, so only a placement can decide them. */
 
-import { fails, isAtRisk } from "../../src/assessment/judgement/judge.js";
+import { isAtRisk } from "../../src/assessment/exit-code.js";
+import { fails } from "../../src/assessment/label.js";
 import { centreLosses, companyOf, plainMisses } from "../assessment/challenge/companies.js";
 import { resultOf } from "../assessment/challenge/support.js";
 import { testLaw } from "./law.js";

@@ -1,9 +1,10 @@
 /**
  * The logic that the commands for running experiments share. It shows progress, prints the results and
- * chooses the exit code.
+ * returns the exit code.
  */
+
 import { join } from "node:path";
-import { fails, isAtRisk } from "../../assessment/judgement/judge.js";
+import { type ExperimentEnd, experimentFails } from "../../assessment/exit-code.js";
 import { listText } from "../../base/words.js";
 import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
 import type { Experiment, ResultSoFar } from "../../experiments/execution/kind.js";
@@ -72,7 +73,7 @@ export async function show(
   options: OutputOptions,
   terminal: Terminal,
 ): Promise<number> {
-  const { details, runs, warnings, writeErrors, failed, verdicts, folder, files } = execution;
+  const { details, runs, warnings, writeErrors, failed, folder, files } = execution;
   if (details !== undefined || runs.skipped === 0) {
     terminal.onJson?.(JSON.stringify(jsonDocument(execution)));
     if (options.json === true) terminal.out(JSON.stringify(jsonDocument(execution), undefined, 2));
@@ -86,22 +87,15 @@ export async function show(
   await openReport(options, files.includes(REPORT_FILE) ? join(folder, REPORT_FILE) : undefined, terminal);
   if (failed.length > 0) return EXIT.internal;
   if (writeErrors.length > 0) return EXIT.badInput;
-  const isMissed =
-    details !== undefined && (hasMiss(details) || (options.failOnRisk === true && hasRisk(details)));
-  // An objective without a finished run is not missed, but neither is it met.
-  return !isMissed && verdicts.every(({ met }) => met) ? EXIT.success : EXIT.missed;
+  return experimentFails(endOf(execution), options.failOnRisk === true) ? EXIT.missed : EXIT.success;
 }
 
-function hasMiss(details: ExperimentDetails): boolean {
-  const { judgement } = details.answer;
-  return details.kind === "Layouts" && details.isAdvisory
-    ? judgement.reasons.some(({ kind }) => kind === "missedInDrill")
-    : fails(judgement);
-}
-
-/** Without `--objectives`, a miss of the best layout does not fail the command, but it is worse than a risk. */
-function hasRisk({ kind, answer }: ExperimentDetails): boolean {
-  return isAtRisk(answer.judgement) || (kind === "Layouts" && answer.choice?.passes === false);
+function endOf({ details, verdicts }: Execution<ExperimentDetails>): ExperimentEnd {
+  const layouts =
+    details?.kind === "Layouts"
+      ? { isAdvisory: details.isAdvisory === true, bestPasses: details.answer.choice?.passes !== false }
+      : undefined;
+  return { judgement: details?.answer.judgement, verdicts, layouts };
 }
 
 /** It has no label unless something is wrong, because only the whole result can be a PASS. */

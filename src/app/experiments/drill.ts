@@ -1,7 +1,7 @@
 /** Writes the sheet of a drill, or compares a drill with its scenario. Neither contacts a cluster. */
 
 import { join, relative, resolve } from "node:path";
-import { statusOf } from "../../assessment/judgement/judge.js";
+import { statusOf } from "../../assessment/label.js";
 import { commandLine } from "../../base/command-line.js";
 import { quoted } from "../../base/shell-word.js";
 import { VERSION } from "../../base/version.js";

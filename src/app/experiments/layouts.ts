@@ -17,7 +17,7 @@ import { judgeLayouts } from "../../assessment/choice/layouts/layout-judgement.j
 import { isRanked, rankLayouts, withWorstLosses } from "../../assessment/choice/layouts/layout-ranking.js";
 import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
 import type { LayoutsView, LayoutView } from "../../assessment/choice/layouts/layouts-view.js";
-import { statusOf, withReasons } from "../../assessment/judgement/judge.js";
+import { withReasons } from "../../assessment/judgement/judge.js";
 import {
   DOUBTFUL_CHOICE,
   inputReasons,
@@ -26,6 +26,7 @@ import {
 } from "../../assessment/judgement/judge-scenario.js";
 import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
+import { statusOf } from "../../assessment/label.js";
 import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";

@@ -7,7 +7,7 @@ import { isMiss } from "../../assessment/fixes/scenario-flaws.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
-import { labelOf } from "../../assessment/label.js";
+import { fixLabelOf, labelOf } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
 import { monthlyRise } from "../../remedies/improvements/cost.js";
@@ -59,14 +59,15 @@ function outcomeOf(
   const { judgement, opening, explanation, objectives } = summaryOf(after.whole, () => "");
   const isDeclined = candidate.files.opened.options.challenge === false;
   const omission = isDeclined ? missingChallenge({ cause: "declined" }) : evidence.challenge?.omission;
-  const { status, label = status.toUpperCase() } = labelOf(judgement, omission);
+  const label = labelOf(judgement, omission);
+  const { status } = label;
   const [unlucky] = reasonsWithOtherSeeds(trials.filter((trial) => trial.candidate.key === candidate.key));
   const isConfirmed = unlucky === undefined || !isMiss(unlucky);
   // A WARN needs both its sentences, because the first can have the condition of the second.
   const said = status === "fail" ? [opening.sentences[0], explanation.cause[0]] : opening.sentences;
   const left = [...said, explanation.decides].filter((text) => text !== undefined);
   return {
-    label: unlucky && status === "pass" ? "WARN" : label,
+    label: fixLabelOf(label, unlucky !== undefined),
     meetsObjectives: !judgement.reasons.some(isMiss) && isConfirmed,
     isConfirmed,
     reached: objectives.map(({ objective, label, reached }) => ({ objective, label, value: reached })),

@@ -3,8 +3,9 @@ import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { REQUIREMENT_REMEDIES } from "../../remedies/list/capacity.js";
 import type { Remedy } from "../../remedies/list/remedy.js";
-import { fails, type Judgement } from "../judgement/judge.js";
+import type { Judgement } from "../judgement/judge.js";
 import { REASONS, type Reason } from "../judgement/reasons.js";
+import { fails } from "../label.js";
 
 /** Whether failed requests and lost data deserve a remedy. If objectives are missed, a harm that misses none does not. */
 export function harmsToRemedy(failures: readonly FailureOutcome[]): { requests: boolean; data: boolean } {

@@ -15,10 +15,10 @@ import type { Problem } from "../../base/problem.js";
 import { unmodelledIn } from "../../base/released-problems.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
+import { fails } from "../label.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
 import {
   combined,
-  fails,
   type Judgement,
   type ObjectiveMeasurement,
   ofCandidate,

@@ -137,36 +137,6 @@ export function ofCandidate({ result, reasons, uncovered = [] }: Judgement, cand
   return { result, reasons: reasons.map(mark), ...graveAmong(uncovered.map(mark)) };
 }
 
-/** The label of a verdict, before label.ts considers the challenge. It is `none` without requirements and reasons. */
-export type VerdictStatus = "pass" | "warn" | "fail" | "none";
-
-const STATUSES: Readonly<Record<JudgedResult, VerdictStatus>> = {
-  missed: "fail",
-  undecided: "fail",
-  untested: "warn",
-  warn: "warn",
-  met: "pass",
-  none: "none",
-};
-
-export function statusOf({ result }: Pick<Judgement, "result">): VerdictStatus {
-  return STATUSES[result];
-}
-
-export function fails(judgement: Pick<Judgement, "result">): boolean {
-  return statusOf(judgement) === "fail";
-}
-
-export function worseStatusFirst(a: VerdictStatus, b: VerdictStatus): number {
-  const order = RESULTS.map((result) => STATUSES[result]);
-  return order.indexOf(a) - order.indexOf(b);
-}
-
-/** Whether a placement misses something, or the search for such placements is incomplete. */
-export function isAtRisk({ reasons }: Judgement): boolean {
-  return reasons.some(({ kind }) => kind === "atRisk" || kind === "unchallenged");
-}
-
 export function reliesOn({ reasons }: Judgement, name: SimplificationName): boolean {
   return reasons.some((reason) => reason.kind === "simplification" && reason.name === name);
 }

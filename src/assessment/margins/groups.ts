@@ -1,4 +1,5 @@
 /** Divides the runs that an objective covers into the smallest groups that can miss it, and judges a group. */
+
 import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -13,9 +14,10 @@ import { summarise } from "../../experiments/statistics/summary.js";
 import { rowsOf, wasDownBefore } from "../../outages/recovery-time.js";
 import { trialFactsOf } from "../../outages/trial-facts.js";
 import type { Objective } from "../../scenario/objectives.js";
-import { fails, judge } from "../judgement/judge.js";
+import { judge } from "../judgement/judge.js";
 import type { Reason } from "../judgement/reasons.js";
 import { overloadsIn } from "../judgement/run-reasons.js";
+import { fails } from "../label.js";
 import type { MarginReading } from "./limit.js";
 
 /** What is kept of a run. */

@@ -5,6 +5,7 @@
  * stages leave the least time, and then confirmed in all other groups. If one of them misses the objective at that
  * value, the search continues in it, and the confirmation starts again.
  */
+
 import { assert, present } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
@@ -18,8 +19,9 @@ import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import { fails, isTested } from "../judgement/judge.js";
+import { isTested } from "../judgement/judge.js";
 import { judgeVerdicts } from "../judgement/judge-scenario.js";
+import { fails } from "../label.js";
 import type { WorseInput } from "./challenge.js";
 import { groupsOf, type MarginBaseline, type MarginSample, readingOf, samplesOf } from "./groups.js";
 import { inputsOf, type MarginInputRow } from "./inputs.js";

@@ -13,8 +13,9 @@ import type { SummaryRow } from "../../experiments/statistics/summary.js";
 import type { RequiredRecovery } from "../../outages/trial-facts.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { JudgedHarm } from "../judgement/harms.js";
-import { fails, judge, type PolicyOutcome } from "../judgement/judge.js";
+import { judge, type PolicyOutcome } from "../judgement/judge.js";
 import type { Reason } from "../judgement/reasons.js";
+import { fails } from "../label.js";
 import { unmetHarms } from "./loss.js";
 import { distinctWarnings, reasonsOfTrials } from "./reasons.js";
 

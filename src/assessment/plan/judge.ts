@@ -67,11 +67,8 @@ export function judgePlanEvidence({ search, challenge, ofTrials, gaps }: PlanEvi
 }
 
 /** Whether a placement makes the plan fail, although it has passed its trials. */
-export function isRefuted(
-  { placements }: { readonly placements?: PlanChallenge | undefined },
-  failOnRisk = false,
-): boolean {
-  return placements?.inNewCluster === "missed" || (failOnRisk && (placements?.risks.length ?? 0) > 0);
+export function isRefuted({ placements }: { readonly placements?: PlanChallenge | undefined }): boolean {
+  return placements?.inNewCluster === "missed";
 }
 
 /**

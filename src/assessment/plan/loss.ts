@@ -19,11 +19,12 @@ import { type RequiredRecovery, trialFactsOf } from "../../outages/trial-facts.j
 import { type Objective, objectiveKey } from "../../scenario/objectives.js";
 import type { Assessment } from "../assessment.js";
 import { isOutage, type JudgedHarm } from "../judgement/harms.js";
-import { fails, type Judgement, judge, type PolicyOutcome } from "../judgement/judge.js";
+import { type Judgement, judge, type PolicyOutcome } from "../judgement/judge.js";
 import { unmodelledReasons } from "../judgement/judge-scenario.js";
 import { outcomesOf } from "../judgement/outcomes.js";
 import { failsRequirement } from "../judgement/required-recovery.js";
 import { requirementsOf } from "../judgement/requirements.js";
+import { fails } from "../label.js";
 
 /** An objective that a plan may miss, because today's nodes miss it, and twice the planned nodes too. */
 export interface SetAside {

@@ -12,9 +12,10 @@ import { NO_CONTEXT } from "../../experiments/runner/objective-context.js";
 import { untestedVerdicts } from "../../experiments/runner/objectives.js";
 import type { RequiredRecovery } from "../../outages/trial-facts.js";
 import { objectiveKey } from "../../scenario/objectives.js";
-import { fails, type PolicyOutcome } from "../judgement/judge.js";
+import type { PolicyOutcome } from "../judgement/judge.js";
 import { judgeOutcomes } from "../judgement/outcomes.js";
 import { fullKindOf, REASONS, type Reason, ranked } from "../judgement/reasons.js";
+import { fails } from "../label.js";
 
 export function reasonsOfTrials(
   outcomes: readonly PolicyOutcome[],

@@ -1,6 +1,6 @@
 /** The phrases that all output formats of a check share. */
 
-import type { VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { VerdictStatus } from "../../assessment/label.js";
 import type { Assumption } from "../../base/assumption.js";
 import { conditionText } from "../../base/check/condition-text.js";
 import { outlastsRepair } from "../../base/check/recovery.js";

@@ -1,6 +1,6 @@
 /** The data that a report embeds. It is plain JSON, and `kind` selects the page that renders it. */
 
-import type { VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { VerdictStatus } from "../../assessment/label.js";
 import type { TextTable } from "../../base/text-table.js";
 import type { CheckReport } from "./check.js";
 import type { CompareReport } from "./compare.js";

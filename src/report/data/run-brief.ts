@@ -1,6 +1,6 @@
 /** The parts that only the short report of a scenario with objectives or failures has. */
 
-import type { VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { VerdictStatus } from "../../assessment/label.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { countText, listText } from "../../base/words.js";
 import type { FailureOutcome } from "../../outages/types.js";

@@ -1,6 +1,7 @@
 /** Puts the comparison of a drill into words, and into stages.csv. */
 
-import { fails, type ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
+import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
+import { fails } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
 import { valueText } from "../../base/metrics/metric-text.js";
 import { durationText, secondsText } from "../../base/units/duration-text.js";

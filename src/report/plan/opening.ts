@@ -1,8 +1,7 @@
 /** Makes the verdict of a plan of nodes or of layouts, in the form that `seatrial run` has. */
 
-import { fails } from "../../assessment/judgement/judge.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
-import { labelOf, planLabelOf } from "../../assessment/label.js";
+import { fails, labelOf, planLabelOf } from "../../assessment/label.js";
 import { listText, nameText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { SURVIVALS } from "../../outages/survivals.js";

@@ -17,7 +17,7 @@ import { rowsOf } from "../../assessment/choice/policies/policy-gain.js";
 import { recoverySeconds, type SlowestRecovery } from "../../assessment/choice/policies/policy-harms.js";
 import { slowerThanRival } from "../../assessment/choice/policies/policy-reliability.js";
 import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
-import { fails } from "../../assessment/judgement/judge.js";
+import { fails } from "../../assessment/label.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";

@@ -1,8 +1,9 @@
 /** Summarises the verdicts of each objective over all its subjects and policies. */
 
 import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
-import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../assessment/judgement/judge.js";
+import { isMissed, isTested } from "../../assessment/judgement/judge.js";
 import { judgeObjective, NO_TEST } from "../../assessment/judgement/judge-scenario.js";
+import { fails, statusOf, worseStatusFirst } from "../../assessment/label.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";

@@ -1,6 +1,6 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 
-import type { VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { VerdictStatus } from "../../assessment/label.js";
 import { type Assumption, shownFileOf } from "../../base/assumption.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";

@@ -1,7 +1,8 @@
 /** Puts the reasons of a judgement into words, for every command. */
 
-import { fails, type Judgement, statusOf } from "../../assessment/judgement/judge.js";
+import type { Judgement } from "../../assessment/judgement/judge.js";
 import { isOfPlan, REASONS, type Reason, type ReasonKind } from "../../assessment/judgement/reasons.js";
+import { fails, statusOf } from "../../assessment/label.js";
 import { unreachable } from "../../base/assert.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { secondsText } from "../../base/units/duration-text.js";

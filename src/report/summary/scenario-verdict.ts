@@ -1,11 +1,12 @@
 /** Orders the sentences of a scenario's verdict: whether the objectives are met, why it has its label, and the rest. */
 
 import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
-import { type Judgement, statusOf, type VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { Judgement } from "../../assessment/judgement/judge.js";
 import { requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
 import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
+import { statusOf, type VerdictStatus } from "../../assessment/label.js";
 import { unmodelledIn } from "../../base/released-problems.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";

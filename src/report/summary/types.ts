@@ -7,7 +7,8 @@ import type { ReportedFindings } from "../../assessment/challenge/reported-risks
 import type { WitnessFile } from "../../assessment/challenge/risks.js";
 import type { PolicyChoice } from "../../assessment/choice/policies/policy-choice.js";
 import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
-import type { Judgement, VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { Judgement } from "../../assessment/judgement/judge.js";
+import type { VerdictStatus } from "../../assessment/label.js";
 import type { Margins } from "../../assessment/margins/types.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";

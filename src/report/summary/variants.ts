@@ -5,8 +5,9 @@ import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
 import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
 import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.js";
 import { judgeChoice, withoutTie } from "../../assessment/choice/variants/variant-reliability.js";
-import { fails, type Judgement, statusOf } from "../../assessment/judgement/judge.js";
+import type { Judgement } from "../../assessment/judgement/judge.js";
 import type { ReasonKind } from "../../assessment/judgement/reasons.js";
+import { fails, partialFailLabel, statusOf } from "../../assessment/label.js";
 import type { Ranking, Rival } from "../../base/metrics/ranking.js";
 import { listText } from "../../base/words.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
@@ -194,11 +195,6 @@ export function layoutsAnswer(
   );
   const verdict = verdictOf(statusOf(judgement), sentences.toSpliced(2, 0, ...caveats));
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;
-  const label = fails(judgement) && failLabel(missing, view.layouts.length);
+  const label = fails(judgement) && partialFailLabel(missing, view.layouts.length);
   return { verdict: { ...verdict, ...label }, judgement, question: "", rankings: [], choice };
-}
-
-/** A bare FAIL would seem to be about the candidate that the headline recommends. */
-function failLabel(missing: number, total: number): { readonly label?: string } {
-  return missing > 0 && missing < total ? { label: `${missing} OF ${total} FAIL` } : {};
 }

@@ -1,4 +1,4 @@
-import type { VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { VerdictStatus } from "../../assessment/label.js";
 import type { Severity } from "../../base/check/result.js";
 import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
 import { withProgram } from "../../base/command-line.js";

@@ -1,6 +1,6 @@
 /** The terminal output of `seatrial drill`. */
 
-import { statusOf } from "../../assessment/judgement/judge.js";
+import { statusOf } from "../../assessment/label.js";
 import { tableLines } from "../../base/text-table.js";
 import { countText, listText } from "../../base/words.js";
 import { type ComparedStage, differences } from "../../drill/compare.js";

@@ -1,5 +1,5 @@
 /** Lines of terminal output with styles. The CLI turns the styles into colours, or drops them. */
-import type { VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { VerdictStatus } from "../../assessment/label.js";
 import { wrapped } from "./wrap.js";
 
 export type Style = "good" | "warning" | "bad" | "bold" | "dim";

@@ -1,7 +1,7 @@
 /** The winner of a comparison under other losses. FirstFit puts all pods on the first node of centre a. */
 
 import { describe, expect, it } from "vitest";
-import { fails } from "../../../src/assessment/judgement/judge.js";
+import { fails } from "../../../src/assessment/label.js";
 import type { ExperimentInputOptions } from "../../../src/experiments/input/options.js";
 import { lossKindsOf } from "../../../src/outages/loss-kinds.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";

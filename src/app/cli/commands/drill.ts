@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import type { Command } from "commander";
-import { fails } from "../../../assessment/judgement/judge.js";
+import { fails } from "../../../assessment/label.js";
 import { withProgram } from "../../../base/command-line.js";
 import { CALIBRATED_FILE } from "../../../drill/calibrated-file.js";
 import type { DrillComparison } from "../../../drill/types.js";

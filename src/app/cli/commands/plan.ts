@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { isRefuted } from "../../../assessment/plan/judge.js";
+import { planFails } from "../../../assessment/exit-code.js";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanHooks, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
@@ -292,7 +292,7 @@ async function planNodes(
     );
   if (found.stoppedText !== undefined) terminal.err(found.stoppedText);
   await openReport(options, join(found.folder, REPORT_FILE), terminal);
-  return found.isFeasible && !isRefuted(found, options.failOnRisk) ? EXIT.success : EXIT.missed;
+  return planFails(found, options.failOnRisk === true) ? EXIT.missed : EXIT.success;
 }
 
 async function planLayouts(
@@ -318,7 +318,8 @@ async function planLayouts(
   if (options.json === true) terminal.out(designJson(found));
   if (printsText(options)) terminal.styled(designLines(found, terminal.program).slice(printedCount));
   await openReport(options, join(found.folder, REPORT_FILE), terminal);
-  return found.best === undefined || isRefuted(found, options.failOnRisk) ? EXIT.missed : EXIT.success;
+  const end = { isFeasible: found.best !== undefined, placements: found.placements };
+  return planFails(end, options.failOnRisk === true) ? EXIT.missed : EXIT.success;
 }
 
 function printsText({ quiet, json }: Pick<Flags, "quiet" | "json">): boolean {

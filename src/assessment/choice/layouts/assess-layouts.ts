@@ -5,7 +5,7 @@ import type { Version } from "../../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../../experiments/input/open-scenario.js";
 import { withDerivedScenario } from "../../../scenario/scenario.js";
 import { type ChallengeRecord, challengeAlone } from "../../assess.js";
-import { fails } from "../../judgement/judge.js";
+import { fails } from "../../label.js";
 import { judgeLayouts } from "./layout-judgement.js";
 import { rankLayouts, withWorstLosses } from "./layout-ranking.js";
 import type { LayoutsView } from "./layouts-view.js";

@@ -3,7 +3,6 @@
 import { present } from "../../../base/assert.js";
 import {
   combined,
-  fails,
   type Judgement,
   judge,
   ofCandidate,
@@ -14,6 +13,7 @@ import { outcomesIn, requirementsIn } from "../../judgement/judge-scenario.js";
 import { judgeOutcomes } from "../../judgement/outcomes.js";
 import type { ReasonKind } from "../../judgement/reasons.js";
 import { requiresAnything } from "../../judgement/requirements.js";
+import { fails } from "../../label.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
 /** A layout of which nothing is required does not affect the label. Its harms are what the table compares. */

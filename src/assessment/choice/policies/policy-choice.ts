@@ -16,6 +16,7 @@
  * Three files qualify the choice, but never change it. policy-challenge.ts looks for a weakness of the winner,
  * policy-advice.ts decides whether it is recommended, and policy-reliability.ts whether the comparison gets a WARN.
  */
+
 import { isJobMetric } from "../../../base/metrics/job-metrics.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking } from "../../../base/metrics/ranking.js";
@@ -41,8 +42,8 @@ import {
 import { bestMean } from "../../../experiments/statistics/ranking.js";
 import { isOf } from "../../../experiments/statistics/study-summary.js";
 import type { Survival } from "../../../outages/survivals.js";
-import { fails } from "../../judgement/judge.js";
 import { judgePolicy } from "../../judgement/judge-scenario.js";
+import { fails } from "../../label.js";
 import { type MetricSummary, resultsUnder, type ScenarioResults } from "../../scenario-results.js";
 import type { PolicyWeakness } from "../weakness.js";
 import { lacksPlannedCluster, resultsOfPolicy } from "./planned-results.js";

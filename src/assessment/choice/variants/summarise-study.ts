@@ -26,8 +26,9 @@ import {
 import { summarise } from "../../../experiments/statistics/summary.js";
 import { challengedReasons } from "../../challenge/risk-reasons.js";
 import type { PlacementFindings } from "../../challenge/risks.js";
-import { fails, type Judgement, ofCandidate, withReasons } from "../../judgement/judge.js";
+import { type Judgement, ofCandidate, withReasons } from "../../judgement/judge.js";
 import { RUN_ERROR } from "../../judgement/judge-scenario.js";
+import { fails } from "../../label.js";
 import type { ChallengedVariant, VariantPolicy } from "./assess-variants.js";
 import {
   hasBounds,
