@@ -1,6 +1,12 @@
 /**
- * Finds the first scheduling decision in which two policies differ, and shows how each of them scored the
- * nodes.
+ * Finds the first scheduling decision in which two policies differ, and shows how each of them scored the nodes.
+ *
+ * Up to that decision both runs have placed the same pods on the same nodes, so it shows the difference between the policies
+ * most clearly. A run does not keep the scores of its decisions. Each policy is therefore simulated twice with the same seed:
+ * once to list its bindings, and once up to the differing one to read its scores.
+ *
+ * For example, there are nodes with 4 and 8 CPUs, and pods that request 5 and 2. The first pod fits only the large node.
+ * BestFit puts the second beside it, and FirstFit on the small node. The result names the second pod, with `same: 1`.
  */
 import { present } from "../base/assert.js";
 import type { Micros } from "../base/units/time.js";
@@ -44,27 +50,39 @@ export async function firstDivergence(
   scenario: ScenarioModel,
   replication: number,
 ): Promise<Divergence | undefined> {
-  const policies = scenario.policies.slice(0, 2);
   const runs = await Promise.all(
-    policies.map(async (policy) => new PolicyRun(scenario, policy, replication, await registryFor(policy))),
+    scenario.policies
+      .slice(0, 2)
+      .map(async (policy) => new PolicyRun(scenario, policy, replication, await registryFor(policy))),
   );
-  const [first, second] = [present(runs[0], "two policies"), present(runs[1], "two policies")];
-  const [before, after] = [first.placements(), second.placements()];
-  const differs = (index: number): boolean =>
-    before[index]?.pod !== after[index]?.pod || before[index]?.node !== after[index]?.node;
-  let same = 0;
-  while (same < Math.max(before.length, after.length) && !differs(same)) same++;
-  const differing = before[same] ?? after[same];
+  const firstRun = present(runs[0], "two policies");
+  const secondRun = present(runs[1], "two policies");
+  const firstBindings = firstRun.bindings();
+  const secondBindings = secondRun.bindings();
+  const equalCount = commonPrefixLength(firstBindings, secondBindings);
+  // One list can be a prefix of the other, if a policy leaves a pod Pending.
+  const differing = firstBindings[equalCount] ?? secondBindings[equalCount];
   if (differing === undefined) return undefined;
-  const { pod, cluster } = differing;
-  const sideOf = (run: PolicyRun, placements: readonly PodBinding[]): DivergenceSide => {
-    const own = placements.findIndex(
-      (one, index) => index >= same && one.pod === pod && one.cluster === cluster,
-    );
-    const { node, atUs } = placements[own] ?? {};
-    return { policy: run.policy.name, node, atUs, ...run.diagnose(differing, atUs) };
+  return {
+    pod: differing.pod,
+    same: equalCount,
+    sides: [
+      sideOf(firstRun, differing, firstBindings.slice(equalCount)),
+      sideOf(secondRun, differing, secondBindings.slice(equalCount)),
+    ],
   };
-  return { pod, same, sides: [sideOf(first, before), sideOf(second, after)] };
+}
+
+function commonPrefixLength(first: readonly PodBinding[], second: readonly PodBinding[]): number {
+  const index = first.findIndex(({ pod, node }, at) => pod !== second[at]?.pod || node !== second[at]?.node);
+  return index < 0 ? first.length : index;
+}
+
+/** `laterBindings` are those of the run from the first difference on. The run can bind other pods first, or never bind this one. */
+function sideOf(run: PolicyRun, differing: PodBinding, laterBindings: readonly PodBinding[]): DivergenceSide {
+  const binding = laterBindings.find(({ pod, cluster }) => pod === differing.pod && cluster === differing.cluster);
+  const { node, atUs } = binding ?? {};
+  return { policy: run.policy.name, node, atUs, ...run.diagnose(differing, atUs) };
 }
 
 interface PodBinding {
@@ -90,18 +108,18 @@ class PolicyRun {
     this.#newRun = () => createRun(model, policy, replication, {}, registry);
   }
 
-  /** Returns the placements in the order in which the scheduler made them. */
-  placements(): PodBinding[] {
-    const placements: PodBinding[] = [];
+  /** Returns the bindings in the order in which the scheduler made them. */
+  bindings(): PodBinding[] {
+    const bindings: PodBinding[] = [];
     const run = this.#newRun();
     for (const [index, cluster] of clustersIn(run).entries()) {
       cluster.scheduler.onPlaced = (pod, node) => {
-        placements.push({ pod: keyOf(pod), cluster: index, node: nameOf(cluster, node), atUs: run.sim.now });
+        bindings.push({ pod: podNameOf(pod), cluster: index, node: nodeNameOf(cluster, node), atUs: run.sim.now });
       };
     }
     run.start();
     run.run();
-    return placements;
+    return bindings;
   }
 
   /**
@@ -111,17 +129,17 @@ class PolicyRun {
   diagnose(wanted: PodBinding, untilUs: Micros | undefined): Pick<DivergenceSide, "nodes" | "refused"> {
     const run = this.#newRun();
     const cluster = present(clustersIn(run)[wanted.cluster], "the pod's cluster is simulated");
-    let seen: FilterDiagnosis | undefined;
+    let lastAttempt: FilterDiagnosis | undefined;
     cluster.scheduler.onAttempt = (pod, diagnose) => {
-      if (keyOf(pod) === wanted.pod) seen = diagnose();
+      if (podNameOf(pod) === wanted.pod) lastAttempt = diagnose();
     };
     run.start();
     if (untilUs === undefined) run.run();
     else run.sim.run(untilUs);
     const nodes: NodeScore[] = [];
     const refused: Record<string, string> = {};
-    for (const answer of seen?.nodes ?? []) {
-      const node = nameOf(cluster, answer.node);
+    for (const answer of lastAttempt?.nodes ?? []) {
+      const node = nodeNameOf(cluster, answer.node);
       if (answer.kind === "rejected") refused[node] = answer.rejection.plugin;
       else nodes.push({ node, total: answer.total, scores: answer.scores });
     }
@@ -129,10 +147,10 @@ class PolicyRun {
   }
 }
 
-function nameOf({ core }: Cluster, node: number): string {
+function nodeNameOf({ core }: Cluster, node: number): string {
   return present(core.model.topology.nodes[node], "a placement is on a node").name;
 }
 
-function keyOf({ namespace, name }: PodRecord): string {
+function podNameOf({ namespace, name }: PodRecord): string {
   return `${namespace}/${name}`;
 }

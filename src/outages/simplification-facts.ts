@@ -1,5 +1,12 @@
-/** What the table of simplifications needs to know about a scenario. It is plain data, which a shard can store. */
+/**
+ * What the table of simplifications (assessment/simplifications) needs to know about a scenario.
+ *
+ * `seatrial merge` judges stored runs without compiling the scenario again, so the rows cannot read the model. They read this
+ * extract, which is plain data that a shard stores. Its keys are therefore a released format, and a new one must be optional,
+ * because older shards lack it.
+ */
 
+import { present } from "../base/assert.js";
 import type { Slowdown } from "../base/failures/fault-injector.js";
 import type { LatencyBound } from "../base/metrics/state-facts.js";
 import { groupedBy } from "../base/units/lists.js";
@@ -19,6 +26,7 @@ import { isScalable, podSpecOf, subjectOf } from "../kube/rules/workload-kinds.j
 import { interchangeableWorkloads } from "./shared-services.js";
 
 export interface SimplificationFacts {
+  /** The names of the rows that `spec.assumptions` accepts. */
   readonly accepted: readonly string[];
   readonly stores: readonly StoreFacts[];
   /** For each Service that is called, the workloads that call it and those behind it. */
@@ -26,10 +34,13 @@ export interface SimplificationFacts {
   /** The sets of workloads that stand in for each other behind a Service. */
   readonly interchangeable?: readonly (readonly string[])[];
   readonly storeRisks?: Model["storeRisks"];
+  /** The replicated stores that no profile recognises, and that have no rule or `copies`. */
   readonly undetected: readonly string[];
+  /** The workloads that run an etcd of their own. */
   readonly etcdWorkloads?: readonly { readonly of: string; readonly replicas: number }[];
   readonly dependencies?: Model["hiddenDependencies"];
-  readonly slowdowns: readonly Slowing[];
+  readonly slowdowns: readonly SlowFailure[];
+  /** The mean delays while nothing is slowed down. */
   readonly links: readonly LinkDelay[];
   /** For each Service with traffic: where its users are, and when they give up. */
   readonly users: readonly {
@@ -43,10 +54,13 @@ export interface SimplificationFacts {
   readonly hasBusyMargin?: boolean;
   /** The most writes that one call makes for a request. */
   readonly callTimesMax?: number;
+  /** The `connectTimeout` of the first ingress entry point. */
   readonly ingressConnectUs?: Micros | undefined;
+  /** The timeouts of the mesh's routes, for each workload to which they lead. */
   readonly meshTimeouts?: readonly { readonly of: string; readonly timeoutUs: Micros }[];
-  /** The workloads whose requests have a cost, and those that run a node autoscaler. */
+  /** The workloads whose requests have a cost in `workload.load`. */
   readonly withLoad: readonly string[];
+  /** The workloads that run a node autoscaler. */
   readonly autoscalers: readonly string[];
   /** The workloads whose preStop hook and shutdown usually take longer than their grace period. */
   readonly slowToStop?: readonly string[];
@@ -60,11 +74,12 @@ export interface StoreFacts {
   readonly of: string;
   readonly workloads: readonly string[];
   readonly isCache: boolean;
-  /** For `copies`: the centre of the primary, and then those of the copies. */
+  /** For `copies`: the centre of the primary, and then those of the copies. The fields below are for an application. */
   readonly centres?: readonly number[];
   readonly profile?: string | undefined;
   readonly election?: ApplicationModel["election"];
   readonly partitions?: ApplicationModel["partitions"];
+  /** False if any quorum of its members serves. */
   readonly hasLeader?: boolean;
   /** The workloads that hold data. */
   readonly holders?: readonly string[];
@@ -74,7 +89,7 @@ export interface StoreFacts {
 }
 
 /** A failure that makes links slow or lossy. */
-interface Slowing extends Slowdown {
+interface SlowFailure extends Slowdown {
   readonly name: string;
   readonly links: readonly LinkDelay[];
 }
@@ -86,97 +101,45 @@ export interface LinkDelay {
   readonly oneWayUs: Micros;
 }
 
-/** Without a `writeSize`: about the least that PostgreSQL logs for one row and its commit. */
+/** About the least that PostgreSQL logs for one row and its commit. It stands in for a missing `writeSize`. */
 export const WRITE_BYTES_MIN = 100;
 const ETCD_IMAGE = /etcd(:|@|$)/;
 const AUTOSCALER_IMAGE = /cluster-autoscaler|karpenter/;
 
 export function simplificationFactsOf(model: Model): SimplificationFacts {
-  const { topology, failures, applications = [], data = [] } = model;
-  const links = [
-    ...topology.links,
-    ...topology.centres.map(({ id }) => ({ from: id, to: id, oneWayUs: topology.withinCentreUs })),
-  ].map(({ from, to, oneWayUs }) => ({ from, to, oneWayUs: mean(oneWayUs) }));
-  const made = (model.discovery?.calls ?? []).filter(({ fraction }) => fraction > 0);
+  const { objects, failures, applications = [], data = [] } = model;
+  const links = linkDelaysOf(model);
+  const hasCopies = (workload: string): boolean => data.some(({ of, source }) => of === workload && source);
   return {
     accepted: model.acceptedSimplifications ?? [],
-    stores: [...applications.map(applicationStore), ...data.flatMap(declaredStore)],
-    calls: Array.from(groupedBy(made, (one) => `${one.namespace}/${one.service}`).values(), (calls) => ({
-      // All users depend on what the ingress controller calls.
-      from: calls.flatMap(({ from }) =>
-        from === model.discovery?.usersFrom
-          ? [from, ...model.traffic.flatMap((one) => (one.inCluster ? [] : workloadsBehind(one, model)))]
-          : from,
-      ),
-      to: calls.slice(0, 1).flatMap((call) => workloadsBehind(call, model)),
-    })),
+    stores: [...applications.map(storeOfApplication), ...data.flatMap((entry) => storeOfCopies(entry) ?? [])],
+    calls: callersAndCalleesOf(model),
     interchangeable: interchangeableWorkloads(model),
     ...(model.storeRisks && { storeRisks: model.storeRisks }),
-    undetected: (model.undetectedStores ?? []).filter(
-      (one) => !data.some(({ of, source }) => of === one && source),
-    ),
-    etcdWorkloads: model.objects
+    undetected: (model.undetectedStores ?? []).filter((workload) => !hasCopies(workload)),
+    etcdWorkloads: objects
       .filter(isScalable)
-      .filter((one) => podSpecOf(one)?.containers.some(({ image }) => ETCD_IMAGE.test(image)))
-      .map((one) => ({ of: subjectOf(one), replicas: one.replicas })),
+      .filter((workload) => runsImage(workload, ETCD_IMAGE))
+      .map((workload) => ({ of: subjectOf(workload), replicas: workload.replicas })),
     ...(model.hiddenDependencies && { dependencies: model.hiddenDependencies }),
-    slowdowns: failures.flatMap((failure) => slowingOf(model, failure, links)),
+    slowdowns: failures.flatMap((failure) => slowFailureOf(failure, links, model) ?? []),
     links,
-    users: model.traffic.map(({ namespace, service, ratePerSecond }) => {
-      const { timeoutUs = Infinity } = model.load?.users.get(`${namespace}/${service}`) ?? {};
-      const centres = ratePerSecond.flatMap((rate, centre) => (rate > 0 ? centre : []));
-      return { of: `service/${namespace}/${service}`, centres, ...(timeoutUs < Infinity && { timeoutUs }) };
-    }),
-    ...(model.mesh && {
-      meshTimeouts: model.mesh.routes
-        .flatMap(({ destinations }) => destinations)
-        .flatMap(({ workloads, timeoutUs }) =>
-          timeoutUs === undefined ? [] : workloads.map((of) => ({ of, timeoutUs })),
-        ),
-    }),
+    users: usersOf(model),
+    ...(model.mesh && { meshTimeouts: routeTimeoutsOf(model.mesh) }),
     ...(model.load && { peakFactors: peakFactorsOf(model) }),
-    callTimesMax: made.reduce((most, { times = 1, reads = 0 }) => Math.max(most, times * (1 - reads)), 1),
-    ingressConnectUs: model.network.entryPoints?.find((one) => one.kind === "ingress")?.connectTimeoutUs,
-    slowToStop: slowToStop(model),
+    callTimesMax: mostWritesOfCall(model),
+    ingressConnectUs: model.network.entryPoints?.find((entry) => entry.kind === "ingress")?.connectTimeoutUs,
+    slowToStop: workloadsSlowToStop(model),
     withLoad: [...(model.load?.costs.keys() ?? [])],
-    autoscalers: model.objects
-      .filter((one) => podSpecOf(one)?.containers.some(({ image }) => AUTOSCALER_IMAGE.test(image)))
-      .map(subjectOf),
-    providerFailures: failures.flatMap(({ name, provider, targets }, index) => {
-      if (provider) return { name, centres: targets.flatMap((one) => centresOf(topology, one)) };
-      return providerOutageAfter(model, index).length > 0
-        ? { name, centres: topology.centres.map(({ id }) => id) }
-        : [];
-    }),
+    autoscalers: objects.filter((object) => runsImage(object, AUTOSCALER_IMAGE)).map(subjectOf),
+    providerFailures: providerFailuresOf(model),
     latencyBounds: model.metrics.latencyBounds ?? [],
   };
 }
 
-function slowToStop({ objects, kubelet }: Model): string[] {
-  return objects.flatMap((one) => {
-    const spec = podSpecOf(one);
-    // Without a grace period, a pod is meant to be killed.
-    if (spec === undefined || gracePeriodUs(spec) === 0) return [];
-    const { terminationUs } = kubelet.timings?.get(subjectOf(one)) ?? kubelet;
-    return exceedsGracePeriod(spec.containers, gracePeriodUs(spec), mean(terminationUs))
-      ? subjectOf(one)
-      : [];
-  });
-}
-
-function peakFactorsOf({ load, warmUpUs, horizonUs }: Model): Record<string, number> {
-  const entries = Array.from(load?.users ?? [], ([name, { demand = {}, isSeries }]) => {
-    const base = isSeries ? demandAt({ steps: demand.steps ?? [] }, warmUpUs) : 1;
-    const timesUs = [peakUs(demand, horizonUs), ...(demand.bursts ?? []).map(({ fromUs }) => fromUs)];
-    const peak = Math.max(...timesUs.map((us) => (us < horizonUs ? demandAt(demand, us) : 0)));
-    return [`service/${name}`, peak / (base || 1)] as const;
-  });
-  return Object.fromEntries(entries);
-}
-
-function applicationStore(application: ApplicationModel): StoreFacts {
+function storeOfApplication(application: ApplicationModel): StoreFacts {
   const { name, profile, serves, election } = application;
-  const members = instancesOf(application).flatMap((one) => one.members);
+  const members = instancesOf(application).flatMap((instance) => instance.members);
   return {
     of: name,
     workloads: members.map(({ workload }) => workload),
@@ -191,36 +154,132 @@ function applicationStore(application: ApplicationModel): StoreFacts {
   };
 }
 
-/** The writes of a primary that is cut off count in the RPO, but not in the lag. */
-function laggingRpoUs({
-  lock,
-  writeBytes,
-  writesPerSecond,
-  replication,
-  stepDownUs,
-}: ApplicationModel): Micros | undefined {
+/**
+ * Returns the RPO above which a promoted replica has exceeded Patroni's limit on lag, even with the smallest writes. It is
+ * undefined if there is no such limit, or if the model applies it because the size of a write is known.
+ */
+function laggingRpoUs(application: ApplicationModel): Micros | undefined {
+  const { lock, writeBytes, writesPerSecond, replication, stepDownUs } = application;
   if (lock === undefined || writeBytes !== undefined || !writesPerSecond) return undefined;
-  const limitUs = (lock.lagBytesMax / WRITE_BYTES_MIN / writesPerSecond) * SECOND;
-  return replication.lagUs > limitUs ? 0 : limitUs + Math.min(lock.ttlUs, mean(stepDownUs));
+  const lagLimitUs = (lock.lagBytesMax / WRITE_BYTES_MIN / writesPerSecond) * SECOND;
+  if (replication.lagUs > lagLimitUs) return 0;
+  // The writes of a primary that is cut off count in the RPO until it steps down, but not in the lag.
+  return lagLimitUs + Math.min(lock.ttlUs, mean(stepDownUs));
 }
 
-function declaredStore({ of, source, isCache }: DataModel): StoreFacts[] {
-  if (source === undefined) return [];
+function storeOfCopies({ of, source, isCache }: DataModel): StoreFacts | undefined {
+  if (source === undefined) return undefined;
   const centres = [source, ...source.copies].map(({ centre }) => centre);
-  return [{ of, workloads: [of], centres, isCache: isCache === true }];
+  return { of, workloads: [of], centres, isCache: isCache === true };
 }
 
-function slowingOf(
-  { topology }: Model,
+/** A call with a fraction of 0 is never made. */
+function madeCallsOf({ discovery }: Model) {
+  return (discovery?.calls ?? []).filter(({ fraction }) => fraction > 0);
+}
+
+function callersAndCalleesOf(model: Model): SimplificationFacts["calls"] {
+  // All users outside the cluster depend on what the ingress controller calls, and so do the workloads that they reach.
+  const withDependents = (caller: string): string[] => {
+    if (caller !== model.discovery?.usersFrom) return [caller];
+    const fromOutside = model.traffic.filter(({ inCluster }) => !inCluster);
+    return [caller, ...fromOutside.flatMap((traffic) => workloadsBehind(traffic, model))];
+  };
+  const byService = groupedBy(madeCallsOf(model), ({ namespace, service }) => `${namespace}/${service}`);
+  return Array.from(byService.values(), (calls) => ({
+    from: calls.flatMap(({ from }) => withDependents(from)),
+    to: [...workloadsBehind(present(calls[0], "a group is not empty"), model)],
+  }));
+}
+
+function mostWritesOfCall(model: Model): number {
+  return madeCallsOf(model).reduce(
+    (most, { times = 1, reads = 0 }) => Math.max(most, times * (1 - reads)),
+    1,
+  );
+}
+
+function runsImage(object: Model["objects"][number], pattern: RegExp): boolean {
+  return podSpecOf(object)?.containers.some(({ image }) => pattern.test(image)) === true;
+}
+
+function linkDelaysOf({ topology }: Model): LinkDelay[] {
+  const withinCentres = topology.centres.map(({ id }) => ({
+    from: id,
+    to: id,
+    oneWayUs: topology.withinCentreUs,
+  }));
+  return [...topology.links, ...withinCentres].map(({ from, to, oneWayUs }) => ({
+    from,
+    to,
+    oneWayUs: mean(oneWayUs),
+  }));
+}
+
+/** A target that is no link slows down every link that begins or ends in its centres. */
+function slowFailureOf(
   { name, slow, targets }: FailureModel,
-  all: readonly LinkDelay[],
-): Slowing[] {
-  if (slow === undefined) return [];
+  links: readonly LinkDelay[],
+  { topology }: Model,
+): SlowFailure | undefined {
+  if (slow === undefined) return undefined;
   const isSlowed = ({ from, to }: LinkDelay): boolean =>
     targets.some((target) =>
       target.kind === "link"
         ? target.from === from && target.to === to
         : centresOf(topology, target).some((centre) => centre === from || centre === to),
     );
-  return [{ name, ...slow, links: all.filter(isSlowed) }];
+  return { name, ...slow, links: links.filter(isSlowed) };
+}
+
+function usersOf({ traffic, load }: Model): SimplificationFacts["users"] {
+  return traffic.map(({ namespace, service, ratePerSecond }) => {
+    const { timeoutUs = Infinity } = load?.users.get(`${namespace}/${service}`) ?? {};
+    const centres = ratePerSecond.flatMap((rate, centre) => (rate > 0 ? centre : []));
+    return { of: `service/${namespace}/${service}`, centres, ...(timeoutUs < Infinity && { timeoutUs }) };
+  });
+}
+
+function routeTimeoutsOf({
+  routes,
+}: NonNullable<Model["mesh"]>): NonNullable<SimplificationFacts["meshTimeouts"]> {
+  return routes
+    .flatMap(({ destinations }) => destinations)
+    .flatMap(({ workloads, timeoutUs }) =>
+      timeoutUs === undefined ? [] : workloads.map((of) => ({ of, timeoutUs })),
+    );
+}
+
+function peakFactorsOf({ load, warmUpUs, horizonUs }: Model): Record<string, number> {
+  const entries = Array.from(load?.users ?? [], ([name, { demand = {}, isSeries }]) => {
+    // `busy` refers to the rates in `from`. A series replaces those, so it then refers to the rate at the end of the warm-up.
+    const usualDemand = isSeries ? demandAt({ steps: demand.steps ?? [] }, warmUpUs) : 1;
+    // `peakUs` ignores bursts, so the start of each is a further candidate.
+    const timesUs = [peakUs(demand, horizonUs), ...(demand.bursts ?? []).map(({ fromUs }) => fromUs)];
+    const peakDemand = Math.max(...timesUs.map((us) => (us < horizonUs ? demandAt(demand, us) : 0)));
+    return [`service/${name}`, peakDemand / (usualDemand || 1)] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+function workloadsSlowToStop({ objects, kubelet }: Model): string[] {
+  return objects
+    .filter((object) => {
+      const spec = podSpecOf(object);
+      // Without a grace period, a pod is meant to be killed.
+      if (spec === undefined || gracePeriodUs(spec) === 0) return false;
+      const { terminationUs } = kubelet.timings?.get(subjectOf(object)) ?? kubelet;
+      return exceedsGracePeriod(spec.containers, gracePeriodUs(spec), mean(terminationUs));
+    })
+    .map(subjectOf);
+}
+
+/** A failure of the provider affects the centres of its targets. One that triggers `providerOutage` affects all. */
+function providerFailuresOf(model: Model): NonNullable<SimplificationFacts["providerFailures"]> {
+  const { failures, topology } = model;
+  return failures.flatMap(({ name, provider, targets }, index) => {
+    if (provider) return { name, centres: targets.flatMap((target) => centresOf(topology, target)) };
+    const triggersOutage = providerOutageAfter(model, index).length > 0;
+    return triggersOutage ? { name, centres: topology.centres.map(({ id }) => id) } : [];
+  });
 }
