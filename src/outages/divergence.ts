@@ -80,7 +80,9 @@ function commonPrefixLength(first: readonly PodBinding[], second: readonly PodBi
 
 /** `laterBindings` are those of the run from the first difference on. The run can bind other pods first, or never bind this one. */
 function sideOf(run: PolicyRun, differing: PodBinding, laterBindings: readonly PodBinding[]): DivergenceSide {
-  const binding = laterBindings.find(({ pod, cluster }) => pod === differing.pod && cluster === differing.cluster);
+  const binding = laterBindings.find(
+    ({ pod, cluster }) => pod === differing.pod && cluster === differing.cluster,
+  );
   const { node, atUs } = binding ?? {};
   return { policy: run.policy.name, node, atUs, ...run.diagnose(differing, atUs) };
 }
@@ -114,7 +116,12 @@ class PolicyRun {
     const run = this.#newRun();
     for (const [index, cluster] of clustersIn(run).entries()) {
       cluster.scheduler.onPlaced = (pod, node) => {
-        bindings.push({ pod: podNameOf(pod), cluster: index, node: nodeNameOf(cluster, node), atUs: run.sim.now });
+        bindings.push({
+          pod: podNameOf(pod),
+          cluster: index,
+          node: nodeNameOf(cluster, node),
+          atUs: run.sim.now,
+        });
       };
     }
     run.start();

@@ -19,8 +19,12 @@ export function interchangeableWorkloads({ objects }: Pick<Model, "objects">): s
     if (firstLabel === undefined) return [];
     const candidates = byLabel.get(labelKey(service.metadata.namespace, firstLabel)) ?? [];
     const selects = compileMatchLabels(service.selector);
-    const selected = candidates.map(({ workload }) => workload).filter(({ template }) => selects(template.labels));
-    const byImages = groupedBy(selected, ({ template }) => template.spec.containers.map(({ image }) => image).join());
+    const selected = candidates
+      .map(({ workload }) => workload)
+      .filter(({ template }) => selects(template.labels));
+    const byImages = groupedBy(selected, ({ template }) =>
+      template.spec.containers.map(({ image }) => image).join(),
+    );
     return [...byImages.values()]
       .filter((workloads) => workloads.length > 1)
       .map((workloads) => workloads.map(subjectOf));

@@ -1,126 +1,176 @@
-/** The worse reading of a dependency is a call that every request makes. A pod stands in for a node or a zone. */
+/**
+ * The worse readings of the dependencies that the manifests suggest (scenario/evidence).
+ *
+ * The only dependency of a request that a scenario can state is a call to a Service. The worse reading therefore adds a call.
+ * If a node or a zone is needed, it also adds a pod there that stands in for it.
+ *
+ * For example, CoreDNS forwards to an address on the node `b-w-0`. The reading adds the Deployment and Service
+ * `stand-ins/node-b-w-0`, whose pod can run only there, and lets the dependent workloads call it. Their requests then fail
+ * while that node is down.
+ */
 
 import { withNamespace } from "../../base/metrics/subject.js";
+import type { SimplificationName } from "../../base/simplification-names.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { HiddenDependency } from "../../cluster/model/dependencies.js";
 import type { Model } from "../../cluster/model/model.js";
 import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { DoubtReading } from "./table.js";
+import type { DoubtReading, DoubtRow, ReadingChange } from "./row.js";
 
-/** The namespace of the stand-ins, which no quota or NetworkPolicy of the user's applies to. */
-const NAMESPACE = "stand-ins";
-const NAME_MAX = 63;
-
-export function dependencyReading(dependency: HiddenDependency, model: Model): DoubtReading | undefined {
-  const { users, needs, text, worse } = dependency;
-  const fields = worse === undefined ? undefined : fieldsOf(dependency, model);
-  const [of] = users;
-  if (worse === undefined || fields === undefined || of === undefined) return undefined;
-  return { of, use: text, worse, fields, ...("workloads" in needs && { isTriedAlways: true }) };
+/** Returns the `find` of the row that has the hidden dependencies with this name. */
+export function dependencyReadings(name: SimplificationName): DoubtRow["find"] {
+  return ({ model }) =>
+    (model.hiddenDependencies ?? [])
+      .filter((dependency) => dependency.name === name)
+      .flatMap((dependency) => readingOf(dependency, model) ?? []);
 }
 
-function fieldsOf(dependency: HiddenDependency, model: Model): DoubtReading["fields"] | undefined {
-  const { name, users, needs, call, isApi } = dependency;
+/** Returns undefined if no scenario can express the dependency. It then stays a simplification. */
+function readingOf(dependency: HiddenDependency, model: Model): DoubtReading | undefined {
+  const { users, needs, text, worse } = dependency;
+  const [of] = users;
+  if (worse === undefined || of === undefined) return undefined;
+  const fields = changeFor(dependency, model);
+  if (fields === undefined) return undefined;
+  const needsPods = "workloads" in needs;
+  return { of, use: text, worse, fields, ...(needsPods && { isTriedAlways: true }) };
+}
+
+function changeFor(
+  { name, users, needs, call, isApi }: HiddenDependency,
+  model: Model,
+): ReadingChange | undefined {
+  if (name === "hungConnections") return withKeptConnections(call?.to);
+  // If everything depends on it, it is enough that the workloads which receive traffic do.
   const callers = users.includes("cluster")
-    ? model.traffic.flatMap((one) => workloadsBehind(one, model))
+    ? model.traffic.flatMap((traffic) => workloadsBehind(traffic, model))
     : users;
-  if (name === "hungConnections")
-    return ({ workload }) => ({
-      workload: {
-        calls: (workload?.calls ?? []).map((one) =>
-          withNamespace(one.to) === call?.to
-            ? { ...one, keepAliveFraction: one.keepAliveFraction ?? 1 }
-            : one,
-        ),
-      },
-    });
   if (call !== undefined) return withCalls(callers, [call]);
   switch (needs.kind) {
     case "node":
-      if (!isApi) return withStandIns(callers, "node", LABEL_HOSTNAME, [labelOf(needs.name, model)]);
-      return ({ controlPlane }) => ({
-        controlPlane: {
-          ...controlPlane,
-          apiServer: { ...controlPlane?.apiServer, clients: { node: needs.name } },
-        },
-      });
+      if (isApi) return withApiEndpointOn(needs.name);
+      return withStandIns(callers, "node", [hostnameOf(needs.name, model)]);
     case "centre": {
-      const nodes = model.topology.nodes.filter(({ centre }) => centre === (needs.centre ?? centre));
-      const zones = [...new Set(nodes.flatMap(({ labels }) => labels[LABEL_ZONE] ?? []))];
-      return zones.length === 0 ? undefined : withStandIns(callers, "zone", LABEL_ZONE, zones);
+      const zones = zonesOf(needs.centre, model);
+      return zones.length === 0 ? undefined : withStandIns(callers, "zone", zones);
     }
-    case "somePod": {
-      const services = needs.workloads.flatMap((one) => serviceOf(one, model) ?? []);
-      if (isApi || services.length < needs.workloads.length) return undefined;
-      const others = callers.filter((one) => !needs.workloads.includes(one));
-      return withCalls(
-        others,
-        Array.from(new Set(services), (to) => ({ to })),
-      );
-    }
-    default:
+    case "somePod":
+      return isApi ? undefined : withCallsToWorkloads(callers, needs.workloads, model);
+    case "everyPod":
+    case "absent":
+    case "noTermination":
       return undefined;
   }
 }
 
-function labelOf(node: string, { topology }: Model): string {
+/** Lets every call to the Service use a kept connection, unless the scenario says how many do. */
+function withKeptConnections(service: string | undefined): ReadingChange {
+  return ({ workload }) => ({
+    workload: {
+      calls: (workload?.calls ?? []).map((call) =>
+        withNamespace(call.to) === service
+          ? { ...call, keepAliveFraction: call.keepAliveFraction ?? 1 }
+          : call,
+      ),
+    },
+  });
+}
+
+function withApiEndpointOn(node: string): ReadingChange {
+  return ({ controlPlane }) => ({
+    controlPlane: { ...controlPlane, apiServer: { ...controlPlane?.apiServer, clients: { node } } },
+  });
+}
+
+/** Returns undefined if one of the callees has no Service. */
+function withCallsToWorkloads(
+  callers: readonly string[],
+  callees: readonly string[],
+  model: Model,
+): ReadingChange | undefined {
+  const services = callees.flatMap((callee) => serviceOf(callee, model) ?? []);
+  if (services.length < callees.length) return undefined;
+  const otherCallers = callers.filter((caller) => !callees.includes(caller));
+  const calls = Array.from(new Set(services), (to) => ({ to }));
+  return withCalls(otherCallers, calls);
+}
+
+/** Lets each caller make each of the calls. */
+function withCalls(
+  callers: readonly string[],
+  calls: readonly NonNullable<HiddenDependency["call"]>[],
+): ReadingChange {
+  const added = [...new Set(callers)].flatMap((from) => calls.map((call) => ({ from, ...call })));
+  return ({ workload }) => ({ workload: { calls: withAdded(workload?.calls ?? [], added) } });
+}
+
+/** The namespace of the stand-ins, to which no quota or NetworkPolicy of the user's applies. */
+const NAMESPACE = "stand-ins";
+/** The name of a Service is a DNS label. */
+const NAME_LENGTH_MAX = 63;
+const NODE_LABELS = { node: LABEL_HOSTNAME, zone: LABEL_ZONE };
+
+/** Adds a stand-in for each of the nodes or zones, and calls to them all. `places` are the values of their node label. */
+function withStandIns(
+  callers: readonly string[],
+  kind: keyof typeof NODE_LABELS,
+  places: readonly string[],
+): ReadingChange {
+  const nameOf = (place: string): string =>
+    `${kind}-${place.toLowerCase().replace(/[^a-z0-9]+/g, "-")}`.slice(0, NAME_LENGTH_MAX).replace(/-$/, "");
+  const objects = places.flatMap((place) => standInObjects(nameOf(place), { [NODE_LABELS[kind]]: place }));
+  const calls = places.map((place) => ({ to: `${NAMESPACE}/${nameOf(place)}` }));
+  const addCalls = withCalls(callers, calls);
+  return (spec) => ({
+    workload: { ...addCalls(spec).workload, objects: withAdded(spec.workload?.objects ?? [], objects) },
+  });
+}
+
+/** The pod needs no resources and tolerates every taint, so it takes no capacity and returns with its node. */
+function standInObjects(name: string, nodeSelector: Readonly<Record<string, string>>) {
+  const metadata = { name, namespace: NAMESPACE };
+  const labels = { app: name };
+  const template = {
+    metadata: { labels },
+    spec: {
+      nodeSelector,
+      tolerations: [{ operator: "Exists" }],
+      containers: [{ name: "pause", image: "registry.k8s.io/pause:3.10" }],
+    },
+  };
+  return [
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata,
+      spec: { selector: { matchLabels: labels }, template },
+    },
+    { apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports: [{ port: 80 }] } },
+  ];
+}
+
+/** Several dependencies can need the same call or stand-in, which is then added once. */
+function withAdded<Item>(existing: readonly Item[], added: readonly Item[]): Item[] {
+  const isNew = (item: Item): boolean => !existing.some((known) => isDeepEqual(item, known));
+  return [...existing, ...added.filter(isNew)];
+}
+
+function hostnameOf(node: string, { topology }: Model): string {
   return topology.nodes.find(({ name }) => name === node)?.labels[LABEL_HOSTNAME] ?? node;
 }
 
+/** Returns the zones of the centre's nodes. If the input does not name the centre, it can be any, so all zones are needed. */
+function zonesOf(centre: number | undefined, { topology }: Model): string[] {
+  const nodes = topology.nodes.filter((node) => centre === undefined || node.centre === centre);
+  return [...new Set(nodes.flatMap(({ labels }) => labels[LABEL_ZONE] ?? []))];
+}
+
+/** Returns the first Service in front of the workload, as `namespace/name`. */
 function serviceOf(workload: string, model: Model): string | undefined {
-  const found = model.objects.find(
+  const service = model.objects.find(
     ({ kind, metadata: { namespace, name } }) =>
       kind === "Service" && workloadsBehind({ namespace, service: name }, model).includes(workload),
   );
-  return found && `${found.metadata.namespace}/${found.metadata.name}`;
-}
-
-function withCalls(
-  callers: readonly string[],
-  callees: readonly NonNullable<HiddenDependency["call"]>[],
-): DoubtReading["fields"] {
-  const added = [...new Set(callers)].flatMap((from) => callees.map((callee) => ({ from, ...callee })));
-  return ({ workload }) => ({ workload: { calls: withAdded(workload?.calls, added) } });
-}
-
-/** Adds a pod for each value of the node label. It needs no resources, and returns with its node. */
-function withStandIns(
-  callers: readonly string[],
-  prefix: string,
-  label: string,
-  values: readonly string[],
-): DoubtReading["fields"] {
-  const nameOf = (value: string): string =>
-    `${prefix}-${value.toLowerCase().replace(/[^a-z0-9]+/g, "-")}`.slice(0, NAME_MAX).replace(/-$/, "");
-  const objects = values.flatMap((value) => {
-    const [metadata, labels] = [{ name: nameOf(value), namespace: NAMESPACE }, { app: nameOf(value) }];
-    const spec = {
-      nodeSelector: { [label]: value },
-      tolerations: [{ operator: "Exists" }],
-      containers: [{ name: "pause", image: "registry.k8s.io/pause:3.10" }],
-    };
-    const template = { metadata: { labels }, spec };
-    return [
-      {
-        apiVersion: "apps/v1",
-        kind: "Deployment",
-        metadata,
-        spec: { selector: { matchLabels: labels }, template },
-      },
-      { apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports: [{ port: 80 }] } },
-    ];
-  });
-  const calling = withCalls(
-    callers,
-    values.map((value) => ({ to: `${NAMESPACE}/${nameOf(value)}` })),
-  );
-  return (spec) => ({
-    workload: { ...calling(spec).workload, objects: withAdded(spec.workload?.objects, objects) },
-  });
-}
-
-/** Several dependencies can need the same thing. */
-function withAdded<Item>(own: readonly Item[] | undefined, added: readonly Item[]): Item[] {
-  return [...(own ?? []), ...added.filter((one) => !own?.some((other) => isDeepEqual(one, other)))];
+  return service && `${service.metadata.namespace}/${service.metadata.name}`;
 }

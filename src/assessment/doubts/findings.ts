@@ -1,4 +1,20 @@
-/** What the worse readings of the doubts have shown (assessment/doubts/search.ts), as plain data. */
+/**
+ * What the worse readings of the doubts have shown (search.ts), and the reasons that follow from it.
+ *
+ * A run that relied on a simplification has the reason `simplification`, which gives a WARN. That is the answer without the
+ * challenge. {@link withTriedDoubts} corrects it with what the search has found:
+ *
+ *   finding    the worse reading                                the reasons                       the answer
+ *   settled    misses nothing                                   lose that `simplification`        lists an assumption
+ *   open       misses nothing, but is no proof                  gain a `simplification`           WARN
+ *   deciding   misses something that the scenario meets         gain a `doubt`, with a witness    WARN
+ *
+ * For example, the runs of the failures `a` and `b` both relied on an unlisted call. Its worse reading holds under `a`, but
+ * relies on a further simplification under `b`. The doubt is then settled with `failures: ["a"]` and `isPartial`, and
+ * open under `b`. Only `a` loses its reason.
+ *
+ * The findings are plain data that shards store, and `--json` prints the deciding ones. Their keys are a released format.
+ */
 
 import type { SimplificationName } from "../../base/simplification-names.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
@@ -6,30 +22,39 @@ import type { RiskPlacement, SubjectMiss, WitnessFile } from "../challenge/risks
 import type { ObjectiveMeasurement } from "../judgement/judge.js";
 import type { Reason } from "../judgement/reasons.js";
 import type { Reliance } from "../simplifications/table.js";
+import { useKey } from "../simplifications/use-key.js";
 
+/** The lists are absent if no doubt was tried. */
 export interface DoubtFindings {
   readonly settled?: readonly SettledDoubt[];
   readonly deciding?: readonly DecidingDoubt[];
   readonly open?: readonly OpenDoubt[];
 }
 
-/** A doubt whose worse reading misses nothing, but itself rests on something that is not simulated. */
+/** Says which uses of a simplification a doubt is about. */
+export interface DoubtScope {
+  /** The row of the tables of simplifications and of doubts. */
+  readonly name: SimplificationName;
+  /** The sentence of the one use that it is about (see `useKey`). Without it, it is about every use of the row. */
+  readonly use?: string;
+  /** Set if its worse reading says something only about these metrics. */
+  readonly metrics?: readonly string[];
+}
+
+/** A doubt under whose worse reading nothing new is missed. */
+export interface SettledDoubt extends DoubtScope {
+  readonly policy: string;
+  /** The failures under which that is so. */
+  readonly failures: readonly string[];
+  /** Set if it needed a trial under a further failure, and is not settled there. */
+  readonly isPartial?: true;
+}
+
+/** A doubt whose worse reading misses nothing, but relies on a further simplification or keeps a Service from starting. */
 export interface OpenDoubt {
   readonly policy: string;
   readonly failure: string;
   readonly reliance: Reliance;
-}
-
-/** A doubt under whose worse reading nothing is missed. */
-export interface SettledDoubt {
-  readonly policy: string;
-  readonly name: SimplificationName;
-  /** See `DoubtReading`. */
-  readonly use?: string;
-  readonly metrics?: readonly string[];
-  /** The failures under which that holds, and whether it is still open under others. */
-  readonly failures: readonly string[];
-  readonly isPartial?: true;
 }
 
 /** A doubt under whose worse reading a run has missed an objective that the scenario meets. */
@@ -39,41 +64,28 @@ export interface DecidingDoubt {
   readonly candidate?: string;
   readonly name: SimplificationName;
   readonly of: string;
-  /** Continues "unless", without a full stop. */
+  /** Continues "The objective is met, unless", without a full stop. */
   readonly worse: string;
-  /** The field below `spec` that decides it. */
+  /** The field below `spec` in which the user can say what is true. */
   readonly field: string;
   readonly miss: SubjectMiss;
-  /** It is absent for `spec.requirements`. */
+  /** What the run has reached. It is absent for a miss of `spec.requirements`. */
   readonly measured?: Pick<ObjectiveMeasurement, "value" | "worst" | "unit"> & {
+    /** Whether an outage of that run lasts until the failure is repaired. */
     readonly needsRepair: boolean;
   };
-  /** Set if it takes a placement that the scenario's own runs did not have. */
+  /** Set if the miss needs a placement that the reading's own runs did not have. */
   readonly placement?: RiskPlacement;
+  /** The scenario that repeats the miss: its file, and the fields in which it differs from the user's. */
   readonly witness: WitnessFile & { readonly fields: ScenarioFields };
 }
 
+/** An answer names only the file of a witness, because its fields can be long. */
 export type ReportedDoubt = Omit<DecidingDoubt, "witness"> & { readonly witness: WitnessFile };
 
-export function reportedDoubt(doubt: DecidingDoubt): ReportedDoubt {
-  const { fields: _, ...witness } = doubt.witness;
-  return { ...doubt, witness };
-}
-
-/** Whether the doubt is about this use of a simplification. */
-export function settles(
-  { name, use, metrics }: Pick<SettledDoubt, "name" | "use" | "metrics">,
-  reliance: Reliance,
-): boolean {
-  const isCovered = (metric: string): boolean => metrics?.includes(metric) ?? true;
-  return (
-    name === reliance.name && reliance.text === (use ?? reliance.text) && reliance.metrics.every(isCovered)
-  );
-}
-
 /**
- * Removes the simplifications that the findings of one policy have settled, and adds the doubts that they have not. `failure` is
- * undefined unless the failures take turns.
+ * Returns the reasons of one policy under one failure after the challenge, from those that its runs have given. `failure` is
+ * undefined unless the failures take turns, and `policy` if the findings are those of one policy anyway.
  */
 export function withTriedDoubts(
   reasons: readonly Reason[],
@@ -81,24 +93,48 @@ export function withTriedDoubts(
   policy: string | undefined,
   failure: string | undefined,
 ): Reason[] {
-  const isOwn = (one: { readonly policy: string }): boolean => one.policy === (policy ?? one.policy);
-  const isSettled = (reason: Reason): boolean => {
-    if (reason.kind !== "simplification") return false;
-    const own = settled.filter((one) => isOwn(one) && settles(one, reason));
-    return failure === undefined
-      ? own.length > 0 && own.every(({ isPartial }) => !isPartial)
-      : own.some(({ failures }) => failures.includes(failure));
-  };
-  return [
-    ...reasons.filter((one) => !isSettled(one)),
-    ...open
-      .filter((one) => isOwn(one) && one.failure === (failure ?? one.failure))
-      .map(({ reliance }): Reason => ({ kind: "simplification", ...reliance })),
-    ...deciding
-      .filter((one) => isOwn(one) && one.miss.failure === (failure ?? one.miss.failure))
-      .map((one): Reason => {
-        const { policy: _, candidate: __, ...doubt } = reportedDoubt(one);
-        return { kind: "doubt", ...doubt };
-      }),
-  ];
+  const isOfPolicy = (finding: { readonly policy: string }): boolean =>
+    policy === undefined || finding.policy === policy;
+  const isOfFailure = (name: string): boolean => failure === undefined || name === failure;
+
+  const settledForPolicy = settled.filter(isOfPolicy);
+  const unsettledReasons = reasons.filter(
+    (reason) => reason.kind !== "simplification" || !isSettled(reason, settledForPolicy, failure),
+  );
+  const openReasons = open
+    .filter((doubt) => isOfPolicy(doubt) && isOfFailure(doubt.failure))
+    .map(({ reliance }): Reason => ({ kind: "simplification", ...reliance }));
+  const decidingReasons = deciding
+    .filter((doubt) => isOfPolicy(doubt) && isOfFailure(doubt.miss.failure))
+    .map(reasonOfDecidingDoubt);
+  return [...unsettledReasons, ...openReasons, ...decidingReasons];
+}
+
+/** Whether the worse reading of the doubt simulates what the runs relied on, for all the metrics that this can make too good. */
+export function isDoubtAbout({ name, use, metrics }: DoubtScope, reliance: Reliance): boolean {
+  const isSameUse =
+    use === undefined ? name === reliance.name : useKey(name, use) === useKey(reliance.name, reliance.text);
+  return isSameUse && (metrics === undefined || reliance.metrics.every((metric) => metrics.includes(metric)));
+}
+
+export function reportedDoubt(doubt: DecidingDoubt): ReportedDoubt {
+  const { fields: _fields, ...witness } = doubt.witness;
+  return { ...doubt, witness };
+}
+
+/** Without `failure`, the reliance stands for the runs of all failures, and must be settled under each of them. */
+function isSettled(
+  reliance: Reliance,
+  settled: readonly SettledDoubt[],
+  failure: string | undefined,
+): boolean {
+  const doubts = settled.filter((doubt) => isDoubtAbout(doubt, reliance));
+  if (failure !== undefined) return doubts.some(({ failures }) => failures.includes(failure));
+  return doubts.length > 0 && doubts.every(({ isPartial }) => !isPartial);
+}
+
+/** ../judgement/reasons.ts gives the kind `doubt` the result WARN. It is never a FAIL, because the worse reading is a guess. */
+function reasonOfDecidingDoubt(doubt: DecidingDoubt): Reason {
+  const { policy: _policy, candidate: _candidate, ...details } = reportedDoubt(doubt);
+  return { kind: "doubt", ...details };
 }

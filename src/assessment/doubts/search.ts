@@ -1,346 +1,284 @@
 /**
- * Challenges a scenario on other placements, and then under the worse readings of its doubts.
+ * Decides whether a doubt gives a WARN. Start here to read this folder.
  *
- * A reading gets the scenario's first runs of each failure, and the same search for placements. If nothing new is missed,
- * its doubts are settled. Otherwise they are narrowed down to those that the miss needs. Either way, the scenario's own
- * results stay as they are, so a guess never fails it.
+ * A doubt is something that the input only suggests, such as a call to a Service whose address a pod has. Ignoring it could
+ * give a false PASS, simulating it as a fact a false FAIL, and warning about each would bury the few that matter. The search
+ * therefore leaves the scenario's own results as they are, and simulates the worse reading of each doubt beside them:
+ *
+ * 1. table.ts lists the scenario's doubts, each with the fields that express its worse reading.
+ * 2. as-written.ts records what the scenario as written misses and relies on, under each failure.
+ * 3. worse-reading.ts compiles the scenario with the fields of a batch of doubts, and simulates it.
+ * 4. counterexamples.ts looks for a new miss, in that reading's own runs and then on other placements.
+ * 5. {@link DoubtSearch} concludes. With a new miss, the doubt that causes it is *deciding* (deciding-doubt.ts). Without one,
+ *    the doubts are *settled*, or *open* if the reading itself rests on something that is not simulated.
+ * 6. findings.ts turns these into reasons. A deciding or open doubt gives a WARN, and a settled one is only an assumption.
+ *
+ * For example, `web` has the address of `rates` in its environment, and the scenario lists no calls. A failure takes the node
+ * with the only pod of `rates`, and `web` recovers in 45s. The row `unlistedCall` adds the call to `workload.calls`, and `web`
+ * then takes 5m 50s (test/answers/run/unlisted-call-decides).
+ * - With an RTO objective of 3m, the doubt decides. The answer is "WARN: The objective is met, unless web needs rates", and
+ *   `seatrial run` repeats the miss from the witness `risks/web-unlisted-call.yaml`.
+ * - With 7m, it is settled. The answer is a PASS which assumes that "requests need no call that is not listed".
  */
 
 import { present } from "../../base/assert.js";
+import type { SimplificationName } from "../../base/simplification-names.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { isDeepEqual } from "../../base/units/plain-data.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { portableScenario } from "../../experiments/input/scenario-file.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import { unlessStopped } from "../challenge/errors.js";
-import { turnsOf } from "../challenge/failure-runs.js";
-import { isOnEveryRun, missesIn } from "../challenge/misses.js";
 import { type ChallengeOptions, challengePlacements } from "../challenge/placements.js";
-import { type Challenge, placementOf, type Risk, type SubjectMiss } from "../challenge/risks.js";
-import { doubtFile } from "../challenge/witness.js";
+import type { Challenge, Risk } from "../challenge/risks.js";
 import { reaches } from "../depth.js";
-import type { VersionResults } from "../fixes/effects.js";
 import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../simplifications/table.js";
+import { useKey } from "../simplifications/use-key.js";
+import { challengeAsWritten, type WrittenBaseline, wasDownBeforeFailure } from "./as-written.js";
+import { findCounterexample, type ReadingUnderFailure } from "./counterexamples.js";
+import { decidingDoubtOf } from "./deciding-doubt.js";
 import {
   type DecidingDoubt,
   type DoubtFindings,
+  isDoubtAbout,
   type OpenDoubt,
   type SettledDoubt,
-  settles,
 } from "./findings.js";
-import { DOUBTS, type Doubt, doubtsAbout } from "./table.js";
-import { changesBy, joinedFields, WorseReading } from "./worse-reading.js";
+import { type Doubt, doubtRowOf } from "./table.js";
+import { WorseReading } from "./worse-reading.js";
 
-/** The runs of a scenario whose only outages are those of steps. */
-const NO_FAILURE: FailureModel = {
-  name: "",
-  kind: "power",
-  targets: [],
-  occurrence: { kind: "at", timesUs: [] },
-};
-
-/** What the scenario as it is written has shown under one failure. */
-interface Turn {
-  readonly failure: FailureModel;
-  readonly misses: readonly SubjectMiss[];
-  readonly reliances: readonly Reliance[];
-  readonly wasDown: boolean;
-}
-
-/** A run that misses something under a reading. */
-interface Counterexample {
-  readonly turn: Turn;
-  /** Set if the run is on a chosen placement. */
-  readonly risk?: Risk;
-}
-
-/** Returns undefined if it was interrupted. */
+/**
+ * Challenges the scenario on other placements, and then under the worse readings of its doubts. `version` is `files`, compiled
+ * with one policy. Returns undefined if it was interrupted.
+ */
 export async function challengeWithDoubts(
-  opened: OpenedScenario,
+  files: OpenedScenario,
   version: Version,
   options: ChallengeOptions,
 ): Promise<Challenge | undefined> {
-  const { model, policies } = version.compiled;
-  const doubts = doubtsAbout(opened.parsed.scenario.spec, model).filter(
-    ({ name }) =>
-      model.requirements !== undefined ||
-      version.objectives.some(({ metric }) => SIMPLIFICATIONS[name].metrics.includes(metric)),
-  );
+  const written = new WorseReading(files, version, options);
+  const doubts = written.doubts().filter((doubt) => canAffectLabel(doubt, version));
   if (doubts.length === 0 || !reaches(options.depth, "doubts"))
-    return challengePlacements(opened, version, options);
+    return challengePlacements(files, version, options);
 
-  const written = new WorseReading(opened, version, options);
-  const onPlacements: (readonly [string, Reliance])[] = [];
-  const challenge = await challengePlacements(opened, version, {
-    ...written.options,
-    onTrial(files, { name }, results) {
-      if (files === opened)
-        onPlacements.push(...written.reliancesIn(results).map((one) => [name, one] as const));
-    },
-  });
-  if (challenge === undefined) return undefined;
   return unlessStopped(async () => {
-    const wanted = turnsOf(model).filter((one) => options.isWanted?.(one) ?? true);
-    const ofRisks = challenge.risks.flatMap(({ misses }) => misses);
-    let isLost = challenge.chosenRuns.length > 0 && challenge.risks.some(failsScenario);
-    const turns = await concurrently(
-      model.failures.length > 0 ? wanted : [NO_FAILURE],
-      options,
-      async (failure) => {
-        const own = await written.ownResults(failure);
-        const misses = own.flatMap((one) => missesIn(one, failure.name));
-        isLost ||= misses.some(({ objective }) => isOnEveryRun(objective));
-        const isOwn = (name: string): boolean => failure === NO_FAILURE || name === failure.name;
-        return {
-          failure,
-          misses: [...misses, ...ofRisks.filter((one) => isOwn(one.failure))],
-          reliances: [
-            ...own.flatMap((one) => written.reliancesIn(one)),
-            ...onPlacements.flatMap(([name, one]) => (isOwn(name) ? one : [])),
-          ],
-          wasDown: own.some(wasDown),
-        };
-      },
-    );
+    const { challenge, baselines, hasFailed } = await challengeAsWritten(written);
     // No doubt can change a FAIL.
-    if (isLost) return challenge;
-    const search = new DoubtSearch(
-      written,
-      present(policies[0], "a version has a policy").name,
-      challenge.risks,
-    );
-    return { ...challenge, ...(await search.run(doubts, turns)) };
+    if (hasFailed) return challenge;
+    const findings = await new DoubtSearch(written, challenge.risks).run(doubts, baselines);
+    return { ...challenge, ...findings };
   });
 }
 
-function failsScenario({ history, misses }: Risk): boolean {
+/** A doubt needs an objective on one of its metrics. `spec.requirements` names no metrics, so any doubt can affect it. */
+function canAffectLabel({ name }: Doubt, { compiled, objectives }: Version): boolean {
+  const { metrics } = SIMPLIFICATIONS[name];
   return (
-    history === "new" &&
-    misses.some(({ objective, needsHistory }) => !needsHistory && isOnEveryRun(objective))
+    compiled.model.requirements !== undefined || objectives.some(({ metric }) => metrics.includes(metric))
   );
 }
 
-function wasDown({ table }: VersionResults): boolean {
-  return table.failures.some((one) => one.wasDown);
+/** Doubts that are simulated together, and the scenario with the worse readings of them all. */
+interface DoubtBatch {
+  readonly doubts: readonly Doubt[];
+  readonly reading: WorseReading;
 }
 
-function isAmong(doubt: Doubt, others: readonly Doubt[]): boolean {
-  return others.some(({ name, of, use }) => name === doubt.name && of === doubt.of && use === doubt.use);
-}
-
-/** Whether the reading simulates what its run has relied on, or the scenario's own runs rely on it too. */
-function isKnown(reliance: Reliance, turn: Turn, doubts: readonly Doubt[]): boolean {
-  return (
-    doubts.some((doubt) => doubt.use !== undefined && settles(doubt, reliance)) ||
-    turn.reliances.some(({ name, text }) => name === reliance.name && text === reliance.text)
-  );
-}
-
+/**
+ * Tries the doubts of one policy. Each reading costs a search for placements, so it simulates as many doubts as possible in
+ * one, and separates them only after a miss.
+ *
+ * A doubt can also end without a finding, for example if the scenario contradicts its reading. A run that relied on it
+ * then keeps its reason `simplification`, which only a settled doubt removes.
+ */
 class DoubtSearch {
   readonly #written: WorseReading;
   readonly #policy: string;
-  readonly #files: Set<string>;
-  readonly #held = new Map<Doubt, Turn[]>();
+  /** The names of the witnesses so far. Risks and doubts share one folder. */
+  readonly #witnessFiles: Set<string>;
+  /** For each doubt, the failures under which its worse reading has missed nothing. */
+  readonly #heldUnder = new Map<Doubt, WrittenBaseline[]>();
   readonly #deciding: DecidingDoubt[] = [];
   readonly #open: OpenDoubt[] = [];
 
-  constructor(written: WorseReading, policy: string, risks: readonly Risk[]) {
+  constructor(written: WorseReading, risks: readonly Risk[]) {
     this.#written = written;
-    this.#policy = policy;
-    this.#files = new Set(risks.map(({ witness }) => witness.file));
+    this.#policy = present(written.version.compiled.policies[0], "a version has a policy").name;
+    this.#witnessFiles = new Set(risks.map(({ witness }) => witness.file));
   }
 
-  async run(doubts: readonly Doubt[], turns: readonly Turn[]): Promise<DoubtFindings> {
-    const isOpen = (doubt: Doubt, { reliances }: Turn): boolean =>
-      doubt.isTriedAlways === true || reliances.some((one) => settles(doubt, one));
-    const alike = groupedBy(turns, (turn) => doubts.map((one) => Number(isOpen(one, turn))).join(""));
-    for (const same of alike.values()) {
-      const open = doubts.filter((one) => same.some((turn) => isOpen(one, turn)));
-      for (const batch of this.#batches(open)) await this.#try(batch, same);
+  async run(doubts: readonly Doubt[], baselines: readonly WrittenBaseline[]): Promise<DoubtFindings> {
+    // The failures under which the same doubts need a trial share their readings, and the searches for placements in them.
+    const failureGroups = groupedBy(baselines, (baseline) =>
+      doubts.map((doubt) => needsTrial(doubt, baseline)).join(),
+    );
+    for (const group of failureGroups.values()) {
+      const needed = doubts.filter((doubt) => group.some((baseline) => needsTrial(doubt, baseline)));
+      for (const batch of this.#batchesOf(needed)) await this.#try(batch, group);
     }
-    const settled = doubts.flatMap((doubt): SettledDoubt | [] => {
-      const { name, use, metrics } = doubt;
-      const held = this.#held.get(doubt) ?? [];
-      if (held.length === 0 || this.#hasDecided(doubt)) return [];
-      const isPartial = turns.some((turn) => isOpen(doubt, turn) && !held.includes(turn));
-      const failures = held.map(({ failure }) => failure.name);
-      return {
-        policy: this.#policy,
-        name,
-        ...(use && { use }),
-        ...(metrics && { metrics }),
-        failures,
-        ...(isPartial && { isPartial }),
-      };
-    });
+    const settled = doubts.flatMap((doubt) => this.#settledFinding(doubt, baselines) ?? []);
     return { settled, deciding: this.#deciding, open: this.#open };
   }
 
-  /** With a load model, any reading that fails requests takes load off the pods behind it. */
-  #batches(doubts: readonly Doubt[]): Doubt[][] {
-    const hasLoad = (this.#written.version.compiled.model.load?.costs.size ?? 0) > 0;
-    const keyOf = ({ name }: Doubt, index: number): string | number =>
-      DOUBTS[name]?.isEachAlone ? index : hasLoad || DOUBTS[name]?.canRelieve ? name : "";
-    return [...groupedBy(doubts, (one) => keyOf(one, doubts.indexOf(one))).values()];
+  /**
+   * Separates the doubts whose readings could hide the harm of each other. With a load model that is true of all rows,
+   * because any reading that fails requests takes load off the pods behind it.
+   */
+  #batchesOf(doubts: readonly Doubt[]): Iterable<Doubt[]> {
+    const hasLoadModel = (this.#written.version.compiled.model.load?.costs.size ?? 0) > 0;
+    const batchKeyOf = (doubt: Doubt): Doubt | SimplificationName | "shared" => {
+      const { isEachAlone, canRelieve } = doubtRowOf(doubt.name);
+      if (isEachAlone) return doubt;
+      return canRelieve || hasLoadModel ? doubt.name : "shared";
+    };
+    return groupedBy(doubts, batchKeyOf).values();
   }
 
-  /** The field that decides one doubt also decides the others of its row. */
-  #hasDecided({ name }: Doubt): boolean {
-    return this.#deciding.some((one) => one.name === name);
+  /** Simulates the worse readings of the doubts together under these failures, and records what follows from that. */
+  async #try(wanted: readonly Doubt[], baselines: readonly WrittenBaseline[]): Promise<void> {
+    const batch = this.#compile(wanted.filter((doubt) => !this.#hasDecided(doubt)));
+    if (batch === undefined) return;
+    const { doubts, reading } = batch;
+    const outcomes = await concurrently(baselines, reading.options, async (baseline) => ({
+      baseline,
+      results: await reading.ownResults(baseline.failure),
+    }));
+    // Doubts that are tried only because a run relied on them keep that run's reason, and need no finding.
+    if (outcomes.some(hasPreventedStart) && !doubts.some(({ isTriedAlways }) => isTriedAlways)) return;
+
+    const counterexample = await findCounterexample(reading, doubts, outcomes);
+    if (counterexample === undefined) return this.#concludeWithoutMiss(batch, outcomes);
+
+    const deciding = await decidingDoubtOf(this.#written, doubts, counterexample, this.#witnessFiles);
+    this.#deciding.push({ policy: this.#policy, ...deciding });
+    // The other rows still need their trial. The batch has not shrunk if the row that decides is one that the reading raised.
+    const hasShrunk = wanted.some((doubt) => doubts.includes(doubt) && this.#hasDecided(doubt));
+    if (hasShrunk) await this.#try(wanted, baselines);
   }
 
-  async #try(batch: readonly Doubt[], turns: readonly Turn[]): Promise<void> {
-    const { doubts, reading } = this.#readingOf(batch.filter((one) => !this.#hasDecided(one)));
-    if (reading === undefined) return;
-    const own = await concurrently(turns, reading.options, ({ failure }) => reading.ownResults(failure));
-    const resultsUnder = (turn: Turn) => present(own[turns.indexOf(turn)], "a failure has results");
-    // Such a reading has kept the Service from starting, as one without new nodes can, and shows nothing about the failure.
-    const isSpoilt = (turn: Turn): boolean => !turn.wasDown && resultsUnder(turn).some(wasDown);
-    if (turns.some(isSpoilt) && doubts.every(({ isTriedAlways }) => !isTriedAlways)) return;
-    const missed = turns.find((turn) => resultsUnder(turn).some((one) => newMiss(one, turn, doubts)));
-    const found = missed ? { turn: missed } : await onOtherPlacements(reading, turns, doubts);
-    if (found !== undefined) {
-      this.#deciding.push(await this.#narrowed(doubts, found));
-      // The row that has decided can be one that only the reading has.
-      if (batch.some((one) => doubts.includes(one) && this.#hasDecided(one))) await this.#try(batch, turns);
-      return;
-    }
-    const reliances = new Map(
-      turns.map((turn) => [turn, resultsUnder(turn).flatMap((one) => reading.reliancesIn(one))]),
-    );
-    const further = [...reliances].flatMap(([turn, own]) => own.filter((one) => !isKnown(one, turn, doubts)));
+  /**
+   * A reading that misses nothing proves nothing if its runs have relied on a further simplification. For example, the added
+   * call can lead to a store with a setting that is not simulated. If that is a doubt too, it joins the batch.
+   */
+  async #concludeWithoutMiss(
+    { doubts, reading }: DoubtBatch,
+    outcomes: readonly ReadingUnderFailure[],
+  ): Promise<void> {
+    const examined = outcomes.map((outcome) => {
+      const reliances = outcome.results.flatMap((results) => reading.reliancesIn(results));
+      const further = reliances.filter((reliance) => !isAccountedFor(reliance, outcome.baseline, doubts));
+      return { ...outcome, reliances, further };
+    });
+    const allFurther = examined.flatMap(({ further }) => further);
     const raised = reading
       .doubts()
-      .find((doubt) => !isAmong(doubt, doubts) && further.some((one) => settles(doubt, one)));
-    if (raised && !this.#hasDecided(raised) && this.#written.with([...doubts, raised]))
-      return this.#try([...doubts, raised], turns);
-    for (const [turn, own] of reliances) {
-      const other = own.find((one) => !isKnown(one, turn, doubts));
-      if (other !== undefined || isSpoilt(turn)) this.#leaveOpen(doubts, turn, other);
-      else if (reading.standsForAll(turn.failure))
-        for (const doubt of doubts.filter(({ name, use }) => use || own.every((one) => one.name !== name)))
-          this.#held.set(doubt, [...(this.#held.get(doubt) ?? []), turn]);
+      .find(
+        (doubt) => !isAmong(doubt, doubts) && allFurther.some((reliance) => isDoubtAbout(doubt, reliance)),
+      );
+    if (raised && !this.#hasDecided(raised) && this.#written.withWorse([...doubts, raised])) {
+      const baselines = outcomes.map(({ baseline }) => baseline);
+      return this.#try([...doubts, raised], baselines);
+    }
+
+    for (const outcome of examined) {
+      const { baseline, reliances, further } = outcome;
+      if (further.length > 0 || hasPreventedStart(outcome)) this.#leaveOpen(doubts, baseline, further[0]);
+      else if (reading.standsForAllRuns(baseline.failure)) this.#recordHeld(doubts, baseline, reliances);
     }
   }
 
-  /** The reading misses nothing, but is no PASS either. A doubt on which the scenario's runs relied has its warning already. */
-  #leaveOpen(doubts: readonly Doubt[], { failure }: Turn, other: Reliance | undefined): void {
+  /** `reliances` are those of the reading's runs. A doubt about a whole row holds only if they no longer rely on that row. */
+  #recordHeld(doubts: readonly Doubt[], baseline: WrittenBaseline, reliances: readonly Reliance[]): void {
+    for (const doubt of doubts) {
+      if (doubt.use === undefined && reliances.some(({ name }) => name === doubt.name)) continue;
+      this.#heldUnder.set(doubt, [...(this.#heldUnder.get(doubt) ?? []), baseline]);
+    }
+  }
+
+  /**
+   * Records that the reading misses nothing, but is no proof either. `further` is what it has relied on, if that is why. Only a
+   * doubt that is always tried needs this finding, because any other has a reason from the run that relied on it.
+   */
+  #leaveOpen(doubts: readonly Doubt[], { failure }: WrittenBaseline, further: Reliance | undefined): void {
     const doubt = doubts.find(({ isTriedAlways }) => isTriedAlways);
     if (doubt === undefined) return;
     const { name, of } = doubt;
-    const { assumed } = present(DOUBTS[name], "a doubt has a row");
-    const text = other ? `${assumed}, or that ${other.text}` : assumed;
-    const reliance = {
-      ...(other ?? { of, metrics: SIMPLIFICATIONS[name].metrics }),
+    const { assumed } = doubtRowOf(name);
+    const reliance: Reliance = {
+      ...(further ?? { of, metrics: SIMPLIFICATIONS[name].metrics }),
       name,
-      text,
+      text: further ? `${assumed}, or that ${further.text}` : assumed,
       field: fieldOf(name),
     };
     this.#open.push({ policy: this.#policy, failure: failure.name, reliance });
   }
 
-  /** Leaves out the doubts that the scenario contradicts, and adds those that the others raise, as a gRPC call does. */
-  #readingOf(batch: readonly Doubt[]): { doubts: readonly Doubt[]; reading?: WorseReading | undefined } {
-    const written = this.#written;
-    if (batch.length === 0) return { doubts: batch };
-    const reading = written.with(batch);
-    if (reading === undefined) {
-      const possible = batch.filter((one) => written.with([one]) !== undefined);
-      return possible.length < batch.length ? this.#readingOf(possible) : { doubts: [] };
-    }
-    const known = [...written.doubts(), ...batch];
-    const raised = reading
-      .doubts()
-      .filter((one) => one.isTriedAlways && !isAmong(one, known) && !this.#hasDecided(one));
-    const whole = raised.length > 0 ? written.with([...batch, ...raised]) : undefined;
-    return whole ? { doubts: [...batch, ...raised], reading: whole } : { doubts: batch, reading };
-  }
-
-  /** Removes ever smaller parts of the doubts, as long as the miss remains. */
-  async #narrowed(all: readonly Doubt[], { turn, risk }: Counterexample): Promise<DecidingDoubt> {
-    const missWith = async (doubts: readonly Doubt[]) => {
-      const reading = doubts.length > 0 ? this.#written.with(doubts) : undefined;
-      if (reading === undefined) return undefined;
-      const runs = risk
-        ? [await reading.witnessed(risk, turn.failure)]
-        : await reading.ownResults(turn.failure);
-      const [miss] = runs.flatMap((one) => (one && newMiss(one, turn, doubts)) ?? []);
-      return miss && { doubts, reading, ...miss };
-    };
-    let best = present(await missWith(all), "a counterexample can be repeated");
-    for (let size = Math.floor(all.length / 2); size > 0; size = Math.floor(size / 2))
-      for (let end = best.doubts.length; end > 0; end -= size) {
-        const fewer = await missWith(best.doubts.toSpliced(Math.max(0, end - size), Math.min(size, end)));
-        best = fewer ?? best;
-      }
-    const { doubts, reading, miss, measured } = best;
-    const { name, of } = present(doubts[0], "a miss needs a doubt");
-    const witness = risk?.witness ?? reading.witnessOf(turn.failure, miss);
-    // A witness has reduced copies of the inline objects, and rules in the place of what they lack.
-    const { scenario } = portableScenario(this.#written.files, undefined);
-    const fields = joinedFields(changesBy(doubts, scenario), witness.fields);
+  #settledFinding(doubt: Doubt, baselines: readonly WrittenBaseline[]): SettledDoubt | undefined {
+    const heldUnder = this.#heldUnder.get(doubt);
+    if (heldUnder === undefined || this.#hasDecided(doubt)) return undefined;
+    const { name, use, metrics } = doubt;
+    const isPartial = baselines.some(
+      (baseline) => needsTrial(doubt, baseline) && !heldUnder.includes(baseline),
+    );
     return {
       policy: this.#policy,
       name,
-      of,
-      worse: doubts.map(({ worse }) => worse).join(", and "),
-      field: fieldOf(name),
-      miss: { ...miss, ...ownObjective(miss, reading) },
-      ...(measured && { measured }),
-      ...(risk && { placement: placementOf(risk) }),
-      witness: { ...witness, fields, file: doubtFile(of, name, this.#files) },
+      ...(use && { use }),
+      ...(metrics && { metrics }),
+      failures: heldUnder.map(({ failure }) => failure.name),
+      ...(isPartial && { isPartial }),
     };
   }
-}
 
-async function onOtherPlacements(
-  reading: WorseReading,
-  turns: readonly Turn[],
-  doubts: readonly Doubt[],
-): Promise<Counterexample | undefined> {
-  for (const risk of await reading.risks(turns.map(({ failure }) => failure))) {
-    const [miss] = risk.misses;
-    const turn = turns.find(({ failure }) => failure === NO_FAILURE || failure.name === miss?.failure);
-    if (turn === undefined) continue;
-    const results = await reading.witnessed(risk, turn.failure);
-    if (results && newMiss(results, turn, doubts)) return { turn, risk };
+  /**
+   * Leaves out the doubts that the scenario contradicts. Returns undefined if none remains, or if they contradict each other.
+   */
+  #compile(doubts: readonly Doubt[]): DoubtBatch | undefined {
+    if (doubts.length === 0) return undefined;
+    const reading = this.#written.withWorse(doubts);
+    if (reading !== undefined) return this.#withRaisedDoubts({ doubts, reading });
+    const possible = doubts.filter((doubt) => this.#written.withWorse([doubt]) !== undefined);
+    return possible.length < doubts.length ? this.#compile(possible) : undefined;
   }
-  return undefined;
+
+  /** A reading can raise doubts that are always tried. For example, an added call to a gRPC port raises `hungConnections`. */
+  #withRaisedDoubts(batch: DoubtBatch): DoubtBatch {
+    const known = [...this.#written.doubts(), ...batch.doubts];
+    const raised = batch.reading
+      .doubts()
+      .filter((doubt) => doubt.isTriedAlways && !isAmong(doubt, known) && !this.#hasDecided(doubt));
+    if (raised.length === 0) return batch;
+    const doubts = [...batch.doubts, ...raised];
+    const reading = this.#written.withWorse(doubts);
+    return reading ? { doubts, reading } : batch;
+  }
+
+  /** One deciding doubt is enough for a row, because the field that the user is asked to write decides the others too. */
+  #hasDecided({ name }: Doubt): boolean {
+    return this.#deciding.some((deciding) => deciding.name === name);
+  }
 }
 
-/** Returns the first thing that the run misses, and the scenario as it is written does not. */
-function newMiss(
-  results: VersionResults,
-  turn: Turn,
-  doubts: readonly Doubt[],
-): Pick<DecidingDoubt, "miss" | "measured"> | undefined {
-  const isAbout = ({ objective }: SubjectMiss): boolean =>
-    objective === undefined || doubts.some(({ metrics }) => metrics?.includes(objective.metric) ?? true);
-  const miss = missesIn(results, turn.failure.name)
-    .filter(isAbout)
-    .find(
-      (one) =>
-        !turn.misses.some(({ of, objective }) => of === one.of && isSameBound(objective, one.objective)),
-    );
-  if (miss === undefined) return undefined;
-  const verdict = results.verdicts.find(
-    ({ of, objective }) => of === miss.of && objective === miss.objective,
+/** Most doubts cost no simulation unless a run of the scenario has relied on them. */
+function needsTrial(doubt: Doubt, { reliances }: WrittenBaseline): boolean {
+  return doubt.isTriedAlways === true || reliances.some((reliance) => isDoubtAbout(doubt, reliance));
+}
+
+/** A reading can keep a Service from starting, as one without new nodes can. Its runs then show nothing about the failure. */
+function hasPreventedStart({ baseline, results }: ReadingUnderFailure): boolean {
+  return !baseline.wasDown && results.some(wasDownBeforeFailure);
+}
+
+/** Whether the reading simulates what its run has relied on, or the scenario as written relies on that too. */
+function isAccountedFor(reliance: Reliance, baseline: WrittenBaseline, doubts: readonly Doubt[]): boolean {
+  const key = useKey(reliance.name, reliance.text);
+  return (
+    doubts.some((doubt) => doubt.use !== undefined && isDoubtAbout(doubt, reliance)) ||
+    baseline.reliances.some(({ name, text }) => useKey(name, text) === key)
   );
-  if (verdict === undefined) return { miss };
-  const { value, worst, unit } = verdict;
-  const needsRepair = results.table.failures.some(({ course }) => course === "untilRepair");
-  return { miss, measured: { value, worst, unit, needsRepair } };
 }
 
-/** The objectives of a witness have no `under`. */
-function isSameBound(a: SubjectMiss["objective"], b: SubjectMiss["objective"]): boolean {
-  return isDeepEqual(a && { ...a, under: [] }, b && { ...b, under: [] });
-}
-
-function ownObjective({ objective }: SubjectMiss, { version }: WorseReading): Pick<SubjectMiss, "objective"> {
-  const own = version.objectives.filter((one) => isSameBound(one, objective));
-  const found = own.find((one) => one === objective) ?? own[0];
-  return found ? { objective: found } : {};
+/** Each reading lists its doubts as new objects, so they are compared by what they are about. */
+function isAmong(doubt: Doubt, doubts: readonly Doubt[]): boolean {
+  const key = useKey(doubt.name, doubt.use);
+  return doubts.some(({ name, use, of }) => of === doubt.of && useKey(name, use) === key);
 }

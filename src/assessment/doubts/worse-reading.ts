@@ -1,10 +1,16 @@
-/** The scenario with the worse readings of some doubts. It is an ordinary scenario, with the same failures and objectives. */
+/**
+ * The scenario with the worse readings of some doubts, and the simulations that the search (search.ts) needs of it.
+ *
+ * It is an ordinary scenario: the user's, with the fields of those doubts, and with the same failures and objectives. The
+ * simulator therefore knows nothing of doubts, and `seatrial run` can repeat any miss from a file.
+ */
 
 import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
+import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
@@ -25,134 +31,160 @@ import { type Doubt, doubtsAbout } from "./table.js";
 /** Failures with random times have no search for placements, so more of their runs are repeated. */
 const RANDOM_ROUNDS_MAX = 20;
 
+/** The scenario as it is written is the reading without any doubt. {@link withWorse} derives the others from it. */
 export class WorseReading {
   readonly files: OpenedScenario;
   readonly version: Version;
-  /** The options of every search on it. They share its own runs. */
+  /** The options of every search on this reading. They remember its own runs, so that each is simulated once. */
   readonly options: ChallengeOptions;
-  readonly #trials = new Map<boolean, FailureTrials>();
+  readonly #trialsByTiming = new Map<"fixed" | "random", FailureTrials>();
   #facts: TrialFacts | undefined;
 
   constructor(files: OpenedScenario, version: Version, options: ChallengeOptions) {
-    const runs = new Map<number, CompactRun>();
+    const ownRuns = new Map<number, CompactRun>();
     this.files = files;
     this.version = version;
     this.options = {
       ...options,
-      known: (replication) => options.known?.(replication) ?? runs.get(replication),
-      onOwnRun: (replication, run) => runs.set(replication, run),
+      known: (replication) => options.known?.(replication) ?? ownRuns.get(replication),
+      onOwnRun: (replication, run) => ownRuns.set(replication, run),
     };
   }
 
-  /** Returns undefined if the scenario contradicts one of the readings, as a NetworkPolicy can contradict a call. */
-  with(doubts: readonly Doubt[]): WorseReading | undefined {
+  /** Returns undefined if the scenario contradicts one of the readings: it becomes invalid, or a NetworkPolicy denies an added call. */
+  withWorse(doubts: readonly Doubt[]): WorseReading | undefined {
     const { parsed } = this.files;
     const { compiled, objectives } = this.version;
     const scenario = withFields(parsed.scenario, changesBy(doubts, parsed.scenario));
     const files = { ...this.files, parsed: withDerivedScenario(parsed, scenario) };
-    const { failures, onlyFailure, earlyEnd, horizonUs, discovery } = compiled.model;
-    const model = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled.model;
-    if (model === undefined || (model.discovery?.denied.length ?? 0) > (discovery?.denied.length ?? 0))
-      return undefined;
-    const { known: _, onTrial: __, ...options } = this.options;
+    const model = unlessInvalid(() => compileWith(files, {}, compiled.model.horizonUs))?.compiled.model;
+    if (model === undefined || deniedCallCount(model) > deniedCallCount(compiled.model)) return undefined;
+
+    // The reading keeps the failures and the early end of the assessed version. The trials know a failure by its identity.
+    const { failures, onlyFailure, earlyEnd } = compiled.model;
     const version = {
       objectives,
       compiled: { ...compiled, model: { ...model, failures, onlyFailure, earlyEnd } },
     };
+    // The runs that are known here are not those of the new reading.
+    const { known: _known, onTrial: _onTrial, ...options } = this.options;
     return new WorseReading(files, version, options);
   }
 
+  /** Returns the doubts about this scenario. A worse reading can raise some that the scenario as written does not have. */
   doubts(): Doubt[] {
     return doubtsAbout(this.files.parsed.scenario.spec, this.version.compiled.model);
   }
 
-  /** Returns the results of the first runs of a failure. */
-  async ownResults(turn: FailureModel): Promise<readonly VersionResults[]> {
-    return (await this.#trialsOf(turn).baselines.of(turn)).results;
+  /** Returns the results of each of the first runs of a failure: up to three, or `RANDOM_ROUNDS_MAX` with random times. */
+  async ownResults(failure: FailureModel): Promise<readonly VersionResults[]> {
+    return (await this.#trialsOf(failure).baselines.of(failure)).results;
   }
 
-  /** Whether those runs, with the search for placements, stand for all that the scenario has. */
-  standsForAll(turn: FailureModel): boolean {
+  /**
+   * Whether those first runs can settle a doubt. With a fixed time, the search for placements covers the further runs. With
+   * random times nothing does, so the scenario must have no further runs.
+   */
+  standsForAllRuns(failure: FailureModel): boolean {
     const { model, replications } = this.version.compiled;
-    return this.#hasFixedTime(turn) || RANDOM_ROUNDS_MAX * turnCountOf(model) >= replications;
+    return this.#hasFixedTime(failure) || RANDOM_ROUNDS_MAX * turnCountOf(model) >= replications;
   }
 
-  /** Returns the simplifications on which the run relied to meet something that is required. */
+  /** Returns the simplifications on which the run relied for something that is required, apart from mere assumptions. */
   reliancesIn({ runs, table, verdicts }: VersionResults): Reliance[] {
-    const { model } = this.version.compiled;
-    this.#facts ??= trialFactsOf(model);
-    return reliancesIn(runs.map(withoutStepRows), table.failures[0], this.#facts).filter(
-      ({ isMinor, metrics, subjects }) =>
-        !isMinor &&
-        (model.requirements !== undefined ||
-          this.version.objectives.some(
-            (one) =>
-              isAbout(one, metrics, subjects) &&
-              (!one.under || verdicts.some(({ objective }) => objective === one)),
-          )),
+    const { compiled, objectives } = this.version;
+    this.#facts ??= trialFactsOf(compiled.model);
+    // An objective with `under` has a verdict only if it applies to this run's failure.
+    const applying = objectives.filter(
+      (objective) => !objective.under || verdicts.some((verdict) => verdict.objective === objective),
     );
+    const isRequired = ({ metrics, subjects }: Reliance): boolean =>
+      compiled.model.requirements !== undefined ||
+      applying.some((objective) => isAbout(objective, metrics, subjects));
+    const reliances = reliancesIn(runs.map(withoutStepRows), table.failures[0], this.#facts);
+    return reliances.filter((reliance) => !reliance.isMinor && isRequired(reliance));
   }
 
-  /** Searches the placements for misses under these failures. */
-  async risks(turns: readonly FailureModel[]): Promise<readonly Risk[]> {
-    const isWanted = (one: FailureModel): boolean =>
-      this.version.compiled.model.failures.length === 0 || turns.some(({ name }) => name === one.name);
+  /** Searches the placements for misses under these failures. A scenario without failures is searched under all its steps. */
+  risksUnder(failures: readonly FailureModel[]): Promise<readonly Risk[]> {
+    const hasOnlySteps = this.version.compiled.model.failures.length === 0;
+    const isWanted = (failure: FailureModel): boolean =>
+      hasOnlySteps || failures.some(({ name }) => name === failure.name);
     return findRisks(this.files, this.version, { ...this.options, isWanted });
   }
 
-  /** Repeats the witness of a risk. Returns undefined if that places pods which this reading lacks. */
-  async witnessed({ witness: { fields } }: Risk, turn: FailureModel): Promise<VersionResults | undefined> {
+  /** Simulates the witness of a risk. Returns undefined if it places pods that only the reading of another doubt has. */
+  async repeatWitness(
+    { witness: { fields } }: Risk,
+    failure: FailureModel,
+  ): Promise<VersionResults | undefined> {
     if (unlessInvalid(() => compileWith(this.files, fields)) === undefined) return undefined;
-    return this.#trialsOf(turn).witnessed(this.files, fields, fields.failures ? undefined : turn);
+    const failureToInject = fields.failures ? undefined : failure;
+    return this.#trialsOf(failure).witnessed(this.files, fields, failureToInject);
   }
 
-  /** Returns how `seatrial run` repeats the own runs of a failure. The file has it, unless it is one of `--each-failure`. */
-  witnessOf(turn: FailureModel, { objective }: SubjectMiss): Omit<Risk["witness"], "file"> {
-    const { model } = this.version.compiled;
-    const { files } = this;
-    const isStandard = model.onlyFailure?.isStandard ?? files.options.eachFailure === true;
-    const scope = isStandard ? standardScope(turn, model) : undefined;
-    if (scope === undefined)
-      return { fields: {}, ...((isStandard || model.onlyFailure) && { failure: turn.name }) };
-    const at = formatDuration(present(firstFailureUs(turn, model), "a standard failure has a time"));
+  /**
+   * Returns what `seatrial run` needs, besides the fields of the doubts, to repeat the own runs of a failure. That is nothing
+   * if the file lists the failure and the command has not selected it.
+   */
+  witnessOf(failure: FailureModel, { objective }: SubjectMiss): Omit<Risk["witness"], "file"> {
+    const { compiled, objectives } = this.version;
+    const { model } = compiled;
+    // A standard failure is one of `--each-failure`. The witness states it as its only failure, if a scope can express it.
+    const isStandard = model.onlyFailure?.isStandard ?? this.files.options.eachFailure === true;
+    const scope = isStandard ? standardScope(failure, model) : undefined;
+    if (scope === undefined) {
+      const needsFailureFlag = isStandard || model.onlyFailure !== undefined;
+      return { fields: {}, ...(needsFailureFlag && { failure: failure.name }) };
+    }
+    const atUs = present(firstFailureUs(failure, model), "a standard failure has a time");
     return {
       fields: {
-        replications: this.#trialsOf(turn).baselines.rounds,
+        replications: this.#trialsOf(failure).baselines.rounds,
         horizon: formatDuration(model.horizonUs),
-        failures: [{ kind: turn.kind, scope, at }],
-        objectives: writtenObjectives(files, this.version.objectives, objective ? [{ objective }] : []),
+        failures: [{ kind: failure.kind, scope, at: formatDuration(atUs) }],
+        objectives: writtenObjectives(this.files, objectives, objective ? [{ objective }] : []),
       },
     };
   }
 
-  #hasFixedTime(turn: FailureModel): boolean {
+  #hasFixedTime(failure: FailureModel): boolean {
     const { model } = this.version.compiled;
-    return model.failures.length === 0 || firstFailureUs(turn, model) !== undefined;
+    return model.failures.length === 0 || firstFailureUs(failure, model) !== undefined;
   }
 
-  /** Only the own runs of these trials are read, which need no time. */
-  #trialsOf(turn: FailureModel): FailureTrials {
-    const isFixed = this.#hasFixedTime(turn);
-    const options = { ...this.options, ...(!isFixed && { roundsMax: RANDOM_ROUNDS_MAX }) };
-    const trials = this.#trials.get(isFixed) ?? new FailureTrials(this.version, 0, options);
-    this.#trials.set(isFixed, trials);
+  #trialsOf(failure: FailureModel): FailureTrials {
+    const timing = this.#hasFixedTime(failure) ? "fixed" : "random";
+    const options = timing === "fixed" ? this.options : { ...this.options, roundsMax: RANDOM_ROUNDS_MAX };
+    // The time only selects the pods that a trial reports. Nothing here reads them, so 0 serves for every failure.
+    const trials = this.#trialsByTiming.get(timing) ?? new FailureTrials(this.version, 0, options);
+    this.#trialsByTiming.set(timing, trials);
     return trials;
   }
 }
 
-/** Returns the fields in which the scenario differs under the worse readings. */
+/**
+ * Returns the fields in which the scenario differs under the worse readings. Each doubt sees the changes of those before it,
+ * so that two which add a call both keep theirs.
+ */
 export function changesBy(doubts: readonly Doubt[], scenario: Scenario): ScenarioFields {
-  return doubts.reduce<ScenarioFields>(
-    (fields, doubt) => joinedFields(fields, doubt.fields(withFields(scenario, fields).spec)),
-    {},
-  );
+  let changes: ScenarioFields = {};
+  for (const doubt of doubts) {
+    const { spec } = withFields(scenario, changes);
+    changes = joinedFields(changes, doubt.fields(spec));
+  }
+  return changes;
 }
 
+/** The fields of `second` win. Those of `workload` are replaced one by one, and the others as a whole. */
 export function joinedFields(first: ScenarioFields, second: ScenarioFields): ScenarioFields {
-  const workload = (first.workload ?? second.workload) && {
-    workload: { ...first.workload, ...second.workload },
-  };
-  return { ...first, ...second, ...workload };
+  const joined = { ...first, ...second };
+  if (first.workload === undefined && second.workload === undefined) return joined;
+  return { ...joined, workload: { ...first.workload, ...second.workload } };
+}
+
+function deniedCallCount({ discovery }: Model): number {
+  return discovery?.denied.length ?? 0;
 }
 
 function unlessInvalid(compile: () => Version): Version | undefined {

@@ -13,7 +13,7 @@ it("repeats a witness only if the reading has the pods that it places", async ()
   const failure = present(version.compiled.model.failures[0], "the scenario has a failure");
   const witnessed = (name: string) => {
     const placement = [{ of: `deployment/default/${name}`, nodes: ["a-w-0"] }];
-    return reading.witnessed(partly({ witness: { fields: { workload: { placement } } } }), failure);
+    return reading.repeatWitness(partly({ witness: { fields: { workload: { placement } } } }), failure);
   };
   expect((await witnessed("web"))?.runs).toHaveLength(1);
   expect(await witnessed("absent")).toBeUndefined();

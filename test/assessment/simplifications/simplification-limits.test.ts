@@ -82,7 +82,7 @@ describe("capacity", () => {
     [2, 100, 1],
     [2, 180, 0],
     [1, 100, 0],
-  ])("from an autoscaler without %d of two pods at %ds has %d doubts", (lost, at, count) => {
+  ])("from an autoscaler without %d of two pods at %ds has %d uses", (lost, at, count) => {
     const run = {
       failures: [losing(WEB, lost)],
       conditions: [launch(at)],
@@ -132,7 +132,7 @@ describe("a store", () => {
     [[0, 0, 1], 0, 1],
     [[0, 0, 2, 2], 0, 0],
     [[1, 2], 0, 0],
-  ])("in the centres %j, of which 0 is cut off from 1, has %d doubts with a profile and %d without", (centres, withProfile, without) => {
+  ])("in the centres %j, of which 0 is cut off from 1, has %d uses with a profile and %d without", (centres, withProfile, without) => {
     const run = { facts: { dataPods: podsIn(...centres), centreLosses: [CENTRE_LOSS] } };
     expect(
       usesOf(lostPartitions, run, { stores: [{ of: DB, holders: [DB], profile: "cassandra" }] }),
@@ -143,7 +143,7 @@ describe("a store", () => {
   it.each([
     [1, 0],
     [2, 1],
-  ])("with copies that loses %d of two pods has %d doubts", (lost, count) => {
+  ])("with copies that loses %d of two pods has %d uses", (lost, count) => {
     const run = { failures: [losing(DB, lost), losing(WEB, 5)], facts: { dataPods: podsIn(0, 1) } };
     expect(usesOf(primaryWithoutPods, run, { stores: [{ of: DB, centres: [0, 1] }] })).toHaveLength(count);
   });
@@ -153,7 +153,7 @@ describe("a store", () => {
     [200, 200, 0],
     [201, 200, 1],
     [150, 300, 1],
-  ])("whose copy serves at %ds, with a runbook that ends an outage at %ds, has %d doubts", (at, ended, count) => {
+  ])("whose copy serves at %ds, with a runbook that ends an outage at %ds, has %d uses", (at, ended, count) => {
     const facts = {
       unpromotedCopies: [{ of: DB, standInUs: seconds(at) }],
       endedByRunbooks: [{ of: SERVICE, untilUs: seconds(ended) }],

@@ -125,7 +125,7 @@ describe("a setting of a store", () => {
 });
 
 describe("the table of simplifications", () => {
-  it("does not doubt the requests for a lost registry if the surviving pods serve them", () => {
+  it("reports a lost registry only for the capacity, if the surviving pods serve the requests", () => {
     const front = web(3, 0.1, { ...spread("web"), ...pod("db.default.svc:80/web") });
     expect(reliances({ ...CASES.lostAddOn.fires, web: front })).toMatchObject([
       { metrics: ["fullCapacity"] },
@@ -143,7 +143,7 @@ describe("the table of simplifications", () => {
       expect(reliances({ ...PATRONI, ...failure })).toEqual([]);
   });
 
-  it("doubts the volume of an unknown provisioner after the loss of one centre, but only for those that need it", () => {
+  it("reports the volume of an unknown provisioner after the loss of one centre, but only for those that need it", () => {
     const setup = { ...withVolume("array.example.com"), ...A_REPLACED, workload: { calls: [] } };
     expect(reliances(setup)).toMatchObject([{ name: "survivingVolume", subjects: [DB] }]);
   });
@@ -175,18 +175,18 @@ describe("the table of simplifications", () => {
   it.each([
     [1, "2m"],
     [2, "10m"],
-  ])("doubts the pods that remain without one of a centre's %i nodes for %s", (count, time) => {
+  ])("reports the pods that remain without one of a centre's %i nodes for %s", (count, time) => {
     const setup = { pool: { count }, horizon: "20m", ...fail("power", { node: "b-w-0" }, { for: time }) };
     expect(names({ ...setup, web: web(3 * count, 7) })).toEqual(["unlimitedPods"]);
     expect(names({ ...setup, web: web(3 * count, 3) })).toEqual([]);
   });
 
-  it("doubts the RPO of copies if another cluster serves while it is cut off", () => {
+  it("reports the RPO of copies if another cluster serves while it is cut off", () => {
     const found = reliances({ ...CASES.unpromotedCopy.fires, ...FAR_CUT_OFF });
     expect(found.find(({ name }) => name === "unpromotedCopy")?.metrics).toContain("rpo");
   });
 
-  it("doubts a standby centre that serves while the primary of its copy is blocked", () => {
+  it("reports a standby centre that serves while the primary of its copy is blocked", () => {
     const setup = { ...data({ copies: { from: "a", to: "far", mode: "sync" } }), ...cut("a", "far") };
     const entryPoints = [{ name: "name", kind: "dns", prefer: ["a"], check: { service: "default/web" } }];
     expect(names({ ...setup, network: { standby: ["far"] } })).not.toContain("unpromotedCopy");
@@ -209,7 +209,7 @@ describe("the table of simplifications", () => {
     );
   });
 
-  it("doubts the RPO of copies if their application goes on where they cannot follow", () => {
+  it("reports the RPO of copies if their application goes on where they cannot follow", () => {
     const setup = {
       ...primary("patroni", { mode: "async" }),
       db: db(2, { ...spread("db"), nodeSelector: { "topology.kubernetes.io/region": "city" } }),
@@ -219,7 +219,7 @@ describe("the table of simplifications", () => {
     expect(names({ ...setup, ...lose("a") })).not.toContain("unpromotedCopy");
   });
 
-  it("doubts an ingress controller whose connections take longer than its timeout", () => {
+  it("reports an ingress controller whose connections take longer than its timeout", () => {
     const entryPoints = [
       {
         name: "edge",
@@ -254,7 +254,7 @@ describe("the table of simplifications", () => {
       );
   });
 
-  it("doubts the pods that the loss of nodes leaves, unless the lost ones are replaced", () => {
+  it("reports the pods that the loss of nodes leaves, unless the lost ones are replaced", () => {
     expect(names({ web: web(3, 7), ...loseNodes("b-w-0") })).toEqual(["unlimitedPods"]);
     expect(names({ web: web(3, 7), ...fail("isolate", { centre: "b" }) })).toEqual(["unlimitedPods"]);
     expect(names({ web: web(3, 7), ...loseNodes("b-w-0"), ...LOAD })).toEqual([]);
@@ -305,7 +305,7 @@ describe("the table of simplifications", () => {
       { workload: { rollouts: [{ at: "4m", deployment: "default/web", change: { ready: false } }] } },
       {},
     ],
-  ])("doubts a smaller standby to which %s moves the users", (_, main, change) => {
+  ])("reports a smaller standby to which %s moves the users", (_, main, change) => {
     expect(names({ ...withStandby("10%", main), ...change })).toEqual(["unlimitedPods"]);
     expect(names({ ...withStandby("100%", main), ...change })).toEqual([]);
     expect(names({ ...withStandby("10%", main), ...change, ...WEB_LOAD })).toEqual([]);

@@ -1,0 +1,118 @@
+/**
+ * Challenges the scenario as it is written, and records what it misses and relies on under each failure. The worse readings
+ * are compared with that: a doubt is blamed only for a miss that the scenario does not have anyway.
+ */
+
+import type { FailureModel } from "../../cluster/model/failures.js";
+import { concurrently } from "../../experiments/runner/concurrency.js";
+import { ChallengeStopped } from "../challenge/errors.js";
+import { turnsOf } from "../challenge/failure-runs.js";
+import { isOnEveryRun, missesIn } from "../challenge/misses.js";
+import { challengePlacements } from "../challenge/placements.js";
+import type { Challenge, Risk, SubjectMiss } from "../challenge/risks.js";
+import type { VersionResults } from "../fixes/effects.js";
+import type { Reliance } from "../simplifications/table.js";
+import type { WorseReading } from "./worse-reading.js";
+
+/** What the scenario as written has shown under one failure, in its own runs and on the placements of the challenge. */
+export interface WrittenBaseline {
+  readonly failure: FailureModel;
+  readonly misses: readonly SubjectMiss[];
+  readonly reliances: readonly Reliance[];
+  /** Whether a subject was down even before the failure, in one of the own runs. */
+  readonly wasDown: boolean;
+}
+
+export interface ChallengeAsWritten {
+  readonly challenge: Challenge;
+  /** One for each failure that is challenged. */
+  readonly baselines: readonly WrittenBaseline[];
+  /** Whether these runs already give a FAIL, whatever the scenario's further runs show. */
+  readonly hasFailed: boolean;
+}
+
+/** Stands in for the failure of a scenario whose only outages are those of its runbooks' steps. */
+const NO_FAILURE: FailureModel = {
+  name: "",
+  kind: "power",
+  targets: [],
+  occurrence: { kind: "at", timesUs: [] },
+};
+
+/** Throws `ChallengeStopped` if it is interrupted. */
+export async function challengeAsWritten(written: WorseReading): Promise<ChallengeAsWritten> {
+  const { challenge, onPlacements } = await challengeAndRecordReliances(written);
+  const missesOfRisks = challenge.risks.flatMap(({ misses }) => misses);
+  const byFailure = await concurrently(challengedFailures(written), written.options, async (failure) => {
+    const ownResults = await written.ownResults(failure);
+    const ownMisses = ownResults.flatMap((results) => missesIn(results, failure.name));
+    const baseline: WrittenBaseline = {
+      failure,
+      misses: [...ownMisses, ...missesOfRisks.filter((miss) => isNamedBy(failure, miss.failure))],
+      reliances: [
+        ...ownResults.flatMap((results) => written.reliancesIn(results)),
+        ...onPlacements
+          .filter((trial) => isNamedBy(failure, trial.failure))
+          .flatMap(({ reliances }) => reliances),
+      ],
+      wasDown: ownResults.some(wasDownBeforeFailure),
+    };
+    return { baseline, ownMisses };
+  });
+  // A single run decides only an objective that every run must meet.
+  const failsInOwnRun = byFailure.some(({ ownMisses }) =>
+    ownMisses.some(({ objective }) => isOnEveryRun(objective)),
+  );
+  const failsInChosenRun = challenge.chosenRuns.length > 0 && challenge.risks.some(failsInNewCluster);
+  return {
+    challenge,
+    baselines: byFailure.map(({ baseline }) => baseline),
+    hasFailed: failsInOwnRun || failsInChosenRun,
+  };
+}
+
+/** Whether a miss or a trial under the failure `name` belongs to `failure`. Those of steps all belong to `NO_FAILURE`. */
+export function isNamedBy(failure: FailureModel, name: string | undefined): boolean {
+  return failure === NO_FAILURE || failure.name === name;
+}
+
+export function wasDownBeforeFailure({ table }: VersionResults): boolean {
+  return table.failures.some(({ wasDown }) => wasDown);
+}
+
+/** What one run on a chosen placement has relied on. */
+interface PlacementReliances {
+  readonly failure: string;
+  readonly reliances: readonly Reliance[];
+}
+
+/** A run on another placement can rely on a simplification that no own run needs, for example if it waits for a new node. */
+async function challengeAndRecordReliances(
+  written: WorseReading,
+): Promise<{ challenge: Challenge; onPlacements: PlacementReliances[] }> {
+  const onPlacements: PlacementReliances[] = [];
+  const challenge = await challengePlacements(written.files, written.version, {
+    ...written.options,
+    onTrial(files, failure, results) {
+      // A trial of other files says nothing about the scenario as written.
+      if (files !== written.files) return;
+      onPlacements.push({ failure: failure.name, reliances: written.reliancesIn(results) });
+    },
+  });
+  if (challenge === undefined) throw new ChallengeStopped();
+  return { challenge, onPlacements };
+}
+
+function challengedFailures({ version, options }: WorseReading): FailureModel[] {
+  const { model } = version.compiled;
+  if (model.failures.length === 0) return [NO_FAILURE];
+  return turnsOf(model).filter((failure) => options.isWanted?.(failure) ?? true);
+}
+
+/** A run on a placement of a new cluster counts among the scenario's runs. A miss that needs a history is only a WARN. */
+function failsInNewCluster({ history, misses }: Risk): boolean {
+  return (
+    history === "new" &&
+    misses.some(({ objective, needsHistory }) => !needsHistory && isOnEveryRun(objective))
+  );
+}
