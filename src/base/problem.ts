@@ -45,8 +45,13 @@ export interface Problem {
   readonly isUnknownScheduler?: true;
   /** Set if an isolation rule names workloads that do not exist. Another cluster may have them. */
   readonly isOfAbsentWorkload?: true;
+  /** Set on the warning about objects that were given the namespace of their Helm release. */
+  readonly isOfReleaseNamespace?: true;
   readonly severity: Severity;
 }
+
+/** A message that stops a command: a problem in a file, or a finished line about a flag or the command as a whole. */
+export type InputMessage = Problem | string;
 
 /**
  * - `source`: a file or folder that was not read, or an object that stands for manifests, such as a HelmRelease.

@@ -5,6 +5,25 @@
  */
 import { newOmission, type Omission, omissionPlace, type Problem, withoutFolder } from "./problem.js";
 
+/** These decide what happens to a problem, and are not part of the output. */
+const INTERNAL_KEYS: ReadonlySet<string> = new Set<keyof Problem>([
+  "isMissing",
+  "isUnmodelled",
+  "isMiss",
+  "passesStrict",
+  "omissions",
+  "isTolerated",
+  "stopsScheduler",
+  "isOfAbsentWorkload",
+  "isOfReleaseNamespace",
+]);
+
+/** An entry of `seatrial validate --json`. A bigint value becomes a string, because JSON cannot represent it. */
+export function problemRecord(problem: Problem): object {
+  const record = Object.fromEntries(Object.entries(problem).filter(([key]) => !INTERNAL_KEYS.has(key)));
+  return typeof problem.value === "bigint" ? { ...record, value: String(problem.value) } : record;
+}
+
 /** An entry of `unmodelled` in a compiled scenario, a shard, a study's manifest.json or the `answer` of `--json`. */
 export interface UnmodelledRecord {
   /** What it is and what happens instead, without a full stop. */

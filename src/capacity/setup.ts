@@ -5,6 +5,7 @@ import type { Model, PolicyModel } from "../cluster/model/model.js";
 import { modelForPolicy } from "../cluster/under-policy.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { formatProblem } from "../kube/read/problems.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Counts } from "../placement/pools/counts.js";
@@ -160,7 +161,7 @@ export async function setUpPlan(
       return cluster.with({ objects: other.applyTo(model).objects }).inHardOrder();
     },
     uncounted: [...new Set(clustersOf(sized).flatMap((one) => uncountedOf(given, one.model, one.name)))],
-    warnings: [...base.warnings, ...priceWarnings],
+    warnings: [...base.warnings.map(formatProblem), ...priceWarnings],
   };
 }
 

@@ -35,7 +35,7 @@ import { scenarioTableNames } from "../experiments/results/scenario-tables.js";
 import type { ExperimentResult } from "../experiments/runner/experiment.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { fileSource } from "../kube/read/files.js";
-import { Problems } from "../kube/read/problems.js";
+import { formatProblem, Problems } from "../kube/read/problems.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
@@ -166,7 +166,7 @@ export async function planSinglePool(
     execution.onWarning?.(
       `${opened.file}: warning: one pool is sized for spec.failures, and not for spec.plan.survive; pass --survive instead`,
     );
-  for (const line of base.warnings) execution.onWarning?.(line);
+  for (const warning of base.warnings) execution.onWarning?.(formatProblem(warning));
   execution.onSearch?.(range, base.compiled);
   const results = new Map<number, CountResults>();
   const fileOf = ({ count, replications }: CountEvaluation) =>

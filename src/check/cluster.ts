@@ -8,7 +8,7 @@ import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { Field } from "../kube/read/field.js";
 import { injectsRegularContainers } from "../kube/read/mesh-proxies.js";
-import { formatProblem, Problems } from "../kube/read/problems.js";
+import { Problems } from "../kube/read/problems.js";
 import { withWrittenAdditions } from "../kube/read/written-additions.js";
 import { addOnsOf } from "../kube/rules/add-ons.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
@@ -170,8 +170,8 @@ function compileWhole(
     // An error that is in none of the user's files names the input.
     const located = ({ line, column, ...rest }: Problem): Problem => ({ ...rest, file: name });
     const isGenerated = (one: Problem) => one.file === "" || (one.file === file && one.path === "");
-    const errors = problems.list().filter(({ severity }) => severity === "error");
-    throw new BadInput(errors.map((error) => formatProblem(isGenerated(error) ? located(error) : error)));
+    const errors = problems.errors();
+    throw new BadInput(errors.map((error) => (isGenerated(error) ? located(error) : error)));
   }
   return {
     model: compiled.model,

@@ -1,9 +1,10 @@
 /** Reads the manifests or the snapshot that `seatrial check` is given, if they need no rendering. */
 
 import { posix } from "node:path";
-import type { Omission } from "../base/problem.js";
+import type { Omission, Problem } from "../base/problem.js";
 import { BadInput, type Warn } from "../experiments/input/bad-input.js";
 import type { FileSource } from "../kube/read/file-source.js";
+import { formatProblem } from "../kube/read/problems.js";
 import { CHECK_LIMITS } from "../kube/read/size-limits.js";
 import { findManifests } from "../scenario/init/manifests.js";
 import type { CheckInput, CheckSettings } from "./types.js";
@@ -33,7 +34,7 @@ export function readCheckInput(
 ): CheckInput {
   const inputs = paths.length === 0 ? [""] : paths;
   const found = findManifests(inputs, from, CHECK_READING);
-  const errors = [...found.pathErrors, ...found.errors, ...(strict ? found.unmodelled : [])];
+  const errors = [...found.pathErrors, ...found.errors, ...(strict ? found.strictErrors : [])];
   if (errors.length > 0) {
     const folders = new Set([...found.files, ...found.conflicting].map(posix.dirname));
     const isOfFolders = found.conflicting.length === errors.length && folders.size > 1;
@@ -44,18 +45,21 @@ export function readCheckInput(
   );
   const files = unreadFiles(inputs, { ...found, isRead: (file) => read.has(file) }, from);
   if (!hasWorkload(found.objects)) throw noWorkloadError(paths, found.notes, files);
-  for (const line of found.otherNotes) warn(line);
+  // The check lists the omissions itself, so their warnings would repeat that list.
+  for (const note of found.notes) if (note.omissions === undefined) warn(formatProblem(note));
   return { name, documents: found.documents, settings, unread: [...unreadObjects(found), ...files] };
 }
 
 export function noWorkloadError(
   paths: readonly string[],
-  notes: readonly string[],
+  notes: readonly Problem[],
   unread: readonly Omission[],
 ): BadInput {
   return new BadInput([
     ...notes,
-    ...unread.map(({ subject, message }) => `${subject}: warning: ${message}`),
+    ...unread.map(
+      ({ subject, message }): Problem => ({ file: subject, path: "", message, severity: "warning" }),
+    ),
     `${paths.join(" ") || "."}: expected Kubernetes manifests with at least one workload, found none`,
   ]);
 }

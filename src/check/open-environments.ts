@@ -8,7 +8,7 @@ import { parseKubernetesVersion } from "../kube/api/version.js";
 import type { FileSource } from "../kube/read/file-source.js";
 import { expandPaths } from "../kube/read/files.js";
 import { omittedPath } from "../kube/read/omissions.js";
-import { formatProblem, Problems } from "../kube/read/problems.js";
+import { distinctProblems, formatProblem, Problems } from "../kube/read/problems.js";
 import { joinedIgnoredKinds } from "../kube/read/unmodelled.js";
 import type { CheckConfig } from "./config.js";
 import { ConflictingFolders, noWorkloadError, readCheckInput } from "./input.js";
@@ -190,7 +190,7 @@ function refuseMissingPaths(inputs: readonly string[], from: FileSource): void {
   const problems = new Problems();
   const files = inputs.filter((input) => input !== "-" && from.list(input) === undefined);
   expandPaths(files, from, problems);
-  if (problems.hasErrors) throw new BadInput(problems.list().map(formatProblem));
+  if (problems.hasErrors) throw new BadInput(problems.list());
 }
 
 function selected<One extends Environment>(all: readonly One[], { environment = [] }: SourceOptions): One[] {
@@ -243,9 +243,9 @@ function inputsOf(
     );
   const errors = production.flatMap((one) => [
     ...(strict || isLone ? one.errors : []),
-    ...(strict ? one.unmodelled : []),
+    ...(strict ? one.strictErrors : []),
   ]);
-  if (errors.length > 0) throw new BadInput([...new Set(errors)]);
+  if (errors.length > 0) throw new BadInput(distinctProblems(errors));
   if (read.length === 0) throw noWorkloadError(paths, [], others);
   const notes = production.flatMap((one) => one.notes);
   const ignored = joinedIgnoredKinds(notes.filter(({ ignoredKinds }) => ignoredKinds));

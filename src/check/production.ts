@@ -1,6 +1,10 @@
 /** Decides which environments are production. Only those can fail a check, and only those are edited. */
+
 import { namePattern } from "../base/name-pattern.js";
-import { BadInput, unknownValue } from "../experiments/input/bad-input.js";
+import type { Problem } from "../base/problem.js";
+import { closestOf } from "../base/spelling.js";
+import { BadInput } from "../experiments/input/bad-input.js";
+import { formatProblem } from "../kube/read/problems.js";
 import type { CheckConfig } from "./config.js";
 import type { OpenedEnvironments, OpenOptions } from "./open-environments.js";
 import type { Checked, FixedSources } from "./repository/fixes/at-source.js";
@@ -30,16 +34,17 @@ export function withProduction<One extends Environment>(
     return checked.map((one) => ({ ...one, isProduction: !exists || one.exclusion === undefined }));
   }
   const known = [...new Set([...names, ...sources.flatMap((one) => one.environment ?? [])])];
-  const errors = production.flatMap(({ pattern, excludes, file, line }, index) => {
+  const errors = production.flatMap(({ pattern, excludes, file, line }, index): Problem[] => {
     if (known.some((name) => namePattern(pattern).test(name))) return [];
-    const field = `spec.production[${index}]`;
+    const place = { file, line, path: `spec.production[${index}]` };
     // A mistyped name would take an environment out of the verdict.
-    if (!excludes && !(isPartial && production[0]?.pattern === "*"))
-      return unknownValue(`${file}:${line}: ${field}`, `one of ${known.join(", ")}`, pattern, known).lines;
-    if (!isPartial)
-      warn(
-        `${file}:${line}: warning: ${field}: no environment matches ${pattern}, so this entry has no effect`,
-      );
+    if (!excludes && !(isPartial && production[0]?.pattern === "*")) {
+      const message = `expected one of ${known.join(", ")}, got "${pattern}"`;
+      const suggestion = closestOf(pattern, known);
+      return [{ ...place, message, ...(suggestion !== undefined && { suggestion }), severity: "error" }];
+    }
+    const message = `no environment matches ${pattern}, so this entry has no effect`;
+    if (!isPartial) warn(formatProblem({ ...place, message, severity: "warning" }));
     return [];
   });
   if (errors.length > 0) throw new BadInput(errors);

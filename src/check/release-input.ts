@@ -5,7 +5,7 @@ import { isDeepEqual, isMapping } from "../base/units/plain-data.js";
 import { isMeshObject } from "../kube/api/meshes.js";
 import { Field } from "../kube/read/field.js";
 import { omissionAt, omittedPath } from "../kube/read/omissions.js";
-import { failsStrict, formatProblem, Problems } from "../kube/read/problems.js";
+import { formatProblem, Problems, strictErrors } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { workloadKindOf } from "../kube/rules/workload-kinds.js";
 import { keyOfManifest } from "../remedies/manifests/edits.js";
@@ -23,9 +23,9 @@ export interface ReadReleases {
   readonly hasWorkload: boolean;
   readonly unread: readonly Omission[];
   /** Why objects are invalid. They are in `unread` too. */
-  readonly errors: readonly string[];
+  readonly errors: readonly Problem[];
   /** What `--strict` rejects besides. */
-  readonly unmodelled: readonly string[];
+  readonly strictErrors: readonly Problem[];
   readonly notes: readonly Problem[];
 }
 
@@ -42,7 +42,7 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
       listsOmissions: true,
     });
     if (problems.hasErrors) {
-      for (const [document, errors] of culprits(documents, errorsOf(problems))) invalid.set(document, errors);
+      for (const [document, errors] of culprits(documents, problems.errors())) invalid.set(document, errors);
       continue;
     }
     const omissions = problems.omissions();
@@ -61,14 +61,10 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
         ...[...invalid].map(([document, errors]) => invalidEntry(document, errors)),
         ...unreadObjects({ documents, objects, omissions }),
       ],
-      errors: [...invalid.values()].flat().map(formatProblem),
-      unmodelled: [
-        ...gaps.flatMap((gap) =>
-          gap.affectsVerdict ? `${gap.file}: ${gap.subject} is not checked: ${gap.message}` : [],
-        ),
-        ...problems
-          .list()
-          .flatMap((one) => (failsStrict(one) ? formatProblem({ ...one, severity: "error" }) : [])),
+      errors: [...invalid.values()].flat(),
+      strictErrors: [
+        ...gaps.filter(({ affectsVerdict }) => affectsVerdict).map(gapError),
+        ...strictErrors(problems.list()),
       ],
       notes: problems.list().filter(({ omissions }) => omissions === undefined),
     };
@@ -111,15 +107,15 @@ function culprits(
   const alone = suspects.flatMap((document): [YamlDocument, Problem[]][] => {
     const problems = new Problems();
     readWithGroups([document], problems, CHECK_READING);
-    return problems.hasErrors ? [[document, errorsOf(problems)]] : [];
+    return problems.hasErrors ? [[document, problems.errors()]] : [];
   });
   return alone.length > 0
     ? alone
     : (suspects.length > 0 ? suspects : documents).map((one) => [one, [...errors]]);
 }
 
-function errorsOf(problems: Problems): Problem[] {
-  return problems.list().filter(({ severity }) => severity === "error");
+function gapError({ file, subject, message }: Omission): Problem {
+  return { file, path: "", message: `${subject} is not checked: ${message}`, severity: "error" };
 }
 
 function invalidEntry(document: YamlDocument, errors: readonly Problem[]): Omission {

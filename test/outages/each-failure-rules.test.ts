@@ -1,4 +1,5 @@
 /** Tests the failures, times and runs that `--each-failure` sets up, without simulating the failures. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import {
   type FailureTargets,
@@ -7,6 +8,7 @@ import {
 } from "../../src/assessment/worst-case/failure-schedules.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../../src/experiments/input/options.js";
+import { formatProblem } from "../../src/kube/read/problems.js";
 import { compileWithFailures } from "../../src/outages/compile-failures.js";
 import { failuresToTry } from "../../src/outages/each-failure.js";
 import type { Survival } from "../../src/outages/survivals.js";
@@ -34,6 +36,7 @@ async function eachFailure(spec: object, options: ScenarioOptions = {}) {
     runs: compiled.replications,
     areSeparate: failures.every(({ separateRuns }) => separateRuns),
     warning: warnings
+      .map(formatProblem)
       .filter((line) => line.includes("--each-failure"))
       .map((line) => line.split("--each-failure ")[1]),
   };

@@ -69,7 +69,8 @@ export async function checkBase(
     return baselineOf(JSON.parse(JSON.stringify(review, restored)) as CheckReview, origin);
   } catch (error) {
     if (!(error instanceof BadInput)) throw error;
-    const reason = error.lines.find((line) => !line.includes(": warning: "))?.replaceAll(temporary, "");
+    const firstError = error.problems.findIndex((problem) => problem?.severity !== "warning");
+    const reason = error.lines[firstError]?.replaceAll(temporary, "");
     warn(`--base: warning: the base cannot be checked, so all findings count as new: ${reason}`);
     return empty;
   }

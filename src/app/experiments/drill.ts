@@ -26,6 +26,7 @@ import {
   withResultsFolder,
 } from "../../experiments/results/results-folder.js";
 import { realPathOf, withSlashes } from "../../kube/read/files.js";
+import { formatProblem } from "../../kube/read/problems.js";
 import { chooseExercise, sequenceOf } from "../../outages/exercises.js";
 import {
   coarseWarnings,
@@ -140,7 +141,7 @@ export async function compareDrill(
 async function open(file: string, options: DrillOptions) {
   const opened = await openScenario(file, options.seed === undefined ? {} : { seed: options.seed }, "first");
   const valid = await compileAndValidate(opened);
-  for (const warning of valid.warnings) options.warn(warning);
+  for (const warning of valid.warnings) options.warn(formatProblem(warning));
   return { opened, valid, folder: resultsFolder(options, valid.compiled.model.name, "-drill") };
 }
 

@@ -30,6 +30,7 @@ import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
 import { type RunOutcome, resultsOf } from "../../experiments/runner/runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
+import { formatProblem } from "../../kube/read/problems.js";
 import { etcdReport } from "../../report/data/etcd.js";
 import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
 import { etcdCauses } from "../../report/etcd-causes.js";
@@ -138,7 +139,7 @@ export function openEtcdExperiment(
     setup: { study, objectives, file, horizon },
     plan: etcdPlan(study, replication === undefined ? undefined : [replication]),
     source: { command: "etcd", entryFiles: [path], files: [path] },
-    warnings,
+    warnings: warnings.map(formatProblem),
     isSingleReplication: replication !== undefined,
   };
 }

@@ -31,6 +31,7 @@ import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
+import type { Problem } from "../../base/problem.js";
 import type { UnmodelledRecord } from "../../base/released-problems.js";
 import { unmodelledIn } from "../../base/released-problems.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
@@ -61,6 +62,7 @@ import { planRuns, type RunOutcome, resultsOf } from "../../experiments/runner/r
 import type { SimulationOutputs } from "../../experiments/runner/task.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
+import { distinctProblems, formatProblem } from "../../kube/read/problems.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { wasDownBefore } from "../../outages/recovery-time.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
@@ -205,7 +207,7 @@ export async function openLayoutsExperiment(
   for (const file of files) opened.push(await openScenario(file, options, "first"));
   const scenarios: ScenarioModel[] = [];
   const layouts: Layout[] = [];
-  const warnings: string[] = [];
+  const warnings: Problem[] = [];
   const assessors = new Map<string, Assessor>();
   const versions: Version[] = [];
   const isComparedWithClusters = opened.some(({ parsed }) => hasSeveralClusters(parsed.scenario));
@@ -287,7 +289,7 @@ export async function openLayoutsExperiment(
       entryFiles: opened.map(({ parsed }) => parsed.file),
       files: [...opened.flatMap(({ read }) => [...read]), ...scenarios.flatMap(policyFiles)],
     },
-    warnings: [...new Set(warnings)],
+    warnings: distinctProblems(warnings).map(formatProblem),
   };
   if (options.challenge === false)
     return { ...experiment, setup: { layouts, variants, omission: missingChallenge({ cause: "declined" }) } };

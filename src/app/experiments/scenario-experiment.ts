@@ -37,6 +37,7 @@ import { laterCosts, runsWithoutCost, withCosts } from "../../experiments/runner
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
 import type { FileSource } from "../../kube/read/file-source.js";
+import { formatProblem } from "../../kube/read/problems.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import { NEEDS_FILE } from "../../report/needs-csv.js";
@@ -129,7 +130,7 @@ export async function openScenarioExperiment(
       question: opened.question,
       objectives,
       inputs,
-      warnings,
+      warnings: warnings.map(formatProblem),
       repeat: repeatOptions(opened),
       nodes,
       settingLines,
@@ -146,7 +147,7 @@ export async function openScenarioExperiment(
       entryFiles: [opened.parsed.file],
       files: [...opened.read, ...policyFiles(scenario)],
     },
-    warnings,
+    warnings: warnings.map(formatProblem),
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
   if (pending.length === 0) return experiment;

@@ -6,7 +6,7 @@ import { BadInput } from "../../experiments/input/bad-input.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import { withAppliedObjectives } from "../../experiments/input/open-study.js";
 import { objectiveContext } from "../../experiments/runner/objective-context.js";
-import { Problems } from "../../kube/read/problems.js";
+import { distinctProblems, Problems } from "../../kube/read/problems.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { resolveObjectives } from "../../scenario/compile/objective-failures.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -27,7 +27,7 @@ export async function withStandardFailures(
       `--each-failure: expected a duration as spec.warmUp of ${study.file}, got mser5; the failures are chosen for the end of the warm-up, before any run`,
     ]);
   const changes = new Map<number, Changes>();
-  const warnings = new Set(opened.warnings);
+  const warnings = [...opened.warnings];
   const contexts = [];
   const eachFailure = [];
   for (const variant of only?.variants ?? study.variants.keys()) {
@@ -45,13 +45,13 @@ export async function withStandardFailures(
       assumptions,
       model: { failures, horizonUs, ...(earlyEnd && { earlyEnd }) },
     });
-    for (const warning of valid.warnings) warnings.add(warning);
+    warnings.push(...valid.warnings);
     contexts[variant] = objectiveContext(model);
     eachFailure[variant] = { rounds, objectives };
   }
   return {
     ...opened,
-    warnings: [...warnings],
+    warnings: distinctProblems(warnings),
     plan: {
       ...plan,
       replications: eachFailure.reduce((most, { rounds }) => Math.max(most, rounds), 1),

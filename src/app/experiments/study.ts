@@ -32,6 +32,7 @@ import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failu
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
+import { withoutFolder } from "../../base/problem.js";
 import { unmodelledIn, unmodelledRecords } from "../../base/released-problems.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
@@ -76,6 +77,7 @@ import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
+import { formatProblem } from "../../kube/read/problems.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
@@ -325,7 +327,7 @@ export async function openStudyExperiment(
       entryFiles: [study.file],
       files: [...files.read, ...policyFiles(compiledVariant(0))],
     },
-    warnings,
+    warnings: warnings.map(formatProblem),
   };
 }
 
@@ -350,23 +352,18 @@ function rankedHead<Head extends StudyHead>(head: Head, ended: readonly EndedRun
 }
 
 /** Folders are left out of the file names, so that the results do not depend on where the study was run. */
-function caveatsOf({
-  study,
-  plan,
-  compiledVariant,
-  warnings,
-  unmodelled,
-}: OpenedStudy): Pick<StudyHead, "caveats"> {
+function caveatsOf({ study, plan, compiledVariant, warnings }: OpenedStudy): Pick<StudyHead, "caveats"> {
   const assumptions = unconditional(compiledVariant(0).assumptions);
   const ignoresObjectives =
     !(plan.objectives ?? plan.eachFailure) && (study.base.scenario.spec.objectives ?? []).length > 0;
   if (assumptions.length + warnings.length === 0 && !ignoresObjectives) return {};
+  const unmodelled = unmodelledRecords(warnings);
   return {
     caveats: {
       assumptions: assumptions.map((one) => ({ ...one, file: one.file.replace(/^.*[/\\]/, "") })),
-      warnings: warnings.map((text) => text.replace(/^.*?([^/\\]*: warning: )/, "$1")),
+      warnings: warnings.map(withoutFolder).map(formatProblem),
       ...(ignoresObjectives && { ignoresObjectives }),
-      ...(unmodelled.length > 0 && { unmodelled: unmodelledRecords(unmodelled) }),
+      ...(unmodelled.length > 0 && { unmodelled }),
     },
   };
 }

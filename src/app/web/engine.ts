@@ -3,6 +3,7 @@
  * scenarios. It starts a pool of further workers for parallel runs, and those execute this same script.
  */
 
+import type { ShownError } from "./messages.js";
 import "./shims/install-math.js";
 import { present } from "../../base/assert.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -67,11 +68,12 @@ async function handle(request: EngineRequest): Promise<EngineReply> {
   try {
     return await dispatch(request);
   } catch (error) {
-    if (error instanceof BadInput) return { kind: "invalid", lines: error.lines, files: currentFiles() };
+    if (error instanceof BadInput)
+      return { kind: "invalid", errors: shownErrors(error), files: currentFiles() };
     const line = limitReached(error);
     return line === undefined
       ? { kind: "internalError", error: errorText(error) }
-      : { kind: "invalid", lines: [line], files: [] };
+      : { kind: "invalid", errors: [{ text: line }], files: [] };
   }
 }
 
@@ -100,6 +102,15 @@ function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
     case "nodeViews":
       return inspectNode(request.run, request.node);
   }
+}
+
+function shownErrors({ lines, problems }: BadInput): ShownError[] {
+  return lines.map((text, index) => {
+    const problem = problems[index];
+    return problem?.line === undefined
+      ? { text }
+      : { text, position: { path: problem.file, line: problem.line } };
+  });
 }
 
 /** Returns a message if the error means that the input exceeds the browser's limits, which is not a bug. */

@@ -193,11 +193,18 @@ export type EngineReply =
   | { readonly kind: "explained"; readonly text: string }
   | { readonly kind: "lanes"; readonly lanes: readonly Lane[] }
   /** Errors in the files or the changes, one per line, and the files that they point into. */
-  | { readonly kind: "invalid"; readonly lines: readonly string[]; readonly files: readonly TextFile[] }
+  | { readonly kind: "invalid"; readonly errors: readonly ShownError[]; readonly files: readonly TextFile[] }
   /** A bug in Seatrial. */
   | { readonly kind: "internalError"; readonly error: string };
 
 export interface EngineOptions {
   readonly workers: number;
   readonly onProgress: (text: string, fraction: number, findings?: CheckReport) => void;
+}
+
+/** An error as the page shows it, or a warning that came with errors. */
+export interface ShownError {
+  readonly text: string;
+  /** The line that it is about, if any. */
+  readonly position?: { readonly path: string; readonly line: number };
 }

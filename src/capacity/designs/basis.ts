@@ -8,7 +8,7 @@ import { mean } from "../../engine/variates.js";
 import { stopOnErrors } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { PriceList } from "../../kube/machines/prices.js";
-import { Problems } from "../../kube/read/problems.js";
+import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { ownPriceOf } from "../../scenario/procurement.js";
 import { fullReference } from "../../scenario/scalars.js";
@@ -97,7 +97,7 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Desig
     hasEtcd: controlPlane.etcd.members.length > 0,
     stores,
     times: timesOf(spec),
-    warnings: [...warnings, ...priceWarnings],
+    warnings: [...warnings.map(formatProblem), ...priceWarnings],
   };
 }
 

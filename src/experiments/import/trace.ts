@@ -80,17 +80,13 @@ export async function importTrace(
     const tasks = await readerOf(format, context, options, observer);
     for (const file of files) await readTable(file, tasks, rows, observer);
     tasks.end();
-    if (rows.refusal !== undefined) throw new BadInput([formatProblem(rows.refusal)]);
+    if (rows.refusal !== undefined) throw new BadInput([rows.refusal]);
     const isRejected = rows.count > 0 && options.skipBadRows !== true;
     const more = rows.count - rows.kept.length;
-    const lines = [
-      ...rows.kept.map((problem) =>
-        formatProblem(isRejected ? problem : { ...problem, severity: "warning" }),
-      ),
-      ...(more > 0 ? [`${more} more rows do not match the published format`] : []),
-    ];
-    if (isRejected) throw new BadInput([...lines, "use --skip-bad-rows to skip these rows"]);
-    for (const line of lines) observer.warn(line);
+    const rest = more > 0 ? [`${more} more rows do not match the published format`] : [];
+    if (isRejected) throw new BadInput([...rows.kept, ...rest, "use --skip-bad-rows to skip these rows"]);
+    const warnings = rows.kept.map((problem) => formatProblem({ ...problem, severity: "warning" }));
+    for (const line of [...warnings, ...rest]) observer.warn(line);
     for (const [note, count] of rows.notes) observer.warn(`warning: ${note} (${counted(count, "row")})`);
     for (const line of log?.warnings(table.machinesForLoad(), table.pods) ?? []) observer.warn(line);
     if (table.count === 0) {

@@ -1,24 +1,34 @@
 /** How the library reports invalid input. */
+import type { InputMessage, Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { formatProblem, type Problems } from "../../kube/read/problems.js";
 
-/** Validation errors, formatted for the user. The command line prints them and exits with code 2. */
+/** Validation errors, possibly with warnings among them. The command line prints them and exits with code 2. */
 export class BadInput extends Error {
   override readonly name = "BadInput";
+  /** Each message, formatted for the user. */
   readonly lines: readonly string[];
   /** The suggested command with which a line ends, if any. */
   readonly command: string | undefined;
+  readonly #messages: readonly InputMessage[];
 
-  constructor(lines: readonly string[], command?: string) {
+  constructor(messages: readonly InputMessage[], command?: string) {
+    const lines = messages.map((message) => (typeof message === "string" ? message : formatProblem(message)));
     super(lines.join("\n"));
     this.lines = lines;
     this.command = command;
+    this.#messages = messages;
+  }
+
+  /** The problem behind each of the `lines`. It is undefined for an error that is not about a file. */
+  get problems(): readonly (Problem | undefined)[] {
+    return this.#messages.map((message) => (typeof message === "string" ? undefined : message));
   }
 }
 
 /** Throws {@link BadInput} with all problems, warnings included, if at least one is an error. */
 export function stopOnErrors(problems: Problems): void {
-  if (problems.hasErrors) throw new BadInput(problems.list().map(formatProblem));
+  if (problems.hasErrors) throw new BadInput(problems.list());
 }
 
 /** The error for a name that does not exist, with the closest known name as a suggestion. */

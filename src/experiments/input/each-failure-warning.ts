@@ -1,5 +1,6 @@
 /** Warns about what `--each-failure` changes in a scenario's own failures and horizon. */
 
+import type { Problem } from "../../base/problem.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Micros } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
@@ -20,7 +21,7 @@ export interface EachFailureChanges {
 }
 
 /** Returns one warning, or none if nothing has changed. */
-export function eachFailureWarnings(file: string, changes: EachFailureChanges): string[] {
+export function eachFailureWarnings(file: string, changes: EachFailureChanges): Problem[] {
   const { replaced, dropsProviderOutage, withoutRepairTime, horizon } = changes;
   const clauses = [
     replaced.length > 0 && `replaces the file's ${listText(replaced)}`,
@@ -30,5 +31,6 @@ export function eachFailureWarnings(file: string, changes: EachFailureChanges): 
     horizon !== undefined &&
       `ends the runs at ${durationText(horizon.endUs)}${horizon.waitsForRunbooks ? ", or after their runbooks," : ""} instead of ${durationText(horizon.statedUs)} (--horizon)`,
   ].filter((clause) => clause !== false);
-  return clauses.length === 0 ? [] : [`${file}: warning: --each-failure ${clauses.join(", and ")}`];
+  if (clauses.length === 0) return [];
+  return [{ file, path: "", message: `--each-failure ${clauses.join(", and ")}`, severity: "warning" }];
 }

@@ -1,9 +1,9 @@
 /** Reads an EtcdStudy and applies a command's options to it. */
 
+import type { Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
-import { formatProblem } from "../../kube/read/problems.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { BadInput, stopOnErrors } from "./bad-input.js";
@@ -26,7 +26,7 @@ export interface OpenedEtcdStudy {
   readonly objectives: readonly Objective[];
   readonly path: string;
   readonly inputs: ReturnType<typeof inputsOfEtcdStudy>;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Problem[];
 }
 
 /** Throws {@link BadInput} with every validation error. */
@@ -69,7 +69,7 @@ export function openEtcdStudy(name: string, options: EtcdStudyOptions): OpenedEt
     objectives,
     path,
     inputs: inputsOfEtcdStudy(path, given, files),
-    warnings: problems.list().map(formatProblem),
+    warnings: problems.list(),
   };
 }
 

@@ -9,7 +9,7 @@ import { closestOf } from "../../base/spelling.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
+import { Problems } from "../../kube/read/problems.js";
 import {
   type CompiledScenario,
   type CompileOverrides,
@@ -60,8 +60,7 @@ export interface ValidatedScenario {
   readonly objectives: CompiledScenario["objectives"];
   readonly plan: CompiledScenario["plan"];
   readonly settingLines: CompiledScenario["settingLines"];
-  /** Formatted for the user. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Problem[];
 }
 
 /**
@@ -91,7 +90,7 @@ export async function openScenario<Options extends ScenarioOptions>(
   const policies = await choosePolicies(requested, scenario, from, problems);
   if (problems.hasErrors) {
     const { problems: compileProblems } = compile(scenario, from, overridesOf(options));
-    throw new BadInput([...problems.list(), ...compileProblems.list()].map(formatProblem));
+    throw new BadInput([...problems.list(), ...compileProblems.list()]);
   }
   const question = questionOf(from.readFile(path) ?? "");
   return { file, parsed: scenario, question, policies, options, from, read, hashes: new Map() };
@@ -108,8 +107,8 @@ export async function compileAndValidate(
   if (opened.options.strict === true) problems.rejectUnmodelled();
   stopOnErrors(problems);
   if (valid === undefined) throw new BadInput([`${opened.parsed.file}: expected a valid scenario`]);
-  const shown = problems.list().filter((problem) => opened.hidesWarning?.(problem) !== true);
-  return { ...valid, warnings: shown.map(formatProblem) };
+  const warnings = problems.list().filter((problem) => opened.hidesWarning?.(problem) !== true);
+  return { ...valid, warnings };
 }
 
 /**

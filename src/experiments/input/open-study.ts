@@ -10,7 +10,7 @@ import { closestOf } from "../../base/spelling.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
+import { Problems } from "../../kube/read/problems.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { withStoreName } from "../../scenario/compile/checks.js";
 import { compileObjectives } from "../../scenario/objectives.js";
@@ -43,12 +43,11 @@ export interface OpenedStudy {
   readonly exportedPolicy: (variant: number, policy: string) => ExportedPolicy;
   readonly policies: readonly ChosenPolicy[];
   readonly files: ReturnType<typeof recorded>;
-  readonly warnings: readonly string[];
+  /** The warnings about any of the variants. */
+  readonly warnings: readonly Problem[];
   /** Whether any variant has a failure. */
   readonly hasFailures: boolean;
   readonly hasActors: boolean;
-  /** What is not simulated in any of the variants. */
-  readonly unmodelled: readonly Problem[];
 }
 
 /** Reads a study with every file that it refers to, and validates each variant by compiling it. */
@@ -111,8 +110,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     files,
     hasFailures,
     hasActors,
-    warnings: problems.list().map(formatProblem),
-    unmodelled: problems.list().filter(({ isUnmodelled }) => isUnmodelled),
+    warnings: problems.list(),
   };
 }
 
@@ -166,7 +164,7 @@ export async function openVariant(
 ): Promise<OpenedScenario> {
   const { from, read } = recorded(userFiles());
   const { problems, study, policies } = await readStudy(scenarioFile(written, from), from);
-  if (study === undefined) throw new BadInput(problems.list().map(formatProblem));
+  if (study === undefined) throw new BadInput(problems.list());
   const settings = study.variants[variant];
   if (settings === undefined) {
     throw new BadInput([
@@ -365,7 +363,7 @@ export function unknownName(
   const suggestion = closestOf(name, known);
   const message = `expected a name that occurs in the results: ${listSimilarNames(name, [...new Set(known)])}`;
   addProblem(place, [], { message, value: name, suggestion }, problems);
-  return new BadInput(problems.list().map(formatProblem));
+  return new BadInput(problems.list());
 }
 
 /** If the study has objectives, they replace those of its scenario. */

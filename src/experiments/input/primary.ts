@@ -6,7 +6,7 @@ import type { Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { listText } from "../../base/words.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
-import { formatProblem, type Problems } from "../../kube/read/problems.js";
+import type { Problems } from "../../kube/read/problems.js";
 import { unknownSubject } from "../../scenario/compile/checks.js";
 import { checkMetricName } from "../../scenario/objectives.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
@@ -50,7 +50,7 @@ export function checkMeasured({ metric, of }: MetricRef, measured: readonly Metr
     subjects.length > 0
       ? unknownProblem(`a subject of ${metric} that the first run measured`, of, subjects)
       : unknownProblem("a metric that the first run measured", metric, metrics);
-  throw new BadInput([formatProblem(problem)]);
+  throw new BadInput([problem]);
 }
 
 function unknownProblem(what: string, value: string, known: readonly string[]): Problem {

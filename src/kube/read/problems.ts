@@ -6,10 +6,16 @@
 import type { Assumption } from "../../base/assumption.js";
 import type { Omission, Problem } from "../../base/problem.js";
 import { type UnmodelledRecord, unmodelledRecords } from "../../base/released-problems.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
 
 export function failsStrict({ isUnmodelled, passesStrict, isTolerated }: Problem): boolean {
   return (isUnmodelled === true && passesStrict !== true) || isTolerated === true;
+}
+
+/** Returns the warnings that `--strict` rejects, as errors. */
+export function strictErrors(problems: readonly Problem[]): Problem[] {
+  return problems.filter(failsStrict).map((problem) => ({ ...problem, severity: "error" }));
 }
 
 /** Collects the problems and the assumptions from all readers of one command. */
@@ -82,6 +88,11 @@ export class Problems {
     return this.list().flatMap(({ omissions = [] }) => omissions);
   }
 
+  /** Returns the errors in the order of {@link list}. */
+  errors(): Problem[] {
+    return this.list().filter(({ severity }) => severity === "error");
+  }
+
   /** Returns all problems, sorted by file, line, column and then the order in which they were found. */
   list(): readonly Problem[] {
     return this.#all
@@ -152,6 +163,11 @@ export function formatProblem(problem: Problem): string {
   const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
   const kind = severity === "warning" ? "warning: " : "";
   return `${location}: ${kind}${path === "" ? "" : `${path}: `}${message}${got}${hint}`;
+}
+
+/** Keeps the first of the problems that the user would see as the same line. */
+export function distinctProblems(problems: readonly Problem[]): Problem[] {
+  return [...groupedBy(problems, formatProblem).values()].flatMap((group) => group.slice(0, 1));
 }
 
 const SHOWN_LENGTH_MAX = 60;

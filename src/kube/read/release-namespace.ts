@@ -18,11 +18,9 @@ const IN_RELEASE_NAMESPACE = /^(?:Deployment|StatefulSet|DaemonSet|Service)$/;
 const WORKLOAD_OR_SERVICE =
   /^(?:Deployment|StatefulSet|DaemonSet|ReplicaSet|ReplicationController|Job|CronJob|Pod|Service)$/;
 
-const REASON = "the namespace of the rest of the Helm release";
-
 /** Returns the warning about the first workload or Service that was given the namespace of its release. */
 export function releaseNamespaceWarning(problems: Problems): Problem | undefined {
-  return problems.list().find(({ message }) => message.endsWith(REASON));
+  return problems.list().find(({ isOfReleaseNamespace }) => isOfReleaseNamespace);
 }
 
 /** Gives the objects of a Helm release the namespace that its other objects name, if they have none. */
@@ -44,12 +42,13 @@ export function withReleaseNamespaces(
     if (first === undefined) continue;
     const more = others.length === 0 ? "" : ` and ${counted(others.length, "more object")}`;
     const subject = `${textAt(first.data, "kind")} ${textAt(first.data, "metadata", "name")}${more}`;
-    const message = `no namespace is set for ${subject}; using ${namespace}, ${REASON}`;
+    const message = `no namespace is set for ${subject}; using ${namespace}, the namespace of the rest of the Helm release`;
     problems.add({
       file: first.file,
       ...first.positionOf(["metadata"]),
       path: "",
       message,
+      isOfReleaseNamespace: true,
       severity: "warning",
     });
   }

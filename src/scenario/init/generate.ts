@@ -41,13 +41,13 @@ export function generateScenario(
   const { compiled, problems } = compileStarter(starter, {}, join(request.out, SCENARIO_FILE));
   // The scenario's file does not exist yet, so a message cannot point into it.
   const input = request.paths.join(" ") || ".";
-  const lines = problems
-    .list()
-    .map(({ line: _, column: __, path, ...problem }) =>
-      formatProblem({ ...problem, file: input, path: path === "spec.workload" ? "" : path }),
-    );
-  if (compiled === undefined) return { errors: lines };
-  for (const line of [...lines, ...starter.warnings]) warn(line);
+  const ofInput = problems.list().map(({ line: _, column: __, path, ...problem }) => ({
+    ...problem,
+    file: input,
+    path: path === "spec.workload" ? "" : path,
+  }));
+  if (compiled === undefined) return { errors: ofInput };
+  for (const line of [...ofInput.map(formatProblem), ...starter.warnings]) warn(line);
   const files = [
     { path: SCENARIO_FILE, text: scenarioText(starter) },
     ...source.files,

@@ -10,7 +10,7 @@ import { readDocuments } from "../../kube/read/json-documents.js";
 import { type NodeGroup, NodeGroupReader } from "../../kube/read/node-groups.js";
 import { omittedPath, skippedFileWarning } from "../../kube/read/omissions.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { failsStrict, formatProblem, Problems } from "../../kube/read/problems.js";
+import { failsStrict, Problems, strictErrors } from "../../kube/read/problems.js";
 import type { ReadOptions } from "../../kube/read/read-options.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
@@ -28,23 +28,21 @@ export interface FoundManifests extends Snapshot {
   readonly nodeGroups: readonly NodeGroup[];
   readonly describedProvider: ProviderName | undefined;
   /** The first error of each file that is invalid or conflicts with another file. */
-  readonly rejected: readonly string[];
+  readonly rejected: readonly Problem[];
   /** All errors of those files. */
-  readonly errors: readonly string[];
+  readonly errors: readonly Problem[];
   /** The notes about paths that match no file, or that must be rendered first. */
-  readonly pathErrors: readonly string[];
+  readonly pathErrors: readonly Problem[];
   /** The rejected files that are valid by themselves, but define an object differently from another file. */
   readonly conflicting: readonly string[];
   /** The folders that were skipped because of their names, although they have YAML or JSON files. */
   readonly ignoredFolders: readonly string[];
   /** Messages about Helm charts, kustomizations and objects that are not simulated. */
-  readonly notes: readonly string[];
-  /** The notes about what is not simulated although it may change the results, worded as errors. */
-  readonly unmodelled: readonly string[];
+  readonly notes: readonly Problem[];
+  /** The notes that `--strict` rejects, as errors. */
+  readonly strictErrors: readonly Problem[];
   /** The objects, fields and files that the notes say are left out. */
   readonly omissions: readonly Omission[];
-  /** The notes that `omissions` does not cover. */
-  readonly otherNotes: readonly string[];
   /** The files that the paths match, but that have no manifests. */
   readonly otherFiles: readonly string[];
 }
@@ -63,7 +61,7 @@ export function findManifests(
 ): FoundManifests {
   const notes = new Problems();
   const documents = new Map<string, readonly YamlDocument[]>();
-  const rejected = new Map<string, readonly string[]>();
+  const rejected = new Map<string, readonly Problem[]>();
   const syntaxWarnings: Problem[] = [];
   const conflicting: string[] = [];
   const expanded = deployedFiles(inputs, from, notes);
@@ -74,18 +72,13 @@ export function findManifests(
     documents: [...documents.values()].flat(),
     rejected: [...rejected.values()].flatMap((errors) => errors.slice(0, 1)),
     errors: [...rejected.values()].flat(),
-    pathErrors: errorsOf(notes),
+    pathErrors: notes.errors(),
     ignoredFolders: [...new Set(expanded.flatMap((file) => ignoredFolderOf(file, inputs) ?? []))],
     conflicting,
-    notes: [...notes.list(), ...problems.list()].map(formatProblem),
+    notes: [...notes.list(), ...problems.list()],
     omissions: [...notes.omissions(), ...problems.omissions()],
-    otherNotes: [...notes.list(), ...problems.list()]
-      .filter(({ omissions }) => !omissions)
-      .map(formatProblem),
     otherFiles: paths.filter((file) => !documents.has(file) && !rejected.has(file)),
-    unmodelled: problems
-      .list()
-      .flatMap((one) => (failsStrict(one) ? [formatProblem({ ...one, severity: "error" })] : [])),
+    strictErrors: strictErrors(problems.list()),
   });
   for (const file of paths) {
     const problems = new Problems();
@@ -95,7 +88,7 @@ export function findManifests(
     const reason =
       problems.hasErrors && !inputs.includes(file) && whyNoManifest(from.readFile(file), problems);
     if (reason) notes.add(skippedFileWarning(omittedPath(file, reason)));
-    else if (problems.hasErrors) rejected.set(file, errorsOf(problems));
+    else if (problems.hasErrors) rejected.set(file, problems.errors());
     else if (read.length > 0) documents.set(file, read);
     // A single file cannot conflict with another, so a large snapshot is read only once.
     if (paths.length === 1 && !problems.hasErrors) return found(snapshot, problems);
@@ -107,11 +100,11 @@ export function findManifests(
       ...options,
       listsOmissions: true,
     });
-    const conflicts = problems.list().filter(({ severity }) => severity === "error");
+    const conflicts = problems.errors();
     if (conflicts.length === 0) return found(snapshot, problems);
     for (const problem of conflicts) {
       if (!documents.delete(problem.file)) continue;
-      rejected.set(problem.file, [formatProblem(problem)]);
+      rejected.set(problem.file, [problem]);
       conflicting.push(problem.file);
     }
   }
@@ -135,10 +128,6 @@ export function readWithGroups(
   const nodeGroups = new NodeGroupReader(options.sizeLimits);
   const snapshot = readWithRaw(documents, problems, { ...options, nodeGroups });
   return { ...snapshot, nodeGroups: nodeGroups.finish(), describedProvider: nodeGroups.provider() };
-}
-
-function errorsOf(problems: Problems): string[] {
-  return problems.list().flatMap((problem) => (problem.severity === "error" ? [formatProblem(problem)] : []));
 }
 
 /** Repositories also hold templates and the configuration of other tools, which need not be valid YAML. */

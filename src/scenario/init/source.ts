@@ -1,5 +1,7 @@
 /** Reads the input of a starter scenario: a project's manifests, a cluster snapshot or a table of services. */
+
 import { posix, relative } from "node:path";
+import type { InputMessage } from "../../base/problem.js";
 import { Field } from "../../kube/read/field.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { NodeGroupReader } from "../../kube/read/node-groups.js";
@@ -30,7 +32,7 @@ export interface Source extends ClusterInput {
 
 /** Formatted error messages that explain why the input cannot be used. */
 export interface InputErrors {
-  readonly errors: readonly string[];
+  readonly errors: readonly InputMessage[];
 }
 
 export interface InitRequest {
@@ -65,11 +67,10 @@ export function readSource(
   const problems = new Problems();
   const table = readTables(tables, from, found.objects, problems);
   if (request.strict === true) problems.rejectTolerated();
-  const lines = problems.list().map(formatProblem);
   // A manifest that is left out or missing may be the reason why a call is unknown.
   if (problems.hasErrors || (table.length > 0 && found.pathErrors.length > 0))
-    return { errors: [...found.pathErrors, ...found.errors, ...lines] };
-  for (const line of lines) warn(line);
+    return { errors: [...found.pathErrors, ...found.errors, ...problems.list()] };
+  for (const warning of problems.list()) warn(formatProblem(warning));
   if (table.length === 0) return readManifests({ ...request, paths }, from, warn);
   const isTaken = found.files.some((path) => posix.basename(path) === "services.yaml");
   const file = { path: isTaken ? "table-services.yaml" : "services.yaml", text: tableManifests(table) };
@@ -93,10 +94,10 @@ function readManifests(
   if (isPiped && !found.files.includes("-")) return { errors: found.errors };
   if (!found.objects.some((object) => object.kind === "Pod" || object.kind === "Node" || isWorkload(object)))
     return withoutManifests(paths, name, found, from);
-  const gaps = [...found.errors, ...found.unmodelled];
+  const gaps = [...found.errors, ...found.strictErrors];
   if (strict === true && gaps.length > 0) return { errors: gaps };
-  for (const line of found.rejected) warn(`left out: ${line}`);
-  for (const line of found.notes) warn(line);
+  for (const error of found.rejected) warn(`left out: ${formatProblem(error)}`);
+  for (const note of found.notes) warn(formatProblem(note));
   const { objects, configuration, nodeGroups, describedProvider } = found;
   // The Nodes of a running cluster are copied like a snapshot, also without their pods.
   if (isSnapshot(objects) || objects.some(({ kind, metadata }) => kind === "Node" && metadata.uid !== ""))

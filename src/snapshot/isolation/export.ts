@@ -4,6 +4,7 @@ import { BadInput } from "../../experiments/input/bad-input.js";
 import { chosenCluster } from "../../experiments/input/cluster-choice.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
 import { writtenManifests } from "../../experiments/input/written-manifests.js";
+import { formatProblem } from "../../kube/read/problems.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { IsolationExport } from "./export-files.js";
 
@@ -57,7 +58,7 @@ export async function exportIsolation(
   });
   const output =
     options.manifests === true ? singleFile("manifests.yaml", exported.manifests()) : componentOf(exported);
-  return { ...output, commands: exported.commands(), warnings };
+  return { ...output, commands: exported.commands(), warnings: warnings.map(formatProblem) };
 }
 
 type Output = Pick<ExportedIsolation, "files" | "text">;

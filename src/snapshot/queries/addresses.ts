@@ -13,7 +13,7 @@ import { capacityOf } from "../../cluster/container-network/rules/addresses/plan
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { chosenCluster } from "../../experiments/input/cluster-choice.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
-import { Problems } from "../../kube/read/problems.js";
+import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { compileAddresses } from "../../scenario/addresses.js";
 
 export interface AddressUsage {
@@ -44,5 +44,9 @@ export async function addressUsage(
     podsPerNode: Math.max(0, ...nodes.map(({ allocatable }) => wholeValue(allocatable.pods ?? 0n))),
     services: servicesWithAddress(objects),
   });
-  return { ranges: plan.ranges.map(({ name, range }) => ({ for: name, range: range.text })), use, warnings };
+  return {
+    ranges: plan.ranges.map(({ name, range }) => ({ for: name, range: range.text })),
+    use,
+    warnings: warnings.map(formatProblem),
+  };
 }

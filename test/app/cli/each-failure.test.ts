@@ -2,6 +2,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import type { ScenarioOptions } from "../../../src/experiments/input/options.js";
+import { formatProblem } from "../../../src/kube/read/problems.js";
 import { compiledFrom, oneZone, pool, scenario, TWO_REGIONS } from "./each-failure-scenarios.js";
 import { Workspace } from "./harness.js";
 
@@ -52,8 +53,9 @@ describe("the failures of --each-failure", () => {
     const { compiled, warnings } = await compiledFrom(text);
     expect(compiled.model.horizonUs).toBe(16 * MINUTE);
     expect(compiled.model.failures[0]?.occurrence).toEqual({ kind: "at", timesUs: [MINUTE] });
-    expect(warnings.at(-1)).toMatch(/mine.*16m.*10m/);
-    expect(warnings.at(-1)?.replace(/^.*(?=compiled\.yaml)/, "")).toMatchSnapshot();
+    const warning = warnings.map(formatProblem).at(-1);
+    expect(warning).toMatch(/mine.*16m.*10m/);
+    expect(warning?.replace(/^.*(?=compiled\.yaml)/, "")).toMatchSnapshot();
     const short = await compiledFrom(text, { eachFailure: true, horizon: 5 * MINUTE });
     expect(short.compiled.model.horizonUs).toBe(5 * MINUTE);
   });

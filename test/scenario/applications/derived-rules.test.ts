@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { generateScenario } from "../../../src/scenario/init/generate.js";
@@ -49,7 +50,7 @@ describe("A scenario with a reduced copy of the manifests", () => {
     const from = withTexts(NO_FILES, "", [{ path: "-", text }]);
     const options = { warn: () => {}, onSource: () => {} };
     const generated = generateScenario({ paths: ["-"], name: "db", out: "" }, from, options);
-    if ("errors" in generated) throw new Error(generated.errors.join("\n"));
+    if ("errors" in generated) throw new BadInput(generated.errors);
     const scenario = generated.files[0]?.text ?? "";
     const applications = (scenario: string, manifests = generated.files[1]?.text ?? "") => {
       const files = [

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { unconditional } from "../../../src/base/assumption.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { generateScenario } from "../../../src/scenario/init/generate.js";
@@ -40,7 +41,7 @@ describe("A reduced copy of the manifests", () => {
     const options = { warn: () => {}, onSource: () => {} };
     const input = withTexts(NO_FILES, "", [{ path: "-", text }]);
     const generated = generateScenario({ paths: ["-"], name: "db", out: "" }, input, options);
-    if ("errors" in generated) throw new Error(generated.errors.join("\n"));
+    if ("errors" in generated) throw new BadInput(generated.errors);
     const { compiled } = loadScenario("scenario.yaml", withTexts(NO_FILES, "", generated.files));
     const summary = ({ model }: ScenarioModel) => [
       model.applications?.map(({ election, quorum, unreplicatedUs, readiness, partitions }) => [

@@ -1,6 +1,7 @@
 /** Builders for the objects of small cluster snapshots, and a shortcut through `init` and `run`. */
 
 import { simulate } from "../../../src/cluster/simulate.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { NO_FILES, type TextFile, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
@@ -85,7 +86,7 @@ export function init(items: readonly Plain[]): TextFile[] {
   const input = { path: "input.json", text: JSON.stringify({ apiVersion: "v1", kind: "List", items }) };
   const request = { paths: [input.path], name: "test", out: "" };
   const generated = generateScenario(request, withTexts(NO_FILES, "", [input]), { warn() {}, onSource() {} });
-  if ("errors" in generated) throw new Error(generated.errors.join("\n"));
+  if ("errors" in generated) throw new BadInput(generated.errors);
   return [input, ...generated.files];
 }
 

@@ -1,5 +1,7 @@
 /** A shortcut through `init --sites`. */
+
 import { parse } from "yaml";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { generateScenario } from "../../../src/scenario/init/generate.js";
 import { parseSites } from "../../../src/scenario/init/study/sites.js";
@@ -26,7 +28,7 @@ export function studyOf(shape: string | undefined, table: string, objects: reado
     withTexts(NO_FILES, "", inputs),
     { warn: (line) => warnings.push(line), onSource() {} },
   );
-  if ("errors" in generated) throw new Error(generated.errors.join("\n"));
+  if ("errors" in generated) throw new BadInput(generated.errors);
   const text = generated.files[0]?.text ?? "";
   const spec: ScenarioSpec = parse(text).spec;
   const edited = (next: string) =>

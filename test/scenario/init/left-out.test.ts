@@ -1,5 +1,7 @@
 /** Tests what the scenario that `init` writes leaves out, and what a run says about it. */
+
 import { describe, expect, it } from "vitest";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { generateScenario } from "../../../src/scenario/init/generate.js";
 import { init, load, node, pod, service, workload } from "./fixtures.js";
@@ -84,7 +86,7 @@ it.each(["cluster.yaml", "-"])("does not warn about the eksctl file %s, which in
   ];
   const request = { paths: inputs.map((one) => one.path), name: "test", out: "" };
   const generated = generateScenario(request, withTexts(NO_FILES, "", inputs), { warn() {}, onSource() {} });
-  if ("errors" in generated) throw new Error(generated.errors.join("\n"));
+  if ("errors" in generated) throw new BadInput(generated.errors);
   const { messages, model } = load([...inputs, ...generated.files]);
   expect(messages).toEqual([]);
   expect(model.topology.nodes).toHaveLength(3);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { generateScenario } from "../../../src/scenario/init/generate.js";
 import { load } from "./fixtures.js";
@@ -11,7 +12,7 @@ function scenarioOf(table: string, manifests = "") {
   ];
   const request = { paths: inputs.map(({ path }) => path), name: "test", out: "" };
   const generated = generateScenario(request, withTexts(NO_FILES, "", inputs), { warn() {}, onSource() {} });
-  if ("errors" in generated) throw new Error(generated.errors.join("\n"));
+  if ("errors" in generated) throw new BadInput(generated.errors);
   return { ...load([...inputs, ...generated.files]), spec: parse(generated.files[0]?.text ?? "").spec };
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { decodeText } from "../../../src/base/units/text.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { readSource } from "../../../src/scenario/init/source.js";
 
@@ -8,7 +9,7 @@ function read(texts: Readonly<Record<string, string>>, strict = false) {
   const warnings: string[] = [];
   const request = { paths: Object.keys(texts), name: "test", out: "", strict };
   const source = readSource(request, withTexts(NO_FILES, "", files), (line) => warnings.push(line));
-  if ("errors" in source) return { errors: source.errors, warnings };
+  if ("errors" in source) return { errors: new BadInput(source.errors).lines, warnings };
   return { rows: source.table?.map(({ cells: _, ...row }) => row), files: source.files, warnings };
 }
 

@@ -2,8 +2,10 @@
  * Builds the scenario of an incident. It is the scenario of `seatrial init`, with the recorded actions in
  * place of the zone outages. Nothing else that was recorded reaches this file.
  */
+
 import { formatDuration, SECOND } from "../../../src/base/units/time.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { placeOf } from "../../../src/kube/read/snapshot.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
@@ -35,7 +37,7 @@ export function incidentScenario(
 ): ScenarioModel {
   const input = withTexts(NO_FILES, "", [{ path: "before.yaml", text: snapshot }]);
   const source = readSource({ paths: ["before.yaml"], name: "incident", out: "" }, input, () => {});
-  if ("errors" in source) throw new UnusableFile(source.errors);
+  if ("errors" in source) throw new UnusableFile(new BadInput(source.errors).lines);
   const incident: Part = (facts) => actionsPart(actions, end, facts);
   // The actions list every boot of a node, so no provider may repair one besides, whatever the nodes' labels say.
   const parts = [...CLUSTER_PARTS, ...QUESTION_PARTS]

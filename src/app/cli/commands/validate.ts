@@ -4,8 +4,9 @@
  */
 
 import type { Command } from "commander";
+import { problemRecord } from "../../../base/released-problems.js";
 import { counted } from "../../../base/text-table.js";
-import { formatProblem, type Problems } from "../../../kube/read/problems.js";
+import { formatProblem } from "../../../kube/read/problems.js";
 import { type ValidateOptions, validateFiles } from "../../experiments/validate.js";
 import { EXIT } from "../exit.js";
 import { kubernetesVersionOption, strictOption } from "../options.js";
@@ -55,7 +56,7 @@ async function validate(files: readonly string[], options: Options, terminal: Te
   if (options.strict === true) for (const { problems } of checked) problems.rejectUnmodelled();
   const problems = checked.flatMap((one) => one.problems.list());
   const errors = problems.filter(({ severity }) => severity === "error").length;
-  if (options.json === true) terminal.out(JSON.stringify(problems.map(serialisable), undefined, 2));
+  if (options.json === true) terminal.out(JSON.stringify(problems.map(problemRecord), undefined, 2));
   else {
     for (const problem of problems) terminal.err(formatProblem(problem));
     for (const { file, what, notes = [], problems: own, isEmpty } of checked) {
@@ -66,19 +67,4 @@ async function validate(files: readonly string[], options: Options, terminal: Te
     if (errors > 0) terminal.err(counted(errors, "error"));
   }
   return errors > 0 ? EXIT.badInput : EXIT.success;
-}
-
-/** Drops the internal flags, and converts a bigint value, which JSON cannot represent, to a string. */
-function serialisable({
-  isMissing: _,
-  isUnmodelled: __,
-  omissions: ___,
-  isTolerated: ____,
-  passesStrict: _____,
-  stopsScheduler: ______,
-  isOfAbsentWorkload: _______,
-  isMiss: ________,
-  ...problem
-}: ReturnType<Problems["list"]>[number]): object {
-  return typeof problem.value === "bigint" ? { ...problem, value: String(problem.value) } : problem;
 }

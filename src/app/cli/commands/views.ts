@@ -2,9 +2,11 @@
  * `seatrial views` shows the state of one node over time, as seen by the kubelet, the node controller, the
  * scheduler, the proxies and the clients.
  */
+
 import type { Command } from "commander";
 import { present } from "../../../base/assert.js";
 import { compileAndValidate, openScenario } from "../../../experiments/input/open-scenario.js";
+import { formatProblem } from "../../../kube/read/problems.js";
 import { nodeViewLines } from "../../../report/terminal/node-views.js";
 import { nodeViews } from "../../../snapshot/queries/run-state.js";
 import { EXIT } from "../exit.js";
@@ -56,7 +58,7 @@ async function showViews(file: string, name: string, options: Options, terminal:
     "first",
   );
   const { compiled, warnings } = await compileAndValidate(opened);
-  if (quiet !== true) for (const line of warnings) terminal.err(line);
+  if (quiet !== true) for (const warning of warnings) terminal.err(formatProblem(warning));
   const policy = present(compiled.policies[0], "a scenario has a policy");
   const rows = await nodeViews({ model: compiled.model, policy, replication }, name);
   terminal.out(

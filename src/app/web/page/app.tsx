@@ -268,11 +268,11 @@ function Failure({ view, shown, navigation, onEdit }: ViewProps & { readonly vie
   return (
     <section class="card failure" data-health="down" role="alert">
       <h1>{view.title}</h1>
-      {view.lines.length > 0 && <Problems lines={view.lines} files={view.files} onEdit={onEdit} />}
+      {view.errors.length > 0 && <Problems errors={view.errors} files={view.files} onEdit={onEdit} />}
       <div class="row">
         {shown.key > 1 && <Button onClick={() => history.back()}>Go back</Button>}
         {view.files.length > 0 && <Button onClick={() => onEdit()}>Edit files</Button>}
-        {view.lines.length === 0 && <Button onClick={() => navigation.go({})}>Run again</Button>}
+        {view.errors.length === 0 && <Button onClick={() => navigation.go({})}>Run again</Button>}
       </div>
     </section>
   );

@@ -1,9 +1,10 @@
 /** Shows errors and warnings, each with the line of the file that it is about. */
 import type { TextFile } from "../../../kube/read/texts.js";
+import type { ShownError } from "../messages.js";
 import type { FilePosition } from "./files-dialog.js";
 
 interface ProblemsProps {
-  readonly lines: readonly string[];
+  readonly errors: readonly ShownError[];
   readonly files: readonly TextFile[];
   readonly onEdit: (position: FilePosition) => void;
 }
@@ -12,29 +13,35 @@ interface ProblemsProps {
 const EXCERPTS_MAX = 50;
 const EXCERPT_LENGTH = 160;
 
-export function Problems({ lines, files, onEdit }: ProblemsProps) {
+export function Problems({ errors, files, onEdit }: ProblemsProps) {
   return (
     <ul class="problems">
-      {lines.map((text, index) => {
-        const [, path = "", line] = /^(?:left out: )?(.+?):(\d+):/.exec(text) ?? [];
-        const file = index < EXCERPTS_MAX ? files.find((one) => one.path === path) : undefined;
-        const source = file?.text.split(/\r?\n/, Number(line))[Number(line) - 1];
-        return (
-          <li key={text}>
-            <p>{text}</p>
-            {source !== undefined && (
-              <div class="problems-source">
-                <code>
-                  <span class="muted">{line}</span> {source.slice(0, EXCERPT_LENGTH)}
-                </code>
-                <button type="button" class="link" onClick={() => onEdit({ path, line: Number(line) })}>
-                  Edit line {line}
-                </button>
-              </div>
-            )}
-          </li>
-        );
-      })}
+      {errors.map(({ text, position }, index) => (
+        <li key={text}>
+          <p>{text}</p>
+          {position && index < EXCERPTS_MAX && <Excerpt position={position} files={files} onEdit={onEdit} />}
+        </li>
+      ))}
     </ul>
+  );
+}
+
+interface ExcerptProps extends Omit<ProblemsProps, "errors"> {
+  readonly position: NonNullable<ShownError["position"]>;
+}
+
+function Excerpt({ position, files, onEdit }: ExcerptProps) {
+  const { path, line } = position;
+  const source = files.find((file) => file.path === path)?.text.split(/\r?\n/, line)[line - 1];
+  if (source === undefined) return null;
+  return (
+    <div class="problems-source">
+      <code>
+        <span class="muted">{line}</span> {source.slice(0, EXCERPT_LENGTH)}
+      </code>
+      <button type="button" class="link" onClick={() => onEdit(position)}>
+        Edit line {line}
+      </button>
+    </div>
   );
 }

@@ -94,6 +94,6 @@ function useReply(engine: Engine, request: EngineRequest | undefined, key: unkno
 }
 
 function errorText(reply: FinalReply): string {
-  if (reply.kind === "invalid") return reply.lines.join("\n");
+  if (reply.kind === "invalid") return reply.errors.map(({ text }) => text).join("\n");
   return reply.kind === "internalError" ? `This is a bug in Seatrial: ${reply.error}` : "";
 }

@@ -1,8 +1,10 @@
 /** Finds the files that an address refers to, and asks the engine for what the page has to show. */
+
 import type { Finding } from "../../../base/check/result.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import { joinedScreen } from "../../../report/data/compare-timeline.js";
 import type { Playback } from "../../../report/playback/playback.js";
+import type { ShownError } from "../messages.js";
 import {
   ALL_POLICIES,
   type Checked,
@@ -83,7 +85,7 @@ interface SitesView {
 export interface FailedView {
   readonly kind: "failed";
   readonly title: string;
-  readonly lines: readonly string[];
+  readonly errors: readonly ShownError[];
   /** The files that the errors point into. */
   readonly files: readonly TextFile[];
   /** True if those are the files as the user opened them, and not a scenario with changes. */
@@ -286,9 +288,10 @@ export class Session {
     if (reply.kind === "internalError")
       throw failure("This is a bug in Seatrial, not an error in your files", [reply.error]);
     if (reply.kind !== "invalid") throw failure("Stopped", []);
-    const { lines, files } = reply;
+    const { errors, files } = reply;
     throw new LoadFailure({
-      ...failedView("The input has errors", lines),
+      ...failedView("The input has errors", []),
+      errors,
       files,
       isOfInput: request.kind !== "run",
     });
@@ -320,7 +323,7 @@ export function shownPlayback(view: View): Playback | undefined {
 }
 
 export function failedView(title: string, lines: readonly string[]): FailedView {
-  return { kind: "failed", title, lines, files: [], isOfInput: false };
+  return { kind: "failed", title, errors: lines.map((text) => ({ text })), files: [], isOfInput: false };
 }
 
 function failure(title: string, lines: readonly string[]): LoadFailure {
