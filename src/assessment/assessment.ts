@@ -13,7 +13,6 @@
 
 import { present } from "../base/assert.js";
 import type { CompactRun } from "../base/metrics/replication.js";
-import { unmodelledIn } from "../base/released-problems.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import type { ExperimentResult } from "../experiments/runner/experiment.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";
@@ -127,6 +126,6 @@ export class Assessment<
     const { compiled, objectives } = this.scenario;
     const requirements = requirementsOf(objectives, factsOf(this.results));
     const ofRuns = judgeOutcomes(this.outcomes, this.verdicts, requirements);
-    return withReasons(ofRuns, unmodelledReasons(unmodelledIn(compiled)));
+    return withReasons(ofRuns, unmodelledReasons(compiled.unmodelled));
   }
 }

@@ -10,6 +10,7 @@
  */
 
 import { present } from "../base/assert.js";
+import { WITH_UNMODELLED } from "../base/released-problems.js";
 import { Conversion } from "../base/translation.js";
 import {
   missingChallenge,
@@ -93,8 +94,10 @@ function currentOmission({ kind, ...details }: ReleasedOmission): Reason<"unchal
 
 export const REASON = new Conversion(releasedReason, currentReason);
 
-/** A challenge's record, the results of a scenario, and a plan. */
+/** A challenge's record, and a plan. */
 export const WITH_OMISSION = { omission: new Conversion(releasedOmission, currentOmission) } as const;
+
+export const SCENARIO_RESULTS = { ...WITH_OMISSION, ...WITH_UNMODELLED } as const;
 
 /** An answer, a comparison with a drill, and the result of a node count. */
 export const WITH_JUDGEMENT = { judgement: { reasons: REASON, uncovered: REASON } } as const;
@@ -113,4 +116,10 @@ export const PLAN_REPORT = {
 export const DESIGN_TRIAL = { judged: WITH_REASONS } as const;
 
 /** What a shard of a scenario or of a comparison of layouts stores besides its runs. */
-export const SHARD_SETUP = { ...WITH_OMISSION, assessed: WITH_OMISSION, planned: WITH_OMISSION } as const;
+export const SHARD_SETUP = {
+  ...WITH_OMISSION,
+  scenario: WITH_UNMODELLED,
+  layouts: WITH_UNMODELLED,
+  assessed: WITH_OMISSION,
+  planned: SCENARIO_RESULTS,
+} as const;

@@ -4,7 +4,7 @@ import type { Assumption } from "../base/assumption.js";
 import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
-import type { UnmodelledRecord } from "../base/released-problems.js";
+import type { Problem } from "../base/problem.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import { policyRankings } from "../experiments/results/rankings.js";
@@ -98,7 +98,7 @@ export interface ScenarioResults extends StoreTraits {
   readonly clairvoyantPolicies?: readonly string[];
   readonly trialFacts?: TrialFacts;
   readonly assumptions?: readonly Assumption[];
-  readonly unmodelled?: readonly UnmodelledRecord[];
+  readonly unmodelled?: readonly Problem[];
   readonly settingLines?: ObjectLines | undefined;
   /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
   readonly separateFailures?: readonly string[];

@@ -92,6 +92,11 @@ export function omissionPlace({ type, file, line }: Omission): { file?: string; 
   return file === "" && type !== "source" ? {} : { file };
 }
 
+/** Selects the problems that qualify a verdict. */
+export function unmodelledAmong(problems: readonly Problem[]): Problem[] {
+  return problems.filter(({ isUnmodelled }) => isUnmodelled);
+}
+
 /** For example ` (KEDA's triggers and Volcano's queues)`. It is empty if no problem has a topic. */
 export function topicsText(problems: readonly Pick<Problem, "topic">[]): string {
   const topics = [...new Set(problems.flatMap(({ topic }) => topic ?? []))];

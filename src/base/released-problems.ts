@@ -3,7 +3,9 @@
  * a form where it enters data that is stored, printed as JSON or returned by the library. Code that reads such data turns
  * the records back into problems.
  */
+
 import { newOmission, type Omission, omissionPlace, type Problem, withoutFolder } from "./problem.js";
+import { Conversion } from "./translation.js";
 
 /** These decide what happens to a problem, and are not part of the output. */
 const INTERNAL_KEYS: ReadonlySet<string> = new Set<keyof Problem>([
@@ -35,29 +37,28 @@ export interface UnmodelledRecord {
   readonly line?: number;
 }
 
-/** Returns a record for each problem that is about something that is not simulated. */
-export function unmodelledRecords(problems: readonly Problem[]): UnmodelledRecord[] {
-  return problems
-    .filter(({ isUnmodelled }) => isUnmodelled)
-    .map(withoutFolder)
-    .map(({ message, topic, isMiss, file, line }) => ({
-      text: message,
-      ...(topic !== undefined && { topic }),
-      ...(isMiss && { isMiss }),
-      file,
-      ...(line !== undefined && { line }),
-    }));
+/** Translates a compiled scenario, its results or a layout, which have problems under this key. */
+export const WITH_UNMODELLED = { unmodelled: new Conversion(unmodelledRecord, unmodelledProblem) } as const;
+
+export function unmodelledRecord(problem: Problem): UnmodelledRecord {
+  const { message, topic, isMiss, file, line } = withoutFolder(problem);
+  return {
+    text: message,
+    ...(topic !== undefined && { topic }),
+    ...(isMiss && { isMiss }),
+    file,
+    ...(line !== undefined && { line }),
+  };
 }
 
-/** The inverse of {@link unmodelledRecords}. A record has neither the column nor the path of its field. */
+/** A record has neither the column nor the path of its field. */
+function unmodelledProblem({ text, ...facts }: UnmodelledRecord): Problem {
+  return { ...facts, path: "", message: text, isUnmodelled: true, severity: "warning" };
+}
+
+/** Reads the problems of an answer or of a study's manifest, which are in their released form throughout. */
 export function unmodelledIn(stored: { readonly unmodelled?: readonly UnmodelledRecord[] } = {}): Problem[] {
-  return (stored.unmodelled ?? []).map(({ text, ...facts }) => ({
-    ...facts,
-    path: "",
-    message: text,
-    isUnmodelled: true,
-    severity: "warning",
-  }));
+  return (stored.unmodelled ?? []).map(unmodelledProblem);
 }
 
 /** An entry of `unchecked` in findings.json and in the library's `CheckReview`. {@link Omission} explains the fields. */

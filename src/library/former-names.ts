@@ -1,13 +1,16 @@
 /** The former names that the library's objects keep, and where they are. */
+
 import {
   DESIGN_TRIAL,
   PLAN_REPORT,
   REASON,
+  SCENARIO_RESULTS,
   WITH_JUDGEMENT,
   WITH_OMISSION,
   WITH_REASONS,
 } from "../assessment/released-reasons.js";
 import { RECORDED_KINDS } from "../base/failures/failure-kinds.js";
+import { WITH_UNMODELLED } from "../base/released-problems.js";
 import { RECORDED_ACTIONS } from "../etcd/standalone/model.js";
 
 const ETCD = { tickPhase: { synchronized: "together", random: "drawn" } } as const;
@@ -64,7 +67,7 @@ export const MODEL = {
 
 export const SCENARIO_FILE = { scenario: SCENARIO } as const;
 export const PARSED = { scenario: SCENARIO_FILE } as const;
-export const WITH_MODEL = { model: MODEL } as const;
+export const WITH_MODEL = { model: MODEL, ...WITH_UNMODELLED } as const;
 export const COMPILED = { ...PARSED, compiled: { $: "study", ...WITH_MODEL } } as const;
 export const RESULT = { header: "study" } as const;
 export const WORST_CASE = { failures: { kind: RECORDED_KINDS }, simplifications: REASON } as const;
@@ -81,8 +84,8 @@ export const EXECUTION = {
     ...WITH_MODEL,
     result: { ...RESULT, ...WITH_ETCD_STUDY },
     answer: WITH_JUDGEMENT,
-    report: { ...WITH_OMISSION, planned: WITH_OMISSION },
-    view: { layouts: { cells: { result: WITH_OMISSION } } },
+    report: { ...SCENARIO_RESULTS, planned: SCENARIO_RESULTS },
+    view: { layouts: { cells: { result: SCENARIO_RESULTS } } },
   },
 } as const;
 
@@ -100,7 +103,7 @@ export const DESIGN_PLAN = {
   improvement: { base: DESIGN, reached: WITH_DESIGN },
 } as const;
 
-const WITH_PREDICTION = { prediction: { results: WITH_OMISSION } } as const;
+const WITH_PREDICTION = { prediction: { results: SCENARIO_RESULTS } } as const;
 export const DRILL = {
   comparison: { ...WITH_JUDGEMENT, ...WITH_PREDICTION, calibrated: WITH_PREDICTION },
 } as const;

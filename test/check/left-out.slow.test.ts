@@ -1,5 +1,7 @@
 /** Tests what a verdict says about schedulers, queues and updates that are simulated in part or not at all. */
+
 import { describe, expect, it } from "vitest";
+import { unmodelledAmong } from "../../src/base/problem.js";
 import { describeCluster } from "../../src/check/cluster.js";
 import { groupsOf } from "../../src/check/groups.js";
 import { listUnchecked } from "../../src/check/unchecked/list.js";
@@ -28,7 +30,7 @@ function verdictsOf(text: string): string[] {
   readManifests(readYaml(text, "m.yaml", problems), problems);
   return [
     gapsText(inputOf(text).unread ?? []),
-    unmodelledSentences(problems.list().filter(({ isUnmodelled }) => isUnmodelled))[0] ?? "",
+    unmodelledSentences(unmodelledAmong(problems.list()))[0] ?? "",
   ];
 }
 

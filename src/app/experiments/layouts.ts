@@ -32,8 +32,7 @@ import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
 import type { Problem } from "../../base/problem.js";
-import type { UnmodelledRecord } from "../../base/released-problems.js";
-import { unmodelledIn } from "../../base/released-problems.js";
+import { unmodelledRecord } from "../../base/released-problems.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
@@ -95,7 +94,7 @@ interface Layout {
   /** Set if `seatrial run` would have several of its failures in one run. */
   readonly combinesFailures?: true;
   /** Older shards lack it. */
-  readonly unmodelled?: readonly UnmodelledRecord[];
+  readonly unmodelled?: readonly Problem[];
   /** The sentence about its unchanged placeholders, if it has any. */
   readonly placeholders?: string | undefined;
 }
@@ -148,8 +147,8 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     // Layouts usually share their manifests.
     const unmodelled = new Map(
       setup.layouts
-        .flatMap((layout) => unmodelledIn(layout))
-        .map((problem) => [JSON.stringify(problem), problem]),
+        .flatMap((layout) => layout.unmodelled ?? [])
+        .map((problem) => [JSON.stringify(unmodelledRecord(problem)), problem]),
     );
     const isAdvisory = setup.layouts.some((one) => one.isAdvisory);
     // Without `--objectives`, the label is that of the recommendation, whatever the other layouts miss.

@@ -32,8 +32,8 @@ import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failu
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
-import { withoutFolder } from "../../base/problem.js";
-import { unmodelledIn, unmodelledRecords } from "../../base/released-problems.js";
+import { unmodelledAmong, withoutFolder } from "../../base/problem.js";
+import { unmodelledIn, unmodelledRecord } from "../../base/released-problems.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -357,7 +357,7 @@ function caveatsOf({ study, plan, compiledVariant, warnings }: OpenedStudy): Pic
   const ignoresObjectives =
     !(plan.objectives ?? plan.eachFailure) && (study.base.scenario.spec.objectives ?? []).length > 0;
   if (assumptions.length + warnings.length === 0 && !ignoresObjectives) return {};
-  const unmodelled = unmodelledRecords(warnings);
+  const unmodelled = unmodelledAmong(warnings).map(unmodelledRecord);
   return {
     caveats: {
       assumptions: assumptions.map((one) => ({ ...one, file: one.file.replace(/^.*[/\\]/, "") })),

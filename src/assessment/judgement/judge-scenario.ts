@@ -12,7 +12,6 @@
 
 import { assert } from "../../base/assert.js";
 import type { Problem } from "../../base/problem.js";
-import { unmodelledIn } from "../../base/released-problems.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import { fails } from "../label.js";
@@ -58,7 +57,7 @@ export function judgeResults(
   return withReasons(whole, [
     ...(failedRuns.length > 0 ? [RUN_ERROR] : interruptionReasons(omission)),
     ...(isChoiceUnreliable ? [DOUBTFUL_CHOICE] : []),
-    ...inputReasons(unmodelledIn(results)),
+    ...inputReasons(results.unmodelled),
   ]);
 }
 
@@ -104,7 +103,7 @@ export function interruptionReasons(omission: Reason<"unchallenged"> | undefined
 }
 
 /** Returns the reasons that the input gives without any run: what a drill has missed, and what is not simulated. */
-export function inputReasons(unmodelled: readonly Problem[]): Reason[] {
+export function inputReasons(unmodelled: readonly Problem[] = []): Reason[] {
   const misses: Reason[] = unmodelled.some(({ isMiss }) => isMiss)
     ? [{ kind: "missedInDrill", of: "cluster" }]
     : [];
@@ -112,7 +111,7 @@ export function inputReasons(unmodelled: readonly Problem[]): Reason[] {
 }
 
 /** A plan uses this instead of {@link inputReasons}, because no number of nodes changes what a drill has missed. */
-export function unmodelledReasons(unmodelled: readonly Problem[]): Reason[] {
+export function unmodelledReasons(unmodelled: readonly Problem[] = []): Reason[] {
   return unmodelled.length === 0 ? [] : [{ kind: "unmodelled", of: "cluster" }];
 }
 

@@ -11,7 +11,6 @@
 
 import { assert } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
-import { unmodelledIn } from "../../base/released-problems.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import type { LastingOutage } from "../../outages/survivals.js";
@@ -78,7 +77,7 @@ export function judgeLoss({
   const outcomes = outcomesOf({ ...facts, runs: ownRuns.replications, verdicts }, policy).map((outcome) => ({
     ...outcome,
     verdicts: [...outcome.verdicts, ...untested],
-    doubts: [...(outcome.doubts ?? []), ...unmodelledReasons(unmodelledIn(compiled))],
+    doubts: [...(outcome.doubts ?? []), ...unmodelledReasons(compiled.unmodelled)],
   }));
   assert(outcomes.length > 0, "the runs of the plan's policy have an outcome");
   const unmet = outcomes.flatMap((outcome) => unmetHarms(judge(outcome, requirements)));

@@ -7,7 +7,6 @@ import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
-import { unmodelledIn } from "../../base/released-problems.js";
 import { MINUTE } from "../../base/units/time.js";
 import { cachesOf } from "../../cluster/model/data.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
@@ -76,7 +75,7 @@ export function trialOf(
     losesHome: home.every((centre) => lostCentres.includes(centre)),
     carried: outcome?.carriedLoad ? finalFraction(outcome.carriedLoad) : 1,
     isOverloaded: result.replications.some(endsOverloaded),
-    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledReasons(unmodelledIn(compiled))] },
+    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledReasons(compiled.unmodelled)] },
     recovery,
     replicaCentres: Object.fromEntries(
       (failure ? [] : stores).map(({ of }) => [

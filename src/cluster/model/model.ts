@@ -8,7 +8,7 @@ import type { Assumption } from "../../base/assumption.js";
 import type { ProviderFault } from "../../base/failures/fault-injector.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { LatencyBound } from "../../base/metrics/state-facts.js";
-import type { UnmodelledRecord } from "../../base/released-problems.js";
+import type { Problem } from "../../base/problem.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { Micros } from "../../base/units/time.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -259,7 +259,7 @@ export interface ScenarioModel {
   /** What the scenario and its compilation assumed, including the defaults with a condition. The simulation does not read it. */
   readonly assumptions?: readonly Assumption[];
   /** What the compilation had to leave out. The simulation does not read it. */
-  readonly unmodelled?: readonly UnmodelledRecord[];
+  readonly unmodelled?: readonly Problem[];
   /** The metrics that the summary starts with, the primary one first. */
   readonly declaredMetrics?: readonly MetricRef[];
 }

@@ -5,7 +5,8 @@
 
 import type { Assumption } from "../../base/assumption.js";
 import type { Omission, Problem } from "../../base/problem.js";
-import { type UnmodelledRecord, unmodelledRecords } from "../../base/released-problems.js";
+import { unmodelledAmong } from "../../base/problem.js";
+import { type UnmodelledRecord, unmodelledRecord } from "../../base/released-problems.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
 
@@ -44,9 +45,9 @@ export class Problems {
     return [...this.#assumptions.values()];
   }
 
-  /** Returns what the warnings say is not simulated, in the form in which a compiled scenario has it. */
+  /** Returns what the warnings say is not simulated, in the released form. It is for the library's callers. */
   unmodelled(): UnmodelledRecord[] {
-    return unmodelledRecords(this.list());
+    return unmodelledAmong(this.list()).map(unmodelledRecord);
   }
 
   /** Turns the warnings about what is invalid or not simulated into errors, as `--strict` asks. */

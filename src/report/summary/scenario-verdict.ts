@@ -7,7 +7,6 @@ import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
 import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
 import { statusOf, type VerdictStatus } from "../../assessment/label.js";
-import { unmodelledIn } from "../../base/released-problems.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
@@ -89,7 +88,7 @@ export function scenarioVerdict(
       );
     return own ? [own] : (harmStatement(one, judgement, only) ?? reasonStatements(one, policies));
   };
-  const unmodelled = unmodelledSentences(unmodelledIn(policies[0]?.input));
+  const unmodelled = unmodelledSentences(policies[0]?.input.unmodelled ?? []);
   const reasons = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
   const reason = withLongestOutage(reasons, only?.recovery);
   const why = reason ? explain(reason) : [];

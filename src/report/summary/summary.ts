@@ -11,7 +11,6 @@ import { worstTable } from "../../assessment/judgement/recovery-table.js";
 import { fails } from "../../assessment/label.js";
 import { resultsUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
-import { unmodelledIn } from "../../base/released-problems.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { type RankedCause, rankCauses } from "../causes.js";
@@ -112,7 +111,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
       ...(fails(judgement) ? [] : stateAssumptions(input, chosen.flatMap(coveredParts), judgement)),
     ],
   };
-  const unmodelled = unmodelledIn(input);
+  const { unmodelled = [] } = input;
   const qualified = openedWith(missSentences(unmodelled), withUnmodelled(summary, unmodelled));
   return withLabel(withFailedRuns(qualified, input), input.omission, input.onlyFailure);
 }

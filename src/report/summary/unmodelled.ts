@@ -1,6 +1,6 @@
 /** Qualifies an answer whose input was not simulated completely. Each function takes the problems with `isUnmodelled`. */
-import { type Problem, topicsText } from "../../base/problem.js";
-import { unmodelledRecords } from "../../base/released-problems.js";
+import { type Problem, topicsText, withoutFolder } from "../../base/problem.js";
+import { unmodelledRecord } from "../../base/released-problems.js";
 import { capitalised } from "../../base/words.js";
 import { verdictOf } from "./prose.js";
 import type { Answer } from "./types.js";
@@ -20,7 +20,11 @@ export function withUnmodelled<Result extends Answer>(
     ...sentences,
     ...unmodelledSentences(unmodelled),
   ]);
-  return { ...answer, verdict: { ...answer.verdict, ...verdict }, unmodelled: unmodelledRecords(unmodelled) };
+  return {
+    ...answer,
+    verdict: { ...answer.verdict, ...verdict },
+    unmodelled: unmodelled.map(unmodelledRecord),
+  };
 }
 
 /** States the first objective that a drill has missed. A measurement comes before what the simulation says. */
@@ -46,6 +50,7 @@ export function unmodelledSentences(unmodelled: readonly Problem[]): string[] {
   ];
 }
 
-function placeText({ file, line }: Problem): string {
+function placeText(problem: Problem): string {
+  const { file, line } = withoutFolder(problem);
   return line === undefined ? file : `${file}:${line}`;
 }

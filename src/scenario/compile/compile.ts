@@ -5,6 +5,7 @@
 
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import type { Problem } from "../../base/problem.js";
+import { unmodelledAmong } from "../../base/problem.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import type { Micros } from "../../base/units/time.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
@@ -257,7 +258,7 @@ function compileOnce(
   if (problems.hasErrors || model === undefined) return { objectives, ...plan, problems, model, calibration };
   const wanted = overrides.replications ?? spec.replications ?? SCENARIO_DEFAULTS.replications;
   const replications = replicationsFor(wanted, model.failures);
-  const unmodelled = problems.unmodelled();
+  const unmodelled = unmodelledAmong(problems.list());
   const accepted = acceptedIn(scenario);
   const compiled = {
     model: {

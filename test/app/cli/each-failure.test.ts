@@ -70,7 +70,7 @@ describe("the failures of --each-failure", () => {
     );
     const rated = async (options: ScenarioOptions) => {
       const { compiled, warnings } = await compiledFrom(text, { eachFailure: true, ...options });
-      expect(warnings.join()).not.toContain("replaces");
+      expect(warnings.map(formatProblem).join()).not.toContain("replaces");
       return new Map(compiled.model.failures.map(({ name, expected }) => [name, expected]));
     };
     const every = (days: number) => ({

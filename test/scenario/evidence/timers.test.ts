@@ -10,7 +10,11 @@ function entry(fields: object, objects: object[]) {
     assumptions = [],
   } = company(1, objects, { network: { entryPoints: [{ name: "door", ...fields }] } });
   const isTtlAssumed = assumptions.some(({ condition }) => condition?.decides === "dnsTtl");
-  return { ...model.network.entryPoints?.[0], warnings: unmodelled.map(({ text }) => text), isTtlAssumed };
+  return {
+    ...model.network.entryPoints?.[0],
+    warnings: unmodelled.map(({ message }) => message),
+    isTtlAssumed,
+  };
 }
 
 const WEB = app("web", 1);

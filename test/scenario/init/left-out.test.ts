@@ -42,7 +42,9 @@ describe("the copy of a snapshot", () => {
 
   it("keeps the modes in which a VerticalPodAutoscaler evicts nothing", () => {
     expect(load(init([...SNAPSHOT, vertical("Off")])).unmodelled).toBeUndefined();
-    expect(load(init([...SNAPSHOT, vertical("Initial")])).unmodelled?.[0]?.text).toMatch(/in the manifests$/);
+    expect(load(init([...SNAPSHOT, vertical("Initial")])).unmodelled?.[0]?.message).toMatch(
+      /in the manifests$/,
+    );
   });
 
   it("does not name the VerticalPodAutoscaler for the checkpoints of its recommender", () => {
