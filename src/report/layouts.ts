@@ -12,9 +12,9 @@ import {
   outcomeOf,
   shortfallOf,
 } from "../assessment/choice/layouts/layout-outcomes.js";
-import type { RatedLayout } from "../assessment/choice/layouts/layout-ranking.js";
 import type { SketchCentre } from "../assessment/choice/layouts/layout-sketch.js";
 import type { LayoutsView, LayoutView } from "../assessment/choice/layouts/layouts-view.js";
+import type { RatedLayout } from "../assessment/choice/layouts/rated-layout.js";
 import type { ScenarioResults } from "../assessment/scenario-results.js";
 import { amountText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";

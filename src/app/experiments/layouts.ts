@@ -6,65 +6,44 @@
 
 import { basename } from "node:path";
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import { numberedRuns } from "../../assessment/challenge/chosen-runs.js";
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
-import { findingsUnder, openMisses } from "../../assessment/challenge/risk-reasons.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
-import { asCandidate, joinedEvidence } from "../../assessment/choice/candidates.js";
 import { choose, chooseFrom } from "../../assessment/choice/choose.js";
 import { assessLayout, contendingLayouts } from "../../assessment/choice/layouts/assess-layouts.js";
-import { judgeLayouts } from "../../assessment/choice/layouts/layout-judgement.js";
-import { isRanked, rankLayouts, withWorstLosses } from "../../assessment/choice/layouts/layout-ranking.js";
-import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
-import type { LayoutsView, LayoutView } from "../../assessment/choice/layouts/layouts-view.js";
-import { withReasons } from "../../assessment/judgement/judge.js";
 import {
-  DOUBTFUL_CHOICE,
-  inputReasons,
-  interruptionReasons,
-  RUN_ERROR,
-} from "../../assessment/judgement/judge-scenario.js";
+  type DescribedLayout,
+  type EvaluatedLayout,
+  evaluateLayout,
+  type LayoutRuns,
+  layoutVariantName,
+} from "../../assessment/choice/layouts/evaluate-layout.js";
+import { judgeLayoutComparison } from "../../assessment/choice/layouts/judge-comparison.js";
+import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
+import { withWorstLosses } from "../../assessment/choice/layouts/worst-losses.js";
 import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
-import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
-import { statusOf } from "../../assessment/label.js";
 import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
 import type { Problem } from "../../base/problem.js";
-import { unmodelledRecord } from "../../base/released-problems.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
-import type {
-  Experiment,
-  ExperimentKind,
-  FollowUpOptions,
-  VariantVerdict,
-} from "../../experiments/execution/kind.js";
+import type { Experiment, ExperimentKind, FollowUpOptions } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import { type ExperimentHeader, policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
-import {
-  NO_CONTEXT,
-  narrowedTo,
-  type ObjectiveContext,
-  objectiveContext,
-} from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives, isUntested, untestedVerdicts } from "../../experiments/runner/objectives.js";
+import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
+import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import type { RunPlan } from "../../experiments/runner/runner.js";
 import { planRuns, type RunOutcome, resultsOf } from "../../experiments/runner/runs.js";
 import type { SimulationOutputs } from "../../experiments/runner/task.js";
-import { injectedIn } from "../../experiments/statistics/failure-runs.js";
-import { summarise } from "../../experiments/statistics/summary.js";
 import { distinctProblems, formatProblem } from "../../kube/read/problems.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import { wasDownBefore } from "../../outages/recovery-time.js";
-import { factsUnder, type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
+import { trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
 import { sketchOf } from "../../report/layout-sketch.js";
@@ -72,29 +51,14 @@ import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withLabel } from "../../report/summary/omissions.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
-import type { Objective } from "../../scenario/objectives.js";
 import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
 import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
 import { PENDING, PendingParts } from "./pending.js";
 import { reportFile } from "./report-page.js";
 import { witnessFiles } from "./witness-files.js";
 
-interface Layout {
-  readonly header: ExperimentHeader;
-  readonly question: string;
-  /** Shards of version 0.3.0 and earlier lack them. */
-  readonly facts?: TrialFacts;
-  readonly sketch?: LayoutSketch;
-  readonly objectives: readonly Objective[];
-  /** Older shards lack it. */
-  readonly context?: ObjectiveContext;
-  /** Set without `--objectives`. The objectives then guide the choice and its label, but not the exit code or the tables. */
-  readonly isAdvisory?: true;
+interface Layout extends DescribedLayout {
   readonly policyFile: string | undefined;
-  /** Set if `seatrial run` would have several of its failures in one run. */
-  readonly combinesFailures?: true;
-  /** Older shards lack it. */
-  readonly unmodelled?: readonly Problem[];
   /** The sentence about its unchanged placeholders, if it has any. */
   readonly placeholders?: string | undefined;
 }
@@ -133,43 +97,18 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     const { all, verdicts } = evaluateWith(assessed);
     const view = withWorstLosses(all);
     const complete = outcomes.every(({ status }) => status === "done");
-    const hasError = outcomes.some(({ status }) => status === "failed");
-    const ranking = rankLayouts(view);
-    // The risks of the best layout come first.
-    const evidence = joinedEvidence(
-      ranking.ranked.flatMap(({ name }) => {
-        const own = assessed.get(name);
-        return own ? asCandidate(own, name, name) : [];
-      }),
-    );
-    const omission =
-      setup.omission ?? (isComplete ? evidence?.omission : missingChallenge({ cause: "stopped" }));
-    // Layouts usually share their manifests.
-    const unmodelled = new Map(
-      setup.layouts
-        .flatMap((layout) => layout.unmodelled ?? [])
-        .map((problem) => [JSON.stringify(unmodelledRecord(problem)), problem]),
-    );
-    const isAdvisory = setup.layouts.some((one) => one.isAdvisory);
-    // Without `--objectives`, the label is that of the recommendation, whatever the other layouts miss.
-    const judged = isAdvisory ? ranking.chosen : view.layouts;
-    const judgement = withReasons(judgeLayouts({ layouts: judged }), [
-      ...inputReasons([...unmodelled.values()]),
-      ...(isRanked(ranking) ? [] : [DOUBTFUL_CHOICE]),
-      ...(hasError ? [RUN_ERROR] : interruptionReasons(omission)),
-    ]);
-    // That can only flatter a layout that is judged.
-    const isSplit =
-      !["fail", "none"].includes(statusOf(judgement)) &&
-      setup.layouts.some(
-        (one) => one.combinesFailures && judged.some(({ name }) => name === one.header.name),
-      );
-    const gap = omission ?? (isSplit ? missingChallenge({ cause: "splitFailures" }) : undefined);
+    const { ranking, judgement, omission, evidence, unmodelled, isAdvisory } = judgeLayoutComparison({
+      layouts: setup.layouts,
+      view,
+      challenges: assessed,
+      omission: setup.omission ?? (isComplete ? undefined : missingChallenge({ cause: "stopped" })),
+      hasRunError: outcomes.some(({ status }) => status === "failed"),
+    });
     // A layout can have placeholders of its own, and those of the recommended one matter most.
     const best = setup.layouts.filter(({ header }) => header.name === ranking.ranked[0]?.name);
     const caveats = [...best, ...setup.layouts].flatMap(({ placeholders }) => placeholders ?? []).slice(0, 1);
     const answer = {
-      ...withLabel(withUnmodelled(layoutsAnswer(view, judgement, caveats), [...unmodelled.values()]), gap),
+      ...withLabel(withUnmodelled(layoutsAnswer(view, judgement, caveats), unmodelled), omission),
       ...(evidence && { placements: reportedFindings(evidence.findings) }),
     };
     const details: LayoutsDetails = { kind: "Layouts", answer, view, isAdvisory };
@@ -370,13 +309,15 @@ function layoutsEvaluator(
   outcomes: readonly RunOutcome<LayoutRun>[],
   { overrides }: LayoutsExperiment["head"]["inputs"],
 ) {
-  const known = new Map<Layout | ChallengeRecord, ReturnType<typeof evaluateLayout>>();
+  const known = new Map<Layout | ChallengeRecord, EvaluatedLayout>();
   return (assessed: ReadonlyMap<string, ChallengeRecord>) => {
     const evaluated = setup.layouts.map((layout, index) => {
-      const own = assessed.get(layout.header.name);
-      const found = known.get(own ?? layout) ?? evaluateLayout(setup, index, outcomes, own);
-      known.set(own ?? layout, found);
-      return found;
+      const challenge = assessed.get(layout.header.name);
+      const key = challenge ?? layout;
+      const result =
+        known.get(key) ?? evaluateLayout(layout, runsOfLayout(setup, index, outcomes), challenge);
+      known.set(key, result);
+      return result;
     });
     const all: LayoutsView = {
       replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),
@@ -389,115 +330,28 @@ function layoutsEvaluator(
   };
 }
 
-function evaluateLayout(
-  setup: Setup,
+function runsOfLayout(
+  { variants }: Setup,
   layout: number,
   outcomes: readonly RunOutcome<LayoutRun>[],
-  { findings, chosenRuns = [] }: Partial<ChallengeRecord> = {},
-): { readonly view: LayoutView; readonly verdicts: readonly VariantVerdict[] } {
-  const {
-    header,
-    question,
-    sketch,
-    objectives,
-    isAdvisory,
-    facts,
-    context = NO_CONTEXT,
-  } = present(setup.layouts[layout], "the layout exists");
-  const results = setup.variants.flatMap(({ layout: owner, failure }, variant) =>
+): LayoutRuns {
+  const ofVariants = variants.flatMap(({ layout: owner, failure }, variant) =>
     owner === layout
-      ? [{ variant, failure, outputs: resultsOf(outcomes.filter((run) => run.variant === variant)) }]
+      ? { failure, outputs: resultsOf(outcomes.filter((run) => run.variant === variant)) }
       : [],
   );
-  const latencies = results.flatMap(({ outputs }) =>
-    outputs.flatMap((output) => ("latencies" in output ? output.latencies : [])),
-  );
-  const hasStandby = sketch?.sites.some(({ centres }) => centres.some(({ isStandby }) => isStandby)) === true;
-  const verdicts: VariantVerdict[] = [];
-  const measured = results.flatMap(({ variant, failure, outputs }) => {
-    if (failure === undefined) return [];
-    const chosen = chosenRuns.filter((one) => one.failure === failure.name);
-    const runs = [
-      ...outputs.filter((output) => "metrics" in output),
-      ...numberedRuns(chosen, [failure.name], header.replications),
-    ].map(({ series: _, ...run }) => run);
-    return { variant, failure, runs, summary: summarise(header.policies, runs).rows };
-  });
-  // A recovery objective does not apply to a failure that did not affect the workload. If it applies to none, it is
-  // evaluated as in `seatrial run`.
-  const unmeasured = objectives.filter((one) => measured.every(({ summary }) => isUntested(one, summary)));
-  const names = measured.map(({ failure }) => failure.name);
-  const byFailure = measured.flatMap(({ variant, failure, runs, summary }) => {
-    // A Service that was already down has no recovery time either, but its objectives still apply.
-    const wasDown = runs.some((run) => Object.keys(run.backends ?? {}).some((of) => wasDownBefore(run, of)));
-    const applicable = objectives.filter(
-      (one) => wasDown || unmeasured.includes(one) || !isUntested(one, summary),
-    );
-    const evaluated = evaluateObjectives(
-      applicable,
-      header.policies,
-      summary,
-      narrowedTo(context, injectedIn(runs)),
-    ).filter(({ untested }) => untested === undefined);
-    verdicts.push(
-      ...evaluated.map((verdict) => ({
-        variant: variantName(setup, variant),
-        ...verdict,
-        failure: failure.name,
-      })),
-    );
-    const known = facts
-      ? factsUnder(facts, failure.name, names)
-      : { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
-    const { recovery: _, ...advisory }: TrialFacts = known;
-    // The table of an advisory layout has no verdicts by which it could tell a risk from a miss.
-    const placements = failure.hasRandomTimes
-      ? undefined
-      : findings && {
-          ...findingsUnder(findings, failure.name),
-          risks: findings.risks.map((risk) => ({
-            ...risk,
-            misses: openMisses(risk, failure.name, evaluated),
-          })),
-        };
-    const sources = {
-      ...(isAdvisory ? advisory : known),
-      separateFailures: [],
-      runs,
-      verdicts: isAdvisory ? [] : evaluated,
-      placements,
-    };
-    const recovery = header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []);
-    const result = {
-      ...header,
-      question: "",
-      runs,
-      summary,
-      comparison: [],
-      objectives: evaluated,
-      recovery,
-      trialFacts: known,
-      placements,
-    };
-    return [{ failure: failure.name, result, hasStandby }];
-  });
-  const [policy = ""] = header.policies;
-  const untested = objectives.flatMap((objective) => untestedVerdicts(objective, policy, context));
-  verdicts.push(...untested.map((one) => ({ variant: header.name, ...one })));
   return {
-    view: {
-      name: header.name,
-      latencies,
-      question,
-      sketch,
-      cells: byFailure,
-      hasUntested: untested.length > 0,
-    },
-    verdicts: isAdvisory ? [] : verdicts,
+    latencies: ofVariants
+      .flatMap(({ outputs }) => outputs)
+      .flatMap((output) => ("latencies" in output ? output.latencies : [])),
+    failures: ofVariants.flatMap(({ failure, outputs }) =>
+      failure === undefined ? [] : { ...failure, runs: outputs.filter((output) => "metrics" in output) },
+    ),
   };
 }
 
 function variantName({ layouts, variants }: Setup, variant: number): string {
   const { layout, failure } = present(variants[variant], "a run belongs to a variant");
-  return `${layouts[layout]?.header.name}, ${failure?.name ?? "without a failure"}`;
+  const { header } = present(layouts[layout], "a variant belongs to a layout");
+  return layoutVariantName(header.name, failure?.name ?? "without a failure");
 }

@@ -12,14 +12,13 @@ import {
   shortfallOf,
 } from "../../assessment/choice/layouts/layout-outcomes.js";
 import {
-  failuresByInterest,
   isRecommended,
   type LayoutRanking,
-  type RatedLayout,
   rankLayouts,
 } from "../../assessment/choice/layouts/layout-ranking.js";
 import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
 import type { LayoutCell, LayoutView } from "../../assessment/choice/layouts/layouts-view.js";
+import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
@@ -27,6 +26,7 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText, listText, nameText } from "../../base/words.js";
 import type { LayoutsDetails } from "../experiment-details.js";
+import { failuresByInterest } from "../layout-failures.js";
 import {
   applicationLatencies,
   DOWNTIME_HEADER,

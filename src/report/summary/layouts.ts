@@ -1,5 +1,6 @@
 /** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
 
+import type { LayoutMerit } from "../../assessment/choice/layouts/layout-criteria.js";
 import {
   isMissedIn,
   isUndecidedIn,
@@ -16,18 +17,16 @@ import {
   shortfallOf,
 } from "../../assessment/choice/layouts/layout-outcomes.js";
 import {
-  AVOIDED_MAX,
-  decidingCell,
   fastestWriters,
   isRecommended,
-  type LayoutMerit,
   type LayoutRanking,
-  type RatedLayout,
 } from "../../assessment/choice/layouts/layout-ranking.js";
+import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { listText } from "../../base/words.js";
 import type { FailureOutcome } from "../../outages/types.js";
+import { AVOIDED_MAX, decidingCell } from "../layout-failures.js";
 import {
   applicationLatencies,
   hasStandIn,

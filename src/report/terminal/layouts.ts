@@ -9,16 +9,13 @@ import {
   lossesOf,
   outcomeOf,
 } from "../../assessment/choice/layouts/layout-outcomes.js";
-import {
-  decidingFailures,
-  failuresByInterest,
-  type RatedLayout,
-  rankLayouts,
-} from "../../assessment/choice/layouts/layout-ranking.js";
+import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
 import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
+import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { decidingFailures, failuresByInterest } from "../layout-failures.js";
 import {
   applicationLatencies,
   LATENCY_HEADER,

@@ -1,4 +1,8 @@
-/** Assesses the layouts that decide a comparison. */
+/**
+ * Decides which layouts of a comparison are challenged, and challenges them. These are the two halves of the loop of
+ * choose.ts. For example, the cheapest layout passes its own runs, but misses its RTO on another placement. The next
+ * cheapest then leads, and is challenged in turn.
+ */
 
 import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
 import type { Version } from "../../../experiments/input/derived-scenario.js";
@@ -7,13 +11,14 @@ import { withDerivedScenario } from "../../../scenario/scenario.js";
 import { type ChallengeRecord, challengeAlone } from "../../assess.js";
 import { fails } from "../../label.js";
 import { judgeLayouts } from "./layout-judgement.js";
-import { rankLayouts, withWorstLosses } from "./layout-ranking.js";
+import { rankLayouts } from "./layout-ranking.js";
 import type { LayoutsView } from "./layouts-view.js";
+import { withWorstLosses } from "./worst-losses.js";
 
-/** With `areBinding`, a miss of any layout fails the command, so each that passes its own runs is assessed too. */
-export function contendingLayouts(view: LayoutsView, areBinding: boolean): string[] {
+/** Returns the leaders. If a miss of any layout fails the command, each that has not failed yet is a contender too. */
+export function contendingLayouts(view: LayoutsView, areAllJudged: boolean): string[] {
   const { chosen, ranked } = rankLayouts(withWorstLosses(view));
-  const passing = areBinding ? ranked.filter((layout) => !fails(judgeLayouts({ layouts: [layout] }))) : [];
+  const passing = areAllJudged ? ranked.filter((layout) => !fails(judgeLayouts({ layouts: [layout] }))) : [];
   return [...chosen, ...passing].map(({ name }) => name);
 }
 
@@ -21,10 +26,11 @@ export function contendingLayouts(view: LayoutsView, areBinding: boolean): strin
 export function assessLayout(
   opened: OpenedScenario,
   { compiled, objectives }: Version,
-  runner: FollowUpOptions,
+  options: FollowUpOptions,
 ): Promise<ChallengeRecord | undefined> {
   const { scenario } = opened.parsed;
   const { model, policies, replications } = compiled;
+  // The challenge compiles changed copies of the file, so both the file and its model must separate the failures.
   const spec = { ...scenario.spec, failures: scenario.spec.failures?.map(inOwnRuns) };
   const subject = {
     opened: {
@@ -40,7 +46,7 @@ export function assessLayout(
     },
     objectives,
   };
-  return challengeAlone({ ...subject, purpose: "comparison" }, "full", runner);
+  return challengeAlone({ ...subject, purpose: "comparison" }, "full", options);
 }
 
 function inOwnRuns<Failure>(failure: Failure): Failure & { separateRuns: true } {

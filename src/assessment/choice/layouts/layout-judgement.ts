@@ -1,4 +1,10 @@
-/** Judges layouts, and each of them under each failure. */
+/**
+ * Judges a layout as `seatrial run` judges a scenario, both as a whole and under each single failure. The label comes from
+ * the former (judge-comparison.ts), and the ranking from the latter.
+ *
+ * The ranking is the stricter of the two. For example, a failure is due after the end of the runs. No objective is then
+ * missed, but none is shown to hold either. {@link isMissedIn} counts that like a miss, so that the layout cannot win by it.
+ */
 
 import { present } from "../../../base/assert.js";
 import {
@@ -14,6 +20,7 @@ import { judgeOutcomes } from "../../judgement/outcomes.js";
 import type { ReasonKind } from "../../judgement/reasons.js";
 import { requiresAnything } from "../../judgement/requirements.js";
 import { fails } from "../../label.js";
+import { hasVerdicts } from "./layout-outcomes.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
 /** A layout of which nothing is required does not affect the label. Its harms are what the table compares. */
@@ -21,14 +28,15 @@ export function judgeLayouts({ layouts }: Pick<LayoutsView, "layouts">): Judgeme
   return combined(layouts.flatMap((layout) => judgeLayout(layout) ?? []));
 }
 
-function judgeLayout({ name, cells: shown, hasUntested }: LayoutView): Judgement | undefined {
-  const cells = shown.flatMap((cell) => cell.worstOf ?? cell);
-  const [first] = cells;
-  if (first === undefined) return undefined;
+function judgeLayout({ name, cells: shownCells, hasUntested }: LayoutView): Judgement | undefined {
+  const cells = shownCells.flatMap((cell) => cell.worstOf ?? cell);
+  const [firstCell] = cells;
+  if (firstCell === undefined) return undefined;
   const verdicts = cells.flatMap(({ failure, result }) =>
-    result.objectives.map((one) => ({ ...one, failure })),
+    result.objectives.map((verdict) => ({ ...verdict, failure })),
   );
-  const requirements = requirementsIn({ ...first.result, objectives: verdicts });
+  // The requirements belong to the layout, but each cell has only the verdicts of its own failure.
+  const requirements = requirementsIn({ ...firstCell.result, objectives: verdicts });
   if (!requiresAnything(requirements) && !hasUntested) return undefined;
   const judgement = judgeOutcomes(cells.map(outcomeIn), verdicts, requirements);
   return ofCandidate(
@@ -39,8 +47,11 @@ function judgeLayout({ name, cells: shown, hasUntested }: LayoutView): Judgement
 
 function outcomeIn({ failure, result }: LayoutCell): PolicyOutcome {
   const [outcome] = outcomesIn(result, present(result.policies[0], "a layout has a policy"));
-  const absent = { verdicts: result.objectives, doubts: [{ kind: "didNotOccur", of: failure }] } as const;
-  return { ...(outcome?.failure === undefined ? absent : outcome), failure, hasOwnRuns: true };
+  const withoutFailure = {
+    verdicts: result.objectives,
+    doubts: [{ kind: "didNotOccur", of: failure }],
+  } as const;
+  return { ...(outcome?.failure === undefined ? withoutFailure : outcome), failure, hasOwnRuns: true };
 }
 
 /** A layout is not recommended while one of these leaves the outcome of a failure open. */
@@ -49,14 +60,14 @@ const OPEN_KINDS: readonly ReasonKind[] = ["noRun", "wasDown", "didNotOccur", "l
 /** Whether something is required under the failure, and is missed or not shown to hold. */
 export function isMissedIn(cell: LayoutCell): boolean {
   const judgement = judgeCell(cell);
-  // A standby cluster has its own etcd.
+  // A standby cluster has its own etcd, so that of the simulated cluster need not recover.
   const isOpen = judgement.reasons.some(
     ({ kind, of }) => OPEN_KINDS.includes(kind) && !(cell.hasStandby && of === "etcd"),
   );
-  return fails(judgement) || (isOpen && cell.result.objectives.length > 0);
+  return fails(judgement) || (isOpen && hasVerdicts(cell));
 }
 
-/** Whether it is not shown to hold, but not shown to be missed either. */
+/** Whether something that is required is not shown to hold, but nothing is shown to be missed either. */
 export function isUndecidedIn(cell: LayoutCell): boolean {
   return isMissedIn(cell) && judgeCell(cell).result !== "missed";
 }

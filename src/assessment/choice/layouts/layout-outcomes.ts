@@ -1,4 +1,7 @@
-/** How each layout fares under each failure. */
+/**
+ * Reads how a layout fares under one failure. The outcome is reduced to its worst shortfall, such as a lost quorum, so that
+ * layouts of any shape can be compared on one scale.
+ */
 import { hasLostData } from "../../../outages/data-losses.js";
 import { finalFraction } from "../../../outages/timeline.js";
 import { type FailureOutcome, type StoreOutcome, worstCourse } from "../../../outages/types.js";
@@ -38,16 +41,36 @@ export function shortfallOf(outcome: FailureOutcome | undefined): LayoutShortfal
   if (outcome === undefined || outcome.didNotOccur) return "notRun";
   const { rto, wasDown, quorums, rows, capacity } = outcome;
   if (wasDown) return "wasDown";
-  const course = worstCourse(rows.flatMap((row) => row.rto?.course ?? []));
-  if (course !== "recovers") return course;
-  const quorum = worstCourse(quorums.map(({ lostFor }) => lostFor.course));
-  if (quorum === "unknown") return quorum;
-  if (quorum !== "recovers") return awaitsPromotion(outcome) ? "noPrimary" : "noQuorum";
+  const serviceCourse = worstCourse(rows.flatMap((row) => row.rto?.course ?? []));
+  if (serviceCourse !== "recovers") return serviceCourse;
+  const quorumCourse = worstCourse(quorums.map(({ lostFor }) => lostFor.course));
+  if (quorumCourse === "unknown") return "unknown";
+  if (quorumCourse !== "recovers") return awaitsPromotion(outcome) ? "noPrimary" : "noQuorum";
   if (rto?.end === "operator") return "manual";
   if (lossesOf(outcome).length > 0) return "dataLoss";
   if (capacity.pendingPods > 0) return "pending";
   if (isScaledDown(outcome)) return "scaledDown";
   return rto === null ? "noTraffic" : null;
+}
+
+/** Whether the worst shortfall of the outcome is one of these. */
+export function hasShortfall(
+  outcome: FailureOutcome | undefined,
+  shortfalls: readonly LayoutShortfall[],
+): boolean {
+  const shortfall = shortfallOf(outcome);
+  return shortfall !== null && shortfalls.includes(shortfall);
+}
+
+/** It is 0 for a failure that the layout survives unharmed, and higher for a worse shortfall. */
+export function severityOf(cell: LayoutCell): number {
+  const shortfall = shortfallOf(outcomeOf(cell));
+  return shortfall === null ? 0 : SHORTFALLS.length - SHORTFALLS.indexOf(shortfall);
+}
+
+/** Whether an objective was evaluated under the failure. */
+export function hasVerdicts({ result }: LayoutCell): boolean {
+  return result.objectives.length > 0;
 }
 
 /** Whether a store has only a standby cluster left, which nothing has promoted. */
@@ -65,6 +88,7 @@ export function carriedFraction({ carriedLoad }: FailureOutcome): number | undef
   return carriedLoad && finalFraction(carriedLoad);
 }
 
+/** Returns the stores that lost data. */
 export function lossesOf({ stores }: FailureOutcome): StoreOutcome[] {
   return stores.filter(hasLostData);
 }

@@ -1,6 +1,6 @@
 /**
- * The results of a comparison of layouts, which are alternative arrangements of a cluster across
- * centres and sites.
+ * The results of a comparison of layouts, which are alternative arrangements of a cluster across centres and sites.
+ * They form a table, with a cell for each layout under each of its failures.
  */
 
 import type { CommitLatency } from "../../../cluster/etcd/commit-latency.js";
@@ -12,6 +12,7 @@ export interface LayoutView {
   readonly question: string;
   /** The shards of older versions have none. */
   readonly sketch?: LayoutSketch | undefined;
+  /** The latencies of an etcd write from each centre, without any failure. */
   readonly latencies: readonly CommitLatency[];
   readonly cells: readonly LayoutCell[];
   /** Whether an objective names a failure that the layout does not have. */
@@ -21,9 +22,9 @@ export interface LayoutView {
 export interface LayoutCell {
   readonly failure: string;
   readonly result: ScenarioResults;
-  /** Set if the cell is the worst of several, which all count in the yearly downtime. */
+  /** Set if the cell is the worst of several (worst-losses.ts). All of them count in the label and the yearly downtime. */
   readonly worstOf?: readonly LayoutCell[];
-  /** Whether users can move to a second cluster. */
+  /** Whether users can move to a cluster of `network.standby`, which is not simulated. */
   readonly hasStandby?: boolean;
 }
 
