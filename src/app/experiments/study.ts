@@ -7,28 +7,21 @@ import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import {
   assessVariants,
   type ChallengedVariant,
-  joinedVariants,
   variantsOfShard,
 } from "../../assessment/choice/variants/assess-variants.js";
 import type { ExtendStudy } from "../../assessment/choice/variants/confirm-winner.js";
+import { judgeStudy } from "../../assessment/choice/variants/judge-study.js";
+import { rankedHead, ranksPoliciesByUse } from "../../assessment/choice/variants/ranked-metrics.js";
 import { findSafeWinner, type TunedStudy } from "../../assessment/choice/variants/safe-winner.js";
+import { outcomeJsonOf } from "../../assessment/choice/variants/stored-outcomes.js";
 import {
   hasRequirements,
   type JudgedHead,
-  outcomeJsonOf,
   variantRequirements,
 } from "../../assessment/choice/variants/study-judgement.js";
-import {
-  isChallengeDeclined,
-  summariseStudy,
-  type UnchallengedVariant,
-} from "../../assessment/choice/variants/summarise-study.js";
-import { combined, withReasons } from "../../assessment/judgement/judge.js";
-import { inputReasons, interruptionReasons } from "../../assessment/judgement/judge-scenario.js";
-import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
+import { summariseStudy } from "../../assessment/choice/variants/summarise-study.js";
 import { unconditional } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
-import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
@@ -108,20 +101,10 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   evaluate(setup, outcomes, experimentHead) {
     const ended = outcomes.filter((run) => run.status !== "skipped");
     const head = rankedHead(experimentHead as StudyHead, ended);
-    const { summary, runs, verdicts, worstRtos, judgements, choice, warnings, challenged, unchallenged } =
-      summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
-    const evidence = joinedVariants(head, challenged, choice.chosen);
-    const omission = omissionOf(head, setup, unchallenged) ?? evidence?.omission;
-    // With `--each-failure`, each variant that lacks its challenge has a doubt of its own.
-    const stopped =
-      head.eachFailure || ended.some(({ status }) => status === "failed")
-        ? []
-        : interruptionReasons(omission);
+    const summarised = summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
+    const { summary, runs, verdicts, worstRtos, judgements, choice, warnings } = summarised;
+    const { judgement, evidence, omission } = judgeStudy(head, summarised, setup.isAssessed);
     const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
-    const judgement = withReasons(combined([...judgements.values()]), [
-      ...inputReasons(unmodelledIn(head.caveats)),
-      ...stopped,
-    ]);
     const answer = withUnmodelled(
       studyAnswer(
         { ...head, tuning, ...(hasRequirements(head) && { judgements }) },
@@ -223,20 +206,6 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   },
 };
 
-function omissionOf(
-  head: StudyHead,
-  { isAssessed }: Setup,
-  unchallenged: readonly UnchallengedVariant[],
-): Reason<"unchallenged"> | undefined {
-  if (isChallengeDeclined(head)) return missingChallenge({ cause: "declined" });
-  // Shards do not say whether they had anything to challenge, but their runs do.
-  if (isAssessed === undefined)
-    return unchallenged.some(({ mayHaveFailed }) => mayHaveFailed)
-      ? missingChallenge({ cause: "notStored" })
-      : undefined;
-  return isAssessed && unchallenged.length > 0 ? missingChallenge({ cause: "stopped" }) : undefined;
-}
-
 export async function openStudyExperiment(
   file: string,
   options: ScenarioOptions,
@@ -311,14 +280,8 @@ export async function openStudyExperiment(
         const challenged = isAssessed ? await assessVariants(opened, wanted, runner) : [];
         if (shard || !plan.tunedAxes) return { ...setup, challenged };
         parts.ended(PENDING.placements);
-        const tuned = await findSafeWinner(
-          opened,
-          rankedHead(head, ended),
-          extended,
-          ended,
-          challenged,
-          runner,
-        );
+        const finished = { opened, head: rankedHead(head, ended), ended, extend: extended };
+        const tuned = await findSafeWinner(finished, challenged, runner);
         return { ...setup, challenged, ...tuned };
       },
     }),
@@ -336,19 +299,6 @@ function verdictSoFar(head: StudyHead, setup: Setup, outcomes: readonly RunOutco
   const inputs = { ...head.inputs, overrides: { ...head.inputs.overrides, "no-challenge": true } };
   const declined: StudyHead = { ...head, inputs };
   return STUDY.evaluate(setup, outcomes, declined).details.answer.verdict;
-}
-
-/** A study that compares no policies may well ask what a failure costs, so it keeps the metrics of the whole run. */
-function ranksPoliciesByUse({ tunedAxes, policies, primary, also }: StudyPlan): boolean {
-  return (tunedAxes !== undefined || policies.length > 1) && [primary, ...also].some(isImprovedByHarm);
-}
-
-/** Puts the metrics before the failure in place of the study's, if every run has them. Those of an earlier version do not. */
-function rankedHead<Head extends StudyHead>(head: Head, ended: readonly EndedRun<StudyRun>[]): Head {
-  const hasThem = (run: EndedRun<StudyRun>): boolean =>
-    run.status !== "done" || run.read().metrics.some(({ metric }) => metric === "nodesUsedBeforeFailure");
-  if (!ranksPoliciesByUse(head) || !ended.every(hasThem)) return head;
-  return { ...head, primary: beforeFailure(head.primary), also: head.also.map(beforeFailure) };
 }
 
 /** Folders are left out of the file names, so that the results do not depend on where the study was run. */

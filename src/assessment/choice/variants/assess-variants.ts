@@ -1,7 +1,7 @@
 /**
- * Assesses the variants of a study, as `--variant` does for one.
+ * Challenges the variants of a study, as `seatrial run --variant` does for one.
  *
- * Only a variant that passes its own runs needs that. A shard cannot tell which do, so it assesses its part of all
+ * Only a variant that passes its own runs needs that. A shard cannot tell which do, so it challenges its part of all
  * variants, and stores the results for `seatrial merge`.
  */
 
@@ -10,57 +10,66 @@ import { objectivesOf, replicationsOf, valueIndicesOf } from "../../../experimen
 import type { OpenedStudy } from "../../../experiments/input/open-study.js";
 import { withAppliedObjectives } from "../../../experiments/input/open-study.js";
 import { variantNamer } from "../../../experiments/results/rankings.js";
-import type { StudyRun } from "../../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../../experiments/results/study-tables.js";
 import type { Shard } from "../../../experiments/runner/runs.js";
-import type { MeasuredRun } from "../../../experiments/statistics/summary.js";
 import { trialFactsOf } from "../../../outages/trial-facts.js";
 import { type AssessedScenario, type ChallengeRecord, challengeAlone } from "../../assess.js";
 import { numberedRuns } from "../../challenge/chosen-runs.js";
 import { asCandidate, joinedEvidence } from "../candidates.js";
 import { choose } from "../choose.js";
-import { hasBounds, type JudgedHead, outcomeJsonOf } from "./study-judgement.js";
+import { type JudgedStudyRun, outcomeJsonOf } from "./stored-outcomes.js";
+import { hasBounds, type JudgedHead } from "./study-judgement.js";
 
 export interface VariantPolicy {
   readonly variant: number;
   readonly policy: string;
 }
 
+/** It is plain data, which a shard stores. */
 export interface ChallengedVariant extends VariantPolicy, Omit<ChallengeRecord, "chosenRuns"> {
   /** What a study keeps of the runs on the worst placements of a new cluster. */
-  readonly chosenRuns: readonly (MeasuredRun & Pick<StudyRun, "outcomeJson">)[];
+  readonly chosenRuns: readonly JudgedStudyRun[];
 }
 
 /** The result lacks the variants that an interrupt has left out. */
 export async function assessVariants(
   opened: OpenedStudy,
   wanted: readonly VariantPolicy[],
-  runner: FollowUpOptions,
+  options: FollowUpOptions,
 ): Promise<ChallengedVariant[]> {
-  const assessed = await choose<VariantPolicy, ChallengedVariant>(
+  // Any miss fails the study, so no result makes the challenge of another variant unnecessary.
+  const assessed = await choose(
     () => wanted,
-    async (one) => {
-      const subject = variantSubject(opened, one);
-      const found = await challengeAlone(subject, "full", runner);
-      if (found === undefined) return undefined;
-      const { model, replications } = subject.compiled;
-      const facts = trialFactsOf(model);
-      const chosenRuns = numberedRuns(found.chosenRuns, facts.separateFailures ?? [], replications).map(
-        (run) => ({
-          policy: one.policy,
-          replication: run.replication,
-          metrics: run.metrics,
-          facts: { hasChosenPlacement: true } as const,
-          outcomeJson: outcomeJsonOf(run, facts),
-        }),
-      );
-      return { ...found, variant: one.variant, chosenRuns };
-    },
-    runner,
+    (candidate) => challengeVariant(opened, candidate, options),
+    options,
   );
   return [...assessed.values()];
 }
 
+async function challengeVariant(
+  opened: OpenedStudy,
+  candidate: VariantPolicy,
+  options: FollowUpOptions,
+): Promise<ChallengedVariant | undefined> {
+  const subject = variantSubject(opened, candidate);
+  const challenge = await challengeAlone(subject, "full", options);
+  if (challenge === undefined) return undefined;
+
+  const { model, replications } = subject.compiled;
+  const facts = trialFactsOf(model);
+  const chosenRuns = numberedRuns(challenge.chosenRuns, facts.separateFailures ?? [], replications).map(
+    (run) => ({
+      policy: candidate.policy,
+      replication: run.replication,
+      metrics: run.metrics,
+      facts: { hasChosenPlacement: true } as const,
+      outcomeJson: outcomeJsonOf(run, facts),
+    }),
+  );
+  return { ...challenge, variant: candidate.variant, chosenRuns };
+}
+
+/** Returns a variant as a scenario that can be assessed. */
 export function variantSubject(study: OpenedStudy, { variant, policy }: VariantPolicy): AssessedScenario {
   const { plan, compiledVariant } = study;
   const opened = withAppliedObjectives(study, variant);
@@ -73,28 +82,26 @@ export function variantSubject(study: OpenedStudy, { variant, policy }: VariantP
   };
 }
 
-/** Returns what one shard assesses. */
+/** Returns what one shard challenges. The variants and policies are dealt to the shards in turn. */
 export function variantsOfShard(head: JudgedHead, { index, count }: Shard): VariantPolicy[] {
-  const all = valueIndicesOf(head).flatMap((_, variant) =>
+  const candidates = valueIndicesOf(head).flatMap((_, variant) =>
     head.policies.map((policy) => ({ variant, policy })),
   );
-  return all.filter(({ variant }, position) => position % count === index && hasBounds(head, variant));
+  return candidates.filter(({ variant }, position) => position % count === index && hasBounds(head, variant));
 }
 
-/** The risks of the chosen variants come first. */
+/** Joins the challenges for the report. The risks of the chosen variants come first. */
 export function joinedVariants(
   head: StudyHead,
   challenged: readonly ChallengedVariant[],
   chosen: readonly string[],
 ) {
   const nameOf = variantNamer(head);
-  const isChosen = (one: VariantPolicy): number => Number(chosen.includes(nameOf(one)));
+  const isChosen = (candidate: VariantPolicy): boolean => chosen.includes(nameOf(candidate));
+  const filePrefixOf = ({ variant, policy }: VariantPolicy): string =>
+    `variant-${variant}${head.policies.length > 1 ? `-policy-${head.policies.indexOf(policy)}` : ""}`;
+  const chosenFirst = challenged.toSorted((a, b) => Number(isChosen(b)) - Number(isChosen(a)));
   return joinedEvidence(
-    challenged
-      .toSorted((a, b) => isChosen(b) - isChosen(a))
-      .map((one) => {
-        const policy = head.policies.length > 1 ? `-policy-${head.policies.indexOf(one.policy)}` : "";
-        return asCandidate(one, nameOf(one), `variant-${one.variant}${policy}`);
-      }),
+    chosenFirst.map((challenge) => asCandidate(challenge, nameOf(challenge), filePrefixOf(challenge))),
   );
 }

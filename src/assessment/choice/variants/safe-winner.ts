@@ -1,21 +1,27 @@
-/** Finds the best variant of a tuning study that is no less safe than its baseline, on new seeds and under other losses. */
-
+/**
+ * Finds the best variant of a study that tunes the scheduler, among those that are no less safe than their baseline.
+ *
+ * The result is a configuration that the user may deploy, so a good mean in the study's own runs is not enough. The leader
+ * and its baseline are tried under the other losses (weakness.ts), and then run on new seeds (confirm-winner.ts). If either
+ * shows that the leader is less safe, it is refuted, and the variants are ranked again (choose.ts).
+ *
+ * For example, a variant that packs the pods tightly uses the fewest nodes, but takes 6 minutes to recover from the loss of
+ * another centre, where the baseline takes 50 seconds. It is refuted. The next best variant recovers as fast as the baseline
+ * and keeps its gain on new seeds, so it is the winner.
+ */
 import { present } from "../../../base/assert.js";
 import type { FollowUpOptions } from "../../../experiments/execution/kind.js";
-import type { OpenedStudy } from "../../../experiments/input/open-study.js";
 import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.js";
-import type { StudyRun } from "../../../experiments/results/study-runs.js";
-import type { StudyHead } from "../../../experiments/results/study-tables.js";
 import type { Entrant, LessSafe, Tuning } from "../../../experiments/results/tuning.js";
-import type { EndedRun } from "../../../experiments/runner/runs.js";
 import { assessUnderOtherLosses } from "../../challenge/challenge.js";
 import { choose } from "../choose.js";
 import type { TriedPolicy } from "../loss-trials.js";
 import { lossesToTry } from "../policies/assess-policies.js";
 import { weaknessOf } from "../weakness.js";
-import { type ChallengedVariant, variantSubject } from "./assess-variants.js";
-import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
-import { isChallengeDeclined, summariseStudy } from "./summarise-study.js";
+import { type ChallengedVariant, type VariantPolicy, variantSubject } from "./assess-variants.js";
+import { confirmWinner, type EntrantPair, type FinishedStudy } from "./confirm-winner.js";
+import { isChallengeDeclined } from "./study-judgement.js";
+import { summariseStudy } from "./summarise-study.js";
 
 export interface TunedStudy {
   /** It is undefined if the runs were interrupted. */
@@ -26,69 +32,92 @@ export interface TunedStudy {
   readonly tried?: readonly TriedPolicy[];
 }
 
-/** What became of a variant that led the study. */
+/** What became of a variant that led the study. It is either refuted, or has the result of its confirmation. */
 interface LeaderResult {
-  readonly tuning?: Tuning | undefined;
   readonly lessSafe?: LessSafe;
+  readonly tuning?: Tuning | undefined;
 }
 
 export async function findSafeWinner(
-  opened: OpenedStudy,
-  head: StudyHead,
-  extend: ExtendStudy,
-  ended: readonly EndedRun<StudyRun>[],
+  study: FinishedStudy,
   challenged: readonly ChallengedVariant[],
-  runner: FollowUpOptions,
+  options: FollowUpOptions,
 ): Promise<TunedStudy> {
+  // Successive leaders can have the same baseline, which is tried only once.
   const tried = new Map<string, TriedPolicy>();
-  const triedOnce = async (one: Entrant): Promise<TriedPolicy | undefined> => {
-    const subject = variantSubject(opened, one);
-    const kinds = head.eachFailure || isChallengeDeclined(head) ? [] : lossesToTry(subject);
-    const found = tried.get(one.name) ?? (await assessUnderOtherLosses(subject, kinds, runner, one.name));
-    if (found !== undefined) tried.set(one.name, found);
-    return found;
-  };
-  const refutedIn = (all: ReadonlyMap<string, LeaderResult>): LessSafe[] =>
-    [...all.values()].flatMap(({ lessSafe }) => lessSafe ?? []);
-  let leading: readonly [Entrant, Entrant] | undefined;
-  const trials = await choose<string, LeaderResult>(
-    (done) => {
-      const summarised = summariseStudy(head, ended, challenged, refutedIn(done));
-      const entrants = entrantsOf(head, summarised);
-      // A less safe variant wins only if each of the others misses an objective or leaves work undone.
-      leading = summarised.choice.lessSafe?.some(({ name }) => name === entrants?.[1].name)
-        ? undefined
-        : entrants;
-      return leading ? [leading[1].name] : [];
+  let leading: EntrantPair | undefined;
+  const leaders = await choose<string, LeaderResult>(
+    (leadersSoFar) => {
+      leading = leadingPair(study, challenged, refutedIn(leadersSoFar));
+      return leading ? [leading.winner.name] : [];
     },
-    async (name) => {
-      const entrants = present(leading, "the winner has a baseline");
-      const [own, rival] = [await triedOnce(entrants[1]), await triedOnce(entrants[0])];
-      if (own === undefined || rival === undefined) return undefined;
-      const [weakness, error] = [weaknessOf(own, rival), own.error ?? rival.error];
-      if (weakness !== undefined || error !== undefined) return { lessSafe: { name, weakness, error } };
-      const tuning = await confirmWinner(opened, head, extend, ended, entrants, runner);
-      return tuning?.slower === undefined ? { tuning } : { lessSafe: { name, slower: tuning.slower } };
-    },
+    () => testLeader(study, present(leading, "a leader has a baseline"), tried, options),
   );
-  if (runner.signal?.aborted === true) return {};
-  const tuning = leading ? trials.get(leading[1].name)?.tuning : ({ outcome: "noWinner" } as const);
-  return { tuning, refuted: refutedIn(trials), tried: [...tried.values()] };
+  if (options.signal?.aborted === true) return {};
+  const tuning = leading ? leaders.get(leading.winner.name)?.tuning : ({ outcome: "noWinner" } as const);
+  return { tuning, refuted: refutedIn(leaders), tried: [...tried.values()] };
 }
 
-/** Returns the baseline and the winner, or undefined if the study has no other winner than the baseline. */
-function entrantsOf(
-  head: StudyHead,
-  { summary, choice }: ReturnType<typeof summariseStudy>,
-): [Entrant, Entrant] | undefined {
+function refutedIn(leaders: ReadonlyMap<string, LeaderResult>): LessSafe[] {
+  return [...leaders.values()].flatMap(({ lessSafe }) => lessSafe ?? []);
+}
+
+/** Returns undefined if no variant passes, or if the best is a baseline or is less safe than its baseline. */
+function leadingPair(
+  { head, ended }: FinishedStudy,
+  challenged: readonly ChallengedVariant[],
+  refuted: readonly LessSafe[],
+): EntrantPair | undefined {
+  const { summary, choice } = summariseStudy(head, ended, challenged, refuted);
   const nameOf = variantNamer(head);
   const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
   if (best === undefined || !choice.passes) return undefined;
-  const entrant = ({ variant, policy }: Omit<Entrant, "name">): Entrant => ({
+
+  const entrantOf = ({ variant, policy }: VariantPolicy): Entrant => ({
     variant,
     policy,
     name: nameOf({ variant, policy }),
   });
-  const baseline = entrant(baselineFinder(head)(best.variant));
-  return baseline.name === nameOf(best) ? undefined : [baseline, entrant(best)];
+  const winner = entrantOf(best);
+  const baseline = entrantOf(baselineFinder(head)(best.variant));
+  // A less safe variant still leads if each of the safe ones misses an objective or leaves work undone.
+  const isLessSafe = choice.lessSafe?.some(({ name }) => name === winner.name) === true;
+  return isLessSafe || winner.name === baseline.name ? undefined : { baseline, winner };
+}
+
+/** Returns undefined if the trials of the other losses were interrupted. */
+async function testLeader(
+  study: FinishedStudy,
+  pair: EntrantPair,
+  tried: Map<string, TriedPolicy>,
+  options: FollowUpOptions,
+): Promise<LeaderResult | undefined> {
+  const { name } = pair.winner;
+  const winnerTrials = await tryOtherLossesOnce(study, pair.winner, tried, options);
+  const baselineTrials = await tryOtherLossesOnce(study, pair.baseline, tried, options);
+  if (winnerTrials === undefined || baselineTrials === undefined) return undefined;
+
+  const weakness = weaknessOf(winnerTrials, baselineTrials);
+  const error = winnerTrials.error ?? baselineTrials.error;
+  if (weakness !== undefined || error !== undefined) return { lessSafe: { name, weakness, error } };
+
+  const tuning = await confirmWinner(study, pair, options);
+  return tuning?.slower === undefined ? { tuning } : { lessSafe: { name, slower: tuning.slower } };
+}
+
+/** Adds the result to `tried`. */
+async function tryOtherLossesOnce(
+  { opened, head }: FinishedStudy,
+  entrant: Entrant,
+  tried: Map<string, TriedPolicy>,
+  options: FollowUpOptions,
+): Promise<TriedPolicy | undefined> {
+  const known = tried.get(entrant.name);
+  if (known !== undefined) return known;
+  const subject = variantSubject(opened, entrant);
+  // With `--each-failure`, the study's own runs have covered the other losses.
+  const kinds = head.eachFailure || isChallengeDeclined(head) ? [] : lossesToTry(subject);
+  const trials = await assessUnderOtherLosses(subject, kinds, options, entrant.name);
+  if (trials !== undefined) tried.set(entrant.name, trials);
+  return trials;
 }

@@ -1,31 +1,62 @@
-/** Judges the variants of a study as `seatrial run` judges a scenario, from the outcome that each run has stored. */
+/**
+ * Judges one variant of a study under one policy, as `seatrial run` judges a scenario.
+ *
+ * `seatrial merge` has neither the scenario nor the whole runs. What each variant requires is therefore kept in the study's
+ * head, which is part of manifest.json, and each run stores its outcome (stored-outcomes.ts).
+ */
 
-import type { CompactRun } from "../../../base/metrics/replication.js";
-import { withCurrentNames, withFormerNames } from "../../../base/translation.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { isJudged, objectivesOf, valueIndicesOf } from "../../../experiments/execution/study-plan.js";
 import type { OpenedStudy } from "../../../experiments/input/open-study.js";
-import type { StudyRun } from "../../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../../experiments/results/study-tables.js";
-import type { RunSummary } from "../../../experiments/runner/task.js";
-import { type TrialFacts, trialFactsOf } from "../../../outages/trial-facts.js";
-import {
-  type Judgement,
-  type ObjectiveMeasurement,
-  type PolicyOutcome,
-  withReasons,
-} from "../../judgement/judge.js";
-import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../judgement/outcomes.js";
+import type { Verdict } from "../../../experiments/runner/objectives.js";
+import { trialFactsOf } from "../../../outages/trial-facts.js";
+import { challengedReasons } from "../../challenge/risk-reasons.js";
+import type { PlacementFindings } from "../../challenge/risks.js";
+import { type Judgement, withReasons } from "../../judgement/judge.js";
+import { judgeOutcomes, mergedOutcomes } from "../../judgement/outcomes.js";
 import type { Reason } from "../../judgement/reasons.js";
 import { type Requirements, requirementsOf, requiresAnything } from "../../judgement/requirements.js";
-import { WITH_REASONS } from "../../released-reasons.js";
 import { areObjectivesAssumed } from "../../scenario-results.js";
+import { type JudgedStudyRun, storedOutcomes } from "./stored-outcomes.js";
 
 export interface JudgedHead extends StudyHead {
   /** What each variant requires besides its objectives. Only a study that {@link isJudged} has this. */
   readonly requirements?: readonly Omit<Requirements, "objectives">[];
 }
 
+/** `runs` and `verdicts` are those of the variant under all policies. `findings` are those of its challenge, if it had one. */
+export function judgeVariant(
+  head: JudgedHead,
+  { variant, policy }: { readonly variant: number; readonly policy: string },
+  runs: readonly JudgedStudyRun[],
+  verdicts: readonly Verdict[],
+  findings: PlacementFindings | undefined,
+): Judgement {
+  const ofPolicy = verdicts.filter((verdict) => verdict.policy === policy);
+  const stored = runs.filter((run) => run.policy === policy).flatMap((run) => storedOutcomes(run) ?? []);
+  const outcomes = mergedOutcomes(stored).map((outcome) => {
+    const failure = outcome.hasOwnRuns ? outcome.failure : undefined;
+    return {
+      ...outcome,
+      doubts: challengedReasons(outcome.doubts ?? [], findings, policy, failure, ofPolicy),
+    };
+  });
+  const { reasons, ...judgement } = withReasons(
+    judgeOutcomes(outcomes, ofPolicy, requiredOf(head, variant)),
+    head.caveats?.ignoresObjectives ? [{ kind: "unappliedObjectives", of: "cluster" }] : [],
+  );
+  return { ...judgement, reasons: withoutRepeats(reasons) };
+}
+
+/** Keeps the first of the reasons that differ only in a measured amount, because each run can add one. */
+function withoutRepeats(reasons: readonly Reason[]): Reason[] {
+  const withoutAmounts = (reason: Reason): string =>
+    JSON.stringify({ ...reason, seconds: 0, secondsAnyway: 0, harm: "harm" in reason && reason.harm.kind });
+  return [...groupedBy(reasons, withoutAmounts).values()].flatMap((repeats) => repeats.slice(0, 1));
+}
+
+/** With `only`, the other variants are not compiled, and require nothing. */
 export function variantRequirements(
   { study, plan, compiledVariant }: OpenedStudy,
   only?: readonly number[],
@@ -35,48 +66,17 @@ export function variantRequirements(
     if (only?.includes(variant) === false) return {};
     const { model, assumptions = [] } = compiledVariant(variant);
     const areAssumed = plan.objectives === undefined && areObjectivesAssumed({ assumptions });
-    const { objectives: _none, ...rest } = requirementsOf([], trialFactsOf(model), areAssumed);
-    return rest;
+    const { objectives: _none, ...required } = requirementsOf([], trialFactsOf(model), areAssumed);
+    return required;
   });
   return { requirements };
 }
 
-export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, facts: TrialFacts): string {
-  const outcomes = outcomesOf({ ...facts, runs: [run], verdicts: [] }, run.policy);
-  return JSON.stringify(
-    withFormerNames(outcomes, WITH_REASONS).map(({ verdicts: _none, ...outcome }) => outcome),
-  );
+export function isChallengeDeclined({ inputs }: StudyHead): boolean {
+  return "no-challenge" in inputs.overrides;
 }
 
-export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): PolicyOutcome[] | undefined {
-  if (outcomeJson === undefined) return undefined;
-  const stored: Omit<PolicyOutcome, "verdicts">[] = withCurrentNames(JSON.parse(outcomeJson), WITH_REASONS);
-  return stored.map((outcome) => ({ ...outcome, verdicts: [] }));
-}
-
-/** `runs` and `verdicts` are those of one policy. */
-export function judgeVariant(
-  head: JudgedHead,
-  variant: number,
-  runs: readonly Pick<StudyRun, "outcomeJson">[],
-  verdicts: readonly ObjectiveMeasurement[],
-  challenged: (doubts: readonly Reason[], failure: string | undefined) => Reason[],
-): Judgement {
-  const outcomes = mergedOutcomes(runs.flatMap((run) => storedOutcomes(run) ?? [])).map((one) => ({
-    ...one,
-    doubts: challenged(one.doubts ?? [], one.hasOwnRuns ? one.failure : undefined),
-  }));
-  const { reasons, ...rest } = withReasons(
-    judgeOutcomes(outcomes, verdicts, requiredOf(head, variant)),
-    head.caveats?.ignoresObjectives ? [{ kind: "unappliedObjectives", of: "cluster" }] : [],
-  );
-  // Reasons that differ only in a measured amount would grow with the number of runs.
-  const alike = groupedBy(reasons, (one) =>
-    JSON.stringify({ ...one, seconds: 0, secondsAnyway: 0, harm: "harm" in one && one.harm.kind }),
-  );
-  return { ...rest, reasons: [...alike.values()].flatMap((same) => same.slice(0, 1)) };
-}
-
+/** Whether any variant has a requirement, or an objective that the user chose. */
 export function hasRequirements(head: JudgedHead): boolean {
   return valueIndicesOf(head).some((_, variant) => requiresAnything(requiredOf(head, variant)));
 }
@@ -84,11 +84,6 @@ export function hasRequirements(head: JudgedHead): boolean {
 /** Whether the variant can miss something. Even a generated objective can be missed. */
 export function hasBounds(head: JudgedHead, variant: number): boolean {
   return requiresAnything({ ...requiredOf(head, variant), areAssumed: false });
-}
-
-/** Whether a failure occurred. That is unknown for the runs of an earlier version, which stored no outcome. */
-export function mayHaveFailed(run: Pick<StudyRun, "outcomeJson">): boolean {
-  return storedOutcomes(run)?.some(({ failure }) => failure !== undefined) ?? true;
 }
 
 function requiredOf(head: JudgedHead, variant: number): Requirements {

@@ -1,14 +1,18 @@
-/** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
+/**
+ * Turns the runs of a study into its summary, its verdicts and the choice of a variant.
+ *
+ * A study can have more runs than fit in memory, so they are read one variant at a time. Each variant is judged at once
+ * (evaluate-variant.ts), and only its statistics are kept for the choice (variant-choice.ts). Nothing is simulated here. The
+ * study calls this again whenever it has more evidence, and `seatrial merge` calls it with the runs of all shards.
+ */
 
 import { groupedBy } from "../../../base/units/lists.js";
 import type { VariantVerdict } from "../../../experiments/execution/kind.js";
-import { isJudged, labelsOf, objectivesOf } from "../../../experiments/execution/study-plan.js";
+import { isJudged, labelsOf } from "../../../experiments/execution/study-plan.js";
 import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.js";
 import { type RunRow, runRowOf, type StudyRun } from "../../../experiments/results/study-runs.js";
-import type { StudyHead } from "../../../experiments/results/study-tables.js";
 import type { LessSafe } from "../../../experiments/results/tuning.js";
-import { narrowedTo } from "../../../experiments/runner/objective-context.js";
-import { evaluateObjectives, type Verdict } from "../../../experiments/runner/objectives.js";
+import type { Verdict } from "../../../experiments/runner/objectives.js";
 import type { EndedRun } from "../../../experiments/runner/runs.js";
 import {
   type Recoveries,
@@ -23,177 +27,163 @@ import {
   type StudySummary,
   type VariantRun,
 } from "../../../experiments/statistics/study-summary.js";
-import { summarise } from "../../../experiments/statistics/summary.js";
-import { challengedReasons } from "../../challenge/risk-reasons.js";
-import type { PlacementFindings } from "../../challenge/risks.js";
 import { type Judgement, ofCandidate, withReasons } from "../../judgement/judge.js";
 import { RUN_ERROR } from "../../judgement/judge-scenario.js";
 import { fails } from "../../label.js";
 import type { ChallengedVariant, VariantPolicy } from "./assess-variants.js";
 import {
-  hasBounds,
-  type JudgedHead,
-  judgeVariant,
-  mayHaveFailed,
-  storedOutcomes,
-} from "./study-judgement.js";
+  type EvaluatedVariant,
+  evaluateVariant,
+  type UnchallengedVariant,
+  variantVerdicts,
+} from "./evaluate-variant.js";
+import type { JudgedHead } from "./study-judgement.js";
 import { studyChoice, type VariantChoice } from "./variant-choice.js";
 
-type JudgedRun = ChallengedVariant["chosenRuns"][number];
-
-export type UnchallengedVariant = VariantPolicy & { readonly mayHaveFailed: boolean };
-
-const NO_OUTCOME =
-  "some runs were stored by an earlier version, so the verdict covers only the bounds of the objectives; run them again to check for lost data and lasting outages";
-
-/**
- * Reads the runs one variant at a time, so that memory does not grow with the number of variants. With `refuted`, a
- * tuning study prefers the variants that are as safe as their baseline.
- */
-export function summariseStudy(
-  plan: JudgedHead,
-  ended: readonly EndedRun<StudyRun>[],
-  available: readonly ChallengedVariant[] = [],
-  refuted?: readonly LessSafe[],
-): {
+export interface SummarisedStudy {
   readonly summary: StudySummary;
+  /** The rows of cells.csv, one for each run. */
   readonly runs: readonly RunRow[];
   readonly verdicts: readonly VariantVerdict[];
+  /** If the study tunes the scheduler: the longest RTO of each variant in the study's own runs. */
   readonly worstRtos: readonly (Recovery & { readonly isLessSafe: boolean })[];
   /** By the name of the variant and policy. It is empty for a shard, and if the study requires nothing. */
   readonly judgements: ReadonlyMap<string, Judgement>;
   readonly choice: VariantChoice;
   readonly warnings: readonly string[];
-  /** The variants that pass their own runs, by whether `available` has them. */
+  /** The variants that pass their own runs, by whether they have a challenge. */
   readonly challenged: readonly ChallengedVariant[];
   readonly unchallenged: readonly UnchallengedVariant[];
-} {
-  const summariser = new StudySummariser(plan);
-  const warnings = new Set<string>();
-  const runs: RunRow[] = [];
-  const evaluated = new Map<number, Verdict[]>();
+}
+
+/**
+ * `refuted` lists the variants that further trials have shown to be less safe (safe-winner.ts). If it is given, even empty,
+ * a study that tunes the scheduler prefers the variants that are as safe as their baseline.
+ */
+export function summariseStudy(
+  head: JudgedHead,
+  ended: readonly EndedRun<StudyRun>[],
+  challenges: readonly ChallengedVariant[] = [],
+  refuted?: readonly LessSafe[],
+): SummarisedStudy {
+  const { summary, runs, warnings, variants, judgements, recoveries } = readVariants(head, ended, challenges);
+  const tuned = refuted && head.tunedAxes ? [...recoveries.values()] : [];
+  const lessSafe = lessSafeAmong(tuned, head, recoveries, refuted ?? []);
+
   const verdictsOf = ({ variant, policy }: VariantPolicy): Verdict[] =>
-    (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy);
-  const nameOf = variantNamer(plan);
-  const recoveries = new Map<string, Recoveries & VariantPolicy>();
-  const judgements = new Map<string, Judgement>();
-  const withErrors = new Set<string>();
-  const challenges = groupedBy(available, ({ variant }) => variant);
-  const challenged: ChallengedVariant[] = [];
-  const unchallenged: UnchallengedVariant[] = [];
-  let ofVariant: (VariantRun & StudyRun)[] = [];
-  for (const [index, run] of ended.entries()) {
-    const { variant, policyIndex, replication } = run;
-    if (run.status === "failed") {
-      runs.push(runRowOf(run, run));
-      withErrors.add(nameOf({ variant, policy: plan.policies[policyIndex] ?? "" }));
-    } else {
-      const result = run.read();
-      runs.push(runRowOf(run, result));
-      for (const warning of result.warnings) warnings.add(warning);
-      if (isJudged(plan) && result.outcomeJson === undefined) warnings.add(NO_OUTCOME);
-      ofVariant.push({ policy: plan.policies[policyIndex] ?? "", replication, ...result });
-    }
-    if (ended[index + 1]?.variant === variant) continue;
-    summariser.add(variant, ofVariant);
-    evaluated.set(variant, variantVerdicts(plan, variant, ofVariant));
-    const counted: JudgedRun[] = [...ofVariant];
-    for (const policy of plan.policies) {
-      const name = nameOf({ variant, policy });
-      const isOwn = (one: { readonly policy: string }): boolean => one.policy === policy;
-      const rounds = roundsOf(ofVariant.filter(isOwn), plan.separateFailures?.[variant]?.length);
-      recoveries.set(name, { variant, policy, ...recoveriesOf(name, rounds) });
-      if (!isJudged(plan) || plan.shard !== undefined) continue;
-      const judged = (findings?: PlacementFindings): Judgement => {
-        const verdicts = verdictsOf({ variant, policy });
-        return judgeVariant(plan, variant, counted.filter(isOwn), verdicts, (doubts, failure) =>
-          challengedReasons(doubts, findings, policy, failure, verdicts),
-        );
-      };
-      let judgement = judged();
-      if (hasBounds(plan, variant) && !fails(judgement)) {
-        const challenge = challenges.get(variant)?.find(isOwn);
-        if (challenge === undefined) {
-          unchallenged.push({ variant, policy, mayHaveFailed: ofVariant.some(mayHaveFailed) });
-          if (plan.eachFailure !== undefined && !isChallengeDeclined(plan))
-            judgement = withReasons(judgement, [
-              { kind: "unchallenged", of: "cluster", cause: "skippedVariant", variant },
-            ]);
-        } else {
-          challenged.push(challenge);
-          counted.push(...challenge.chosenRuns);
-          evaluated.set(variant, variantVerdicts(plan, variant, counted));
-          judgement = judged(challenge.findings);
-        }
-      }
-      const errors = withErrors.has(name) ? [RUN_ERROR] : [];
-      judgements.set(name, ofCandidate(withReasons(judgement, errors), name));
-    }
-    ofVariant = [];
-  }
-  const verdicts = labelsOf(plan).flatMap((values, index) => {
-    const variant = values.map((value, axis) => `${plan.axes[axis]?.name}=${value}`).join(", ") || "base";
-    return (evaluated.get(index) ?? variantVerdicts(plan, index, [])).map((verdict) => ({
-      variant,
-      ...verdict,
-    }));
-  });
-  const summary = summariser.finish();
-  const tuned = refuted && plan.tunedAxes ? [...recoveries.values()] : [];
-  const baselineOf = baselineFinder(plan);
-  const lessSafe = tuned.flatMap((own) => {
-    const slower = slowerRecovery(own, recoveries.get(nameOf(baselineOf(own.variant))));
-    return slower ? { name: own.name, slower } : (refuted?.find(({ name }) => name === own.name) ?? []);
-  });
-  const choice = studyChoice(
-    plan,
-    summary,
-    verdictsOf,
-    (name) => fails(judgements.get(name) ?? { result: "none" }),
-    lessSafe,
-  );
-  const baseline = recoveries.get(nameOf({ variant: 0, policy: plan.policies[0] ?? "" }));
-  const [slower] = choice.chosen.flatMap((name) => slowerRecovery(recoveries.get(name), baseline) ?? []);
+    variants.get(variant)?.verdicts.filter((verdict) => verdict.policy === policy) ?? [];
+  const hasFailed = (name: string): boolean => fails(judgements.get(name) ?? { result: "none" });
+  const choice = studyChoice(head, summary, verdictsOf, hasFailed, lessSafe);
+  const firstVariant = recoveries.get(variantNamer(head)({ variant: 0, policy: head.policies[0] ?? "" }));
+  const [slower] = choice.chosen.flatMap((name) => slowerRecovery(recoveries.get(name), firstVariant) ?? []);
+
   return {
     summary,
     runs,
-    verdicts,
-    worstRtos: tuned.flatMap((own) => {
-      const rto = worstRto(own);
-      return rto ? { name: own.name, rto, isLessSafe: lessSafe.some(({ name }) => name === own.name) } : [];
+    verdicts: labelledVerdicts(head, variants),
+    worstRtos: tuned.flatMap((recovery) => {
+      const { name } = recovery;
+      const rto = worstRto(recovery);
+      return rto ? { name, rto, isLessSafe: lessSafe.some((variant) => variant.name === name) } : [];
     }),
     judgements,
     choice: { ...choice, slower },
-    warnings: [...warnings],
-    challenged,
-    unchallenged,
+    warnings,
+    challenged: [...variants.values()].flatMap(({ challenged }) => challenged),
+    unchallenged: [...variants.values()].flatMap(({ unchallenged }) => unchallenged),
   };
 }
 
-export function isChallengeDeclined({ inputs }: StudyHead): boolean {
-  return "no-challenge" in inputs.overrides;
+type VariantRecoveries = Recoveries & VariantPolicy;
+
+/** `variants` is keyed by the variant's number. `judgements` and `recoveries` are keyed by the name of variant and policy. */
+function readVariants(
+  head: JudgedHead,
+  ended: readonly EndedRun<StudyRun>[],
+  challenges: readonly ChallengedVariant[],
+) {
+  const nameOf = variantNamer(head);
+  const challengesByVariant = groupedBy(challenges, ({ variant }) => variant);
+  const summariser = new StudySummariser(head);
+  const runs: RunRow[] = [];
+  const warnings = new Set<string>();
+  const variants = new Map<number, EvaluatedVariant>();
+  const judgements = new Map<string, Judgement>();
+  const recoveries = new Map<string, VariantRecoveries>();
+
+  for (const [variant, endedRuns] of groupedBy(ended, (run) => run.variant)) {
+    const { rows, results, policiesWithErrors } = readRuns(head, endedRuns);
+    for (const row of rows) runs.push(row);
+    for (const warning of results.flatMap((result) => warningsOf(result, head))) warnings.add(warning);
+    summariser.add(variant, results);
+
+    const evaluated = evaluateVariant(head, variant, results, challengesByVariant.get(variant) ?? []);
+    variants.set(variant, evaluated);
+    for (const [policy, judgement] of evaluated.judgements) {
+      const name = nameOf({ variant, policy });
+      const errors = policiesWithErrors.has(policy) ? [RUN_ERROR] : [];
+      judgements.set(name, ofCandidate(withReasons(judgement, errors), name));
+    }
+    for (const policy of head.policies) {
+      const name = nameOf({ variant, policy });
+      const ofPolicy = results.filter((result) => result.policy === policy);
+      const rounds = roundsOf(ofPolicy, head.separateFailures?.[variant]?.length);
+      recoveries.set(name, { variant, policy, ...recoveriesOf(name, rounds) });
+    }
+  }
+  return { summary: summariser.finish(), runs, warnings: [...warnings], variants, judgements, recoveries };
 }
 
-function variantVerdicts(plan: StudyHead, variant: number, runs: readonly JudgedRun[]): Verdict[] {
-  const { policies, shard, separateFailures } = plan;
-  const objectives = objectivesOf(plan, variant);
-  // A shard has only some of the replications, so objectives are evaluated after the merge.
-  if (objectives.length === 0 || shard !== undefined) return [];
-  const all = plan.contexts?.[variant];
-  const context =
-    all &&
-    narrowedTo(
-      all,
-      runs.flatMap((run) =>
-        (storedOutcomes(run)?.flatMap(({ occurred = [] }) => occurred) ?? all.failures).map(
-          ({ name }) => name,
-        ),
-      ),
-    );
-  return evaluateObjectives(
-    objectives,
-    policies,
-    summarise(policies, runs).rows,
-    context ?? separateFailures?.[variant],
-  );
+/** Reads the runs of one variant into memory. */
+function readRuns({ policies }: JudgedHead, ended: readonly EndedRun<StudyRun>[]) {
+  const rows: RunRow[] = [];
+  const results: (VariantRun & StudyRun)[] = [];
+  const policiesWithErrors = new Set<string>();
+  for (const run of ended) {
+    const policy = policies[run.policyIndex] ?? "";
+    if (run.status === "failed") {
+      rows.push(runRowOf(run, run));
+      policiesWithErrors.add(policy);
+    } else {
+      const result = run.read();
+      rows.push(runRowOf(run, result));
+      results.push({ policy, replication: run.replication, ...result });
+    }
+  }
+  return { rows, results, policiesWithErrors };
+}
+
+const NO_OUTCOME =
+  "some runs were stored by an earlier version, so the verdict covers only the bounds of the objectives; run them again to check for lost data and lasting outages";
+
+function warningsOf({ warnings, outcomeJson }: StudyRun, head: JudgedHead): readonly string[] {
+  return isJudged(head) && outcomeJson === undefined ? [...warnings, NO_OUTCOME] : warnings;
+}
+
+/** A variant is less safe if it recovers clearly later than its baseline in the study's own runs, or if it was refuted. */
+function lessSafeAmong(
+  candidates: readonly VariantRecoveries[],
+  head: JudgedHead,
+  recoveries: ReadonlyMap<string, VariantRecoveries>,
+  refuted: readonly LessSafe[],
+): LessSafe[] {
+  const nameOf = variantNamer(head);
+  const baselineOf = baselineFinder(head);
+  return candidates.flatMap((candidate) => {
+    const { name, variant } = candidate;
+    const slower = slowerRecovery(candidate, recoveries.get(nameOf(baselineOf(variant))));
+    return slower ? { name, slower } : (refuted.find((refutation) => refutation.name === name) ?? []);
+  });
+}
+
+/** A variant none of whose runs has ended still gets a verdict for each objective. */
+function labelledVerdicts(
+  head: JudgedHead,
+  variants: ReadonlyMap<number, EvaluatedVariant>,
+): VariantVerdict[] {
+  return labelsOf(head).flatMap((values, variant) => {
+    const label = values.map((value, axis) => `${head.axes[axis]?.name}=${value}`).join(", ") || "base";
+    const verdicts = variants.get(variant)?.verdicts ?? variantVerdicts(head, variant, []);
+    return verdicts.map((verdict) => ({ variant: label, ...verdict }));
+  });
 }

@@ -1,4 +1,13 @@
-/** Chooses among the variants of a study. */
+/**
+ * Decides which variant of a study wins. Each combination of a variant and a policy is one candidate.
+ *
+ * The user names a primary metric, but its best mean can come from doing less, or from missing an objective. The candidates
+ * therefore pass through criteria in this order, each of which removes those that are clearly worse than the best that
+ * remains: placing the pods, doing the work, meeting the objectives, being as safe as the baseline, and the primary metric.
+ *
+ * For example, a study varies the toleration of an unreachable node between 300 and 30 seconds. The RTO is about 6 minutes
+ * with the first and 90 seconds with the second, against an objective of 3 minutes. The first is removed by `objectives`.
+ */
 import { groupedBy } from "../../../base/units/lists.js";
 import type { VariantVerdict } from "../../../experiments/execution/kind.js";
 import type { StudyPlan } from "../../../experiments/execution/study-plan.js";
@@ -28,67 +37,68 @@ import { bestMean, type Contest } from "../../../experiments/statistics/ranking.
 import type { SlowerRecovery } from "../../../experiments/statistics/slower-recovery.js";
 import { isOf, type StudySummary, type VariantRow } from "../../../experiments/statistics/study-summary.js";
 
-/** Chooses by the primary metric. If the variants can differ in their nodes and their load, only Pending pods compare. */
+type VariantMerit = "placement" | "work" | "objectives" | "safety" | "primary";
+type VariantCriterion = Criterion<string, VariantMerit>;
+
+export interface VariantChoice extends Choice<string, VariantMerit> {
+  /** Set if the best variant left pods Pending in some runs, but in too few to rule it out. */
+  readonly risk?: PendingRisk | undefined;
+  /** Set if a chosen variant recovers clearly later than the study's first variant. */
+  readonly slower?: SlowerRecovery | undefined;
+  /** If the study tunes the scheduler: the variants that are less safe than their baseline. */
+  readonly lessSafe?: readonly LessSafe[];
+  /** The policy of the best variant, if it plans with the actual run times of jobs. */
+  readonly clairvoyant?: string | undefined;
+}
+
+/** `hasFailed` says whether a candidate's judgement is a FAIL, which it can be even if it meets every objective. */
 export function studyChoice(
   plan: StudyPlan,
   summary: StudySummary,
   verdictsOf: (row: VariantRow) => readonly Verdict[],
-  fails: (name: string) => boolean = () => false,
+  hasFailed: (name: string) => boolean = () => false,
   lessSafe: readonly LessSafe[] = [],
 ): VariantChoice {
   const nameOf = variantNamer(plan);
-  const rows = summary.rows.map((row) => ({ ...row, policy: nameOf(row) }));
+  const workRows = summary.rows.map((row) => ({ ...row, policy: nameOf(row) }));
+  // Unless only the scheduler varies, the variants can differ in their nodes and their load. Only Pending pods then compare.
   const hasSameLoad = plan.axes.every((_, axis) => plan.tunedAxes?.includes(axis));
-  const verdicts = new Map(
-    summary.rows.filter((row) => isOf(plan.primary, row)).map((row) => [nameOf(row), verdictsOf(row)]),
-  );
-  const unsafe = new Set(lessSafe.map(({ name }) => name));
-  const choice = variantChoice(
-    studyContests(plan, summary)[0]?.[0],
-    [
-      placingAsMuch(rows.filter(({ metric }) => metric === PENDING_METRIC)),
-      workingAsMuch(hasSameLoad ? rows : [], plan.primary.metric),
-      ...meetingObjectives((name: string) => verdicts.get(name) ?? []),
-      { merit: "objectives", cost: (name) => Number(fails(name)) },
-    ],
-    [{ merit: "safety", cost: (name) => Number(unsafe.has(name)) }],
-  );
+  const primaryRows = summary.rows.filter((row) => isOf(plan.primary, row));
+  const verdictsByName = new Map(primaryRows.map((row) => [nameOf(row), verdictsOf(row)]));
+  const requirements: VariantCriterion[] = [
+    placingAsMuch(workRows.filter(({ metric }) => metric === PENDING_METRIC)),
+    workingAsMuch(hasSameLoad ? workRows : [], plan.primary.metric),
+    ...meetingObjectives((name: string) => verdictsByName.get(name) ?? []),
+    { merit: "objectives", cost: (name) => Number(hasFailed(name)) },
+  ];
+  const lessSafeNames = new Set(lessSafe.map(({ name }) => name));
+  const safety: VariantCriterion = { merit: "safety", cost: (name) => Number(lessSafeNames.has(name)) };
+
+  const choice = chooseByPrimary(studyContests(plan, summary)[0]?.[0], requirements, [safety]);
   const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
   const clairvoyant = plan.clairvoyantPolicies?.find((policy) => policy === best?.policy);
-  return { ...choice, risk: pendingRisk(rows, choice.chosen.slice(0, 1)), clairvoyant, lessSafe };
+  return { ...choice, risk: pendingRisk(workRows, choice.chosen.slice(0, 1)), clairvoyant, lessSafe };
 }
 
-type VariantMerit = "placement" | "work" | "objectives" | "safety" | "primary";
-export interface VariantChoice extends Choice<string, VariantMerit> {
-  readonly risk?: PendingRisk | undefined;
-  /** Set if a chosen variant recovers clearly later than the first. */
-  readonly slower?: SlowerRecovery | undefined;
-  /** In a study that tunes the scheduler. */
-  readonly lessSafe?: readonly LessSafe[];
-  /** The policy of the best variant, if it plans with the actual run times. */
-  readonly clairvoyant?: string | undefined;
-}
-
-function variantChoice(
-  primary: Contest | undefined,
-  requirements: readonly Criterion<string, VariantMerit>[],
-  preferences: readonly Criterion<string, VariantMerit>[] = [],
-): VariantChoice {
-  const names = primary?.candidates.map(({ name }) => name) ?? [];
-  return chooseByCriteria(
-    names,
-    requirements,
-    primary ? [...preferences, bestMean("primary", primary, names.length - 1)] : [],
-  );
-}
-
-/** With `rankBy`, a value must meet the objectives in all of its variants. */
+/** With `rankBy`, the candidates are the values of that parameter. A value must meet the objectives in all of its variants. */
 export function etcdChoice(result: EtcdExperimentResult, verdicts: readonly VariantVerdict[]): VariantChoice {
   const { study } = result;
-  const rankedAs = new Map(study.cells.map(({ name }, variant) => [name, etcdRankedName(study, variant)]));
-  const own = groupedBy(verdicts, ({ variant = "" }) => rankedAs.get(variant));
-  return variantChoice(
-    etcdContests(result)[0],
-    meetingObjectives((name: string) => own.get(name) ?? []),
-  );
+  const candidateOf = new Map(study.cells.map(({ name }, variant) => [name, etcdRankedName(study, variant)]));
+  const verdictsByName = groupedBy(verdicts, ({ variant = "" }) => candidateOf.get(variant));
+  const requirements = meetingObjectives((name: string) => verdictsByName.get(name) ?? []);
+  return chooseByPrimary(etcdContests(result)[0], requirements);
+}
+
+/** `primary` is undefined if no run has the primary metric. Nothing is then chosen. */
+function chooseByPrimary(
+  primary: Contest | undefined,
+  requirements: readonly VariantCriterion[],
+  preferences: readonly VariantCriterion[] = [],
+): VariantChoice {
+  if (primary === undefined) return chooseByCriteria([], requirements, []);
+  const names = primary.candidates.map(({ name }) => name);
+  return chooseByCriteria(names, requirements, [
+    ...preferences,
+    bestMean("primary", primary, names.length - 1),
+  ]);
 }

@@ -1,43 +1,59 @@
-/** Decides whether a user can rely on the choice of a variant of a study. */
-
+/**
+ * Decides whether a user can rely on the choice of a variant of a study. If not, the study gets at best a WARN.
+ *
+ * A winner can have a catch that did not rule it out, such as a slower recovery. If the study tunes the scheduler, the winner
+ * must also have kept its gain on new seeds (confirm-winner.ts), and that gain must be due to the scheduler alone.
+ *
+ * For example, a tuned variant beats its baseline on new seeds, but also has more nodes. The choice is unreliable, because
+ * the exported scheduler configuration would not bring that gain by itself.
+ */
 import type { Tuning } from "../../../experiments/results/tuning.js";
 import type { LenientPolicy } from "../../../scenario/plugin-points.js";
 import { type Judgement, withReasons } from "../../judgement/judge.js";
 import { DOUBTFUL_CHOICE } from "../../judgement/judge-scenario.js";
 import type { VariantChoice } from "./variant-choice.js";
 
-/** Adds the doubts about the choice to the judgement of the variants. */
+/** Adds a reason to the judgement of the variants if the choice is unreliable. */
 export function judgeChoice(
   variants: Judgement,
   choice: VariantChoice,
   tuning: Tuning | undefined,
   lenientPolicies: readonly LenientPolicy[],
 ): Judgement {
-  const isDoubtful = lenientPolicies.length > 0 || isInDoubt(choice, withoutTie(tuning, choice));
-  return withReasons(variants, isDoubtful ? [DOUBTFUL_CHOICE] : []);
+  // A lenient policy turns off a filter, so the comparison is not fair.
+  const isUnreliable = lenientPolicies.length > 0 || isWinnerUnreliable(choice, withoutTie(tuning, choice));
+  return withReasons(variants, isUnreliable ? [DOUBTFUL_CHOICE] : []);
 }
 
-/** A variant that is only first among equals has not won. */
+/** A variant that only tied with its baseline has not won, so it is no setback if the new seeds show no gain either. */
 export function withoutTie(tuning: Tuning | undefined, { chosen }: VariantChoice): Tuning | undefined {
-  return tuning?.outcome === "notHeld" && chosen.includes(tuning.baseline.name)
-    ? { outcome: "noWinner" }
-    : tuning;
+  const wasTie = tuning?.outcome === "notHeld" && chosen.includes(tuning.baseline.name);
+  return wasTie ? { outcome: "noWinner" } : tuning;
 }
 
-function isInDoubt(
-  { chosen, lessSafe = [], passes, steps, slower, risk, clairvoyant }: VariantChoice,
-  tuning: Tuning | undefined,
-): boolean {
-  if (tuning?.outcome === "notHeld" || tuning?.outcome === "notRun") return true;
+function isWinnerUnreliable(choice: VariantChoice, tuning: Tuning | undefined): boolean {
+  const { chosen, lessSafe = [], passes, steps, slower, risk, clairvoyant } = choice;
   if (lessSafe.some(({ name }) => name === chosen[0])) return true;
-  if (tuning?.outcome !== "held")
-    return passes && steps.length > 0 && (slower ?? risk ?? clairvoyant) !== undefined;
-  // A confirmed winner is judged against its own baseline, which need not be the first variant.
-  const { exported, lenientPolicies, otherChanges, isClairvoyant, isRepeated } = tuning;
+  switch (tuning?.outcome) {
+    case "notHeld":
+    case "notRun":
+      return true;
+    case "held":
+      // `slower` compares with the first variant. A confirmed winner was compared with its own baseline instead.
+      return risk !== undefined || isConfirmationFlawed(tuning);
+    case "noWinner":
+    case undefined: {
+      const hasWinner = passes && steps.length > 0;
+      return hasWinner && (slower ?? risk ?? clairvoyant) !== undefined;
+    }
+  }
+}
+
+function isConfirmationFlawed(tuning: Extract<Tuning, { outcome: "held" }>): boolean {
+  const { risk, isRepeated, isClairvoyant, lenientPolicies, otherChanges, exported } = tuning;
+  const hasUnfairGain = isClairvoyant === true || lenientPolicies.length > 0 || otherChanges.length > 0;
+  // The exported configuration keeps these, although they were not simulated.
   const { hasExtenders = false, outOfTreePlugins = [] } = "configuration" in exported ? exported : {};
-  return (
-    (tuning.risk ?? risk) !== undefined ||
-    lenientPolicies.length + otherChanges.length + outOfTreePlugins.length > 0 ||
-    [isClairvoyant, isRepeated, hasExtenders].includes(true)
-  );
+  const hasUnsimulatedParts = hasExtenders || outOfTreePlugins.length > 0;
+  return risk !== undefined || isRepeated || hasUnfairGain || hasUnsimulatedParts;
 }

@@ -1,0 +1,37 @@
+/**
+ * A study keeps only the metrics of a run, which do not show everything that a judgement needs, such as a lasting outage.
+ * Each run therefore also stores its outcome, as JSON. That is a released format, which `merge` and `--resume` read.
+ */
+
+import type { CompactRun } from "../../../base/metrics/replication.js";
+import { withCurrentNames, withFormerNames } from "../../../base/translation.js";
+import type { StudyRun } from "../../../experiments/results/study-runs.js";
+import type { RunSummary } from "../../../experiments/runner/task.js";
+import type { MeasuredRun } from "../../../experiments/statistics/summary.js";
+import type { TrialFacts } from "../../../outages/trial-facts.js";
+import type { PolicyOutcome } from "../../judgement/judge.js";
+import { outcomesOf } from "../../judgement/outcomes.js";
+import { WITH_REASONS } from "../../released-reasons.js";
+
+/** What is needed of a run to judge its variant. */
+export type JudgedStudyRun = MeasuredRun & Pick<StudyRun, "outcomeJson">;
+
+/** The verdicts are left out, because they need all runs of the variant. */
+export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, facts: TrialFacts): string {
+  const outcomes = outcomesOf({ ...facts, runs: [run], verdicts: [] }, run.policy);
+  return JSON.stringify(
+    withFormerNames(outcomes, WITH_REASONS).map(({ verdicts: _none, ...outcome }) => outcome),
+  );
+}
+
+/** Returns undefined for a run of an earlier version, and for a study that requires nothing. */
+export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): PolicyOutcome[] | undefined {
+  if (outcomeJson === undefined) return undefined;
+  const stored: Omit<PolicyOutcome, "verdicts">[] = withCurrentNames(JSON.parse(outcomeJson), WITH_REASONS);
+  return stored.map((outcome) => ({ ...outcome, verdicts: [] }));
+}
+
+/** Whether a failure occurred. That is unknown for the runs of an earlier version, which stored no outcome. */
+export function mayHaveFailed(run: Pick<StudyRun, "outcomeJson">): boolean {
+  return storedOutcomes(run)?.some(({ failure }) => failure !== undefined) ?? true;
+}
