@@ -12,7 +12,7 @@ export type { EtcdExperimentOptions } from "./app/experiments/etcd.js";
 export { type OpenExperimentOptions, openExperiment } from "./app/experiments/open.js";
 export type { WriteOptions } from "./app/experiments/scenario-files.js";
 export { type ValidatedFile, validateFiles } from "./app/experiments/validate.js";
-export type { WorstCaseOptions } from "./assessment/worst-case/worst.js";
+export type { WorstCaseOptions } from "./app/experiments/worst.js";
 export type { Finding, Fix } from "./base/check/result.js";
 export type { CheckReview } from "./base/check/review.js";
 export type {

@@ -6,7 +6,7 @@ import * as merge from "../app/experiments/merge.js";
 import type * as open from "../app/experiments/open.js";
 import * as planning from "../app/experiments/plan.js";
 import * as scenarioFiles from "../app/experiments/scenario-files.js";
-import * as worst from "../assessment/worst-case/worst.js";
+import * as worst from "../app/experiments/worst.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { type WithTwoLists, withTwoLists } from "../base/released-assumptions.js";
 import {

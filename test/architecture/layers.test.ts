@@ -52,7 +52,7 @@ const PHRASES = "report/phrases";
 /** The diagnosis of a Pending pod is a sentence in the JSON of `explain` and `schedule`. */
 const CONSTRAINTS = `${PHRASES}/constraints.ts`;
 /** The released formats of these folders hold sentences, such as the message of a finding. */
-const STORE_TEXT = ["assessment", "capacity", "check"];
+const STORE_TEXT = ["capacity", "check"];
 const LIBRARY = [...MODEL, "scenario", ...ANALYSES, "report", "app/experiments"];
 
 /**
@@ -207,7 +207,6 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/results",
     "experiments/execution",
     "app/experiments",
-    "assessment/worst-case/worst.ts",
     "experiments/runner/journal.ts",
     "experiments/runner/journal-folder.ts",
     "kube/read/files.ts",

@@ -1,7 +1,12 @@
 /**
- * Searches for a short sequence of failures (a schedule) that makes a scenario miss an objective. It tries
- * random schedules with one failure, then with two, and so on. The first schedule that misses an objective is
- * then reduced to fewer or milder failures. The caller simulates the schedules.
+ * Searches for a short sequence of failures (a schedule) that causes a miss. The caller simulates the schedules.
+ *
+ * There are too many schedules to try all, and a user learns most from the smallest. As in property-based testing, the
+ * search therefore tries random schedules with one failure, then with two, and so on. It then shrinks the first that causes
+ * a miss, one step at a time, for as long as the miss remains.
+ *
+ * For example, the permanent loss of a centre causes a miss. So does that of its first rack, and then that of the rack's
+ * first node. The loss of that node for 1 minute causes none, but for 5 minutes it does. That is the result.
  */
 
 import { formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
@@ -16,6 +21,8 @@ export interface ScheduledFailure {
   /** Absent for a permanent failure. */
   readonly for?: string;
 }
+
+export type FailureSchedule = readonly ScheduledFailure[];
 
 /** The names of the components and failure domains into which the search can inject a failure. */
 export interface FailureTargets {
@@ -41,119 +48,133 @@ export interface WorstOptions {
 }
 
 export interface Worst {
-  readonly failures: readonly ScheduledFailure[];
+  readonly failures: FailureSchedule;
   /** The number of schedules evaluated. */
   readonly tried: number;
 }
 
-const DURATIONS_US: readonly (Micros | undefined)[] = [MINUTE, 5 * MINUTE, undefined];
+/** The lengths of a failure that is repaired, the shortest first. */
+const DURATIONS = [MINUTE, 5 * MINUTE].map((durationUs) => formatDuration(durationUs));
 
 /**
- * Runs the search. The `breaks` callback simulates a batch of failure schedules, and returns for each whether
- * an objective was missed. `worst` in the result is undefined if no schedule caused a miss.
+ * `causeMisses` simulates a batch of schedules, and returns for each whether it causes a miss. `worst` in the result is
+ * undefined if none did.
  */
 export async function findWorst(
   targets: FailureTargets,
   options: WorstOptions,
-  breaks: (schedules: readonly (readonly ScheduledFailure[])[]) => Promise<readonly boolean[]>,
+  causeMisses: (schedules: readonly FailureSchedule[]) => Promise<readonly boolean[]>,
 ): Promise<{ readonly worst: Worst | undefined; readonly tried: number }> {
   let tried = 0;
-  const firstBreaking = async (schedules: readonly (readonly ScheduledFailure[])[]): Promise<number> => {
+  const firstWithMiss = async (
+    schedules: readonly FailureSchedule[],
+  ): Promise<FailureSchedule | undefined> => {
     tried += schedules.length;
-    return (await breaks(schedules)).indexOf(true);
+    const hasMiss = await causeMisses(schedules);
+    return schedules.find((_, index) => hasMiss[index]);
   };
   const random = new RandomStreams(options.seed).stream("worst");
-  for (let size = 1; size <= options.maxFailures; size++) {
+  for (let failureCount = 1; failureCount <= options.maxFailures; failureCount++) {
     for (let started = 0; started < options.tries; started += options.batch) {
-      const count = Math.min(options.batch, options.tries - started);
-      const schedules = Array.from({ length: count }, () =>
-        Array.from({ length: size }, () => randomFailure(targets, options, random)),
+      const batchSize = Math.min(options.batch, options.tries - started);
+      const schedules = Array.from({ length: batchSize }, () =>
+        Array.from({ length: failureCount }, () => randomFailure(targets, options, random)),
       );
-      const found = schedules[await firstBreaking(schedules)];
-      if (found === undefined) continue;
-      const failures = await shrink(found, targets, firstBreaking);
+      const schedule = await firstWithMiss(schedules);
+      if (schedule === undefined) continue;
+      const failures = await shrink(schedule, targets, firstWithMiss);
       return { worst: { failures, tried }, tried };
     }
   }
   return { worst: undefined, tried };
 }
 
-/**
- * Reduces a failure schedule while it still causes a missed objective. Each step removes one failure, or
- * makes one failure shorter or smaller in scope.
- */
 async function shrink(
-  found: readonly ScheduledFailure[],
+  schedule: FailureSchedule,
   targets: FailureTargets,
-  firstBreaking: (schedules: readonly (readonly ScheduledFailure[])[]) => Promise<number>,
-): Promise<readonly ScheduledFailure[]> {
-  let best = found;
+  firstWithMiss: (schedules: readonly FailureSchedule[]) => Promise<FailureSchedule | undefined>,
+): Promise<FailureSchedule> {
+  let smallest = schedule;
   for (;;) {
-    const smaller = [
-      ...best
-        .map((_, removed) => best.filter((__, index) => index !== removed))
-        .filter(({ length }) => length > 0),
-      ...best.flatMap((failure, index) =>
-        milderFailures(failure, targets).map((other) =>
-          best.map((one, position) => (position === index ? other : one)),
-        ),
-      ),
-    ];
-    const next = smaller.length === 0 ? undefined : smaller[await firstBreaking(smaller)];
-    if (next === undefined) return best;
-    best = next;
+    const candidates = smallerSchedules(smallest, targets);
+    const smaller = candidates.length === 0 ? undefined : await firstWithMiss(candidates);
+    if (smaller === undefined) return smallest;
+    smallest = smaller;
   }
 }
 
-/** Returns variations of the failure with a smaller scope or a shorter duration. */
-function milderFailures(failure: ScheduledFailure, { nodes, racks }: FailureTargets): ScheduledFailure[] {
-  const { scope, kind, at } = failure;
-  const ofRack = typeof scope.rack === "string" ? nodes.find(({ rack }) => rack === scope.rack) : undefined;
-  const ofCentre =
-    typeof scope.centre === "string" ? racks.find(({ centre }) => centre === scope.centre) : undefined;
-  const inside = ofRack !== undefined ? { node: ofRack.name } : ofCentre && { rack: ofCentre.name };
-  const shorter = DURATIONS_US.slice(0, -1)
-    .map((us) => formatDuration(us ?? 0))
-    .filter((length) => failure.for === undefined || durationRank(length) < durationRank(failure.for));
+/** Returns the schedules that lack one failure, followed by those in which one failure is milder. */
+function smallerSchedules(schedule: FailureSchedule, targets: FailureTargets): FailureSchedule[] {
+  const shorter = schedule.length > 1 ? schedule.map((_, index) => schedule.toSpliced(index, 1)) : [];
+  const milder = schedule.flatMap((failure, index) =>
+    milderFailures(failure, targets).map((replacement) => schedule.with(index, replacement)),
+  );
+  return [...shorter, ...milder];
+}
+
+/** Returns the failure with a smaller scope, followed by the failure with each shorter duration. */
+function milderFailures(failure: ScheduledFailure, targets: FailureTargets): ScheduledFailure[] {
+  const { kind, scope, at } = failure;
+  const smallerScope = firstPartOf(scope, targets);
+  const shorterDurations =
+    failure.for === undefined ? DURATIONS : DURATIONS.slice(0, DURATIONS.indexOf(failure.for));
   return [
-    ...(inside === undefined ? [] : [{ ...failure, scope: inside }]),
-    ...shorter.map((length) => ({ kind, scope, at, for: length })),
+    ...(smallerScope === undefined ? [] : [{ ...failure, scope: smallerScope }]),
+    ...shorterDurations.map((duration) => ({ kind, scope, at, for: duration })),
   ];
 }
 
-function durationRank(written: string): number {
-  return DURATIONS_US.findIndex((us) => us !== undefined && formatDuration(us) === written);
+/** Returns the first node of a rack, or the first rack of a centre. */
+function firstPartOf(
+  scope: ScheduledFailure["scope"],
+  { nodes, racks }: FailureTargets,
+): ScheduledFailure["scope"] | undefined {
+  const firstNode = nodes.find(({ rack }) => rack === scope.rack);
+  if (firstNode !== undefined) return { node: firstNode.name };
+  const firstRack = racks.find(({ centre }) => centre === scope.centre);
+  return firstRack && { rack: firstRack.name };
 }
 
+/** The order in which the random numbers are taken decides which schedules a seed gives. */
 function randomFailure(
   targets: FailureTargets,
   { fromUs, toUs }: WorstOptions,
   random: RandomStream,
 ): ScheduledFailure {
-  const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
-  const { nodes, racks, centres, clusters, etcdMembers, apiServers } = targets;
-  const hasSeveralCentres = centres.length > 1;
-  const first = pick(centres);
-  const kinds: readonly Pick<ScheduledFailure, "kind" | "scope">[] = [
-    ...(nodes.length > 0 ? [{ kind: "power" as const, scope: { node: pick(nodes).name } }] : []),
-    ...(racks.length > 0 ? [{ kind: "power" as const, scope: { rack: pick(racks).name } }] : []),
-    { kind: "power", scope: { centre: first } },
-    ...(hasSeveralCentres ? [{ kind: "isolate" as const, scope: { centre: first } }] : []),
-    ...(hasSeveralCentres
-      ? [
-          {
-            kind: "linkDown" as const,
-            scope: { between: [first, pick(centres.filter((one) => one !== first))] },
-          },
-        ]
-      : []),
-    ...(etcdMembers.length > 0 ? [{ kind: "crash", scope: { etcdMember: pick(etcdMembers) } } as const] : []),
-    ...(apiServers.length > 0 ? [{ kind: "crash", scope: { apiServer: pick(apiServers) } } as const] : []),
-    ...(clusters ? [{ kind: "power", scope: { cluster: pick(clusters) } } as const] : []),
-  ];
-  const length = pick(DURATIONS_US);
-  const seconds =
-    Math.floor(fromUs / SECOND) + random.below(Math.max(1, Math.floor((toUs - fromUs) / SECOND)));
-  const at = formatDuration(seconds * SECOND);
-  return { ...pick(kinds), at, ...(length === undefined ? {} : { for: formatDuration(length) }) };
+  const kinds = failureOfEachKind(targets, random);
+  // A failure without a duration is permanent.
+  const duration = pick([...DURATIONS, undefined], random);
+  const periodSeconds = Math.max(1, Math.floor((toUs - fromUs) / SECOND));
+  const atSeconds = Math.floor(fromUs / SECOND) + random.below(periodSeconds);
+  return {
+    ...pick(kinds, random),
+    at: formatDuration(atSeconds * SECOND),
+    ...(duration !== undefined && { for: duration }),
+  };
+}
+
+/** Each kind gets one random target, so that a kind with many targets, such as the loss of a node, is no more likely. */
+function failureOfEachKind(
+  { nodes, racks, centres, clusters, etcdMembers, apiServers }: FailureTargets,
+  random: RandomStream,
+): Pick<ScheduledFailure, "kind" | "scope">[] {
+  const failures: Pick<ScheduledFailure, "kind" | "scope">[] = [];
+  const centre = pick(centres, random);
+  if (nodes.length > 0) failures.push({ kind: "power", scope: { node: pick(nodes, random).name } });
+  if (racks.length > 0) failures.push({ kind: "power", scope: { rack: pick(racks, random).name } });
+  failures.push({ kind: "power", scope: { centre } });
+  if (centres.length > 1) {
+    const otherCentres = centres.filter((name) => name !== centre);
+    failures.push({ kind: "isolate", scope: { centre } });
+    failures.push({ kind: "linkDown", scope: { between: [centre, pick(otherCentres, random)] } });
+  }
+  if (etcdMembers.length > 0)
+    failures.push({ kind: "crash", scope: { etcdMember: pick(etcdMembers, random) } });
+  if (apiServers.length > 0) failures.push({ kind: "crash", scope: { apiServer: pick(apiServers, random) } });
+  if (clusters) failures.push({ kind: "power", scope: { cluster: pick(clusters, random) } });
+  return failures;
+}
+
+function pick<Item>(items: readonly Item[], random: RandomStream): Item {
+  return items[random.below(items.length)] as Item;
 }

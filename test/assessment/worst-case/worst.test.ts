@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { searchWorstCase } from "../../../src/assessment/worst-case/worst.js";
+import { searchWorstCase } from "../../../src/app/experiments/worst.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../../small-scenario.js";
 

@@ -4,8 +4,8 @@
  */
 
 import type { Command } from "commander";
-import { searchWorstCase } from "../../../assessment/worst-case/worst.js";
 import { reasonSentence } from "../../../report/summary/reason-text.js";
+import { searchWorstCase } from "../../experiments/worst.js";
 import { EXIT } from "../exit.js";
 import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
