@@ -7,9 +7,9 @@ import { BadInput, unknownValue, type Warn } from "../experiments/input/bad-inpu
 import { parseKubernetesVersion } from "../kube/api/version.js";
 import type { FileSource } from "../kube/read/file-source.js";
 import { expandPaths } from "../kube/read/files.js";
+import { joinedIgnoredKinds } from "../kube/read/ignored-objects.js";
 import { omittedPath } from "../kube/read/omissions.js";
 import { distinctProblems, formatProblem, Problems } from "../kube/read/problems.js";
-import { joinedIgnoredKinds } from "../kube/read/unmodelled.js";
 import type { CheckConfig } from "./config.js";
 import { ConflictingFolders, noWorkloadError, readCheckInput } from "./input.js";
 import { excludesFromAll, fixProduction, isUndivided, withProduction } from "./production.js";

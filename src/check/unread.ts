@@ -6,6 +6,7 @@
 import { posix } from "node:path";
 import type { Omission } from "../base/problem.js";
 import { groupedBy } from "../base/units/lists.js";
+import { groupOf, isCustomGroup } from "../kube/read/api-groups.js";
 import { itemsOf } from "../kube/read/api-rules/rule.js";
 import { encryptionOf } from "../kube/read/encrypted-files.js";
 import { Field } from "../kube/read/field.js";
@@ -13,7 +14,6 @@ import type { FileSource } from "../kube/read/file-source.js";
 import { transientKindOf } from "../kube/read/install-hooks.js";
 import { identityOf, omissionAt, omittedPath } from "../kube/read/omissions.js";
 import { Problems } from "../kube/read/problems.js";
-import { groupOf, isCustomGroup } from "../kube/read/unmodelled.js";
 import { isKustomization } from "../kube/read/unrendered-sources.js";
 import { isWorkload, subjectOf, workloadKindOf } from "../kube/rules/workload-kinds.js";
 import { type FoundManifests, IGNORED_FOLDERS } from "../scenario/init/manifests.js";

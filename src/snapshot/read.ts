@@ -3,6 +3,7 @@
 import type { Severity } from "../base/problem.js";
 import { describesDevices } from "../kube/api/devices.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
+import { isCustomGroup } from "../kube/read/api-groups.js";
 import type { Field } from "../kube/read/field.js";
 import type { FileSource } from "../kube/read/files.js";
 import { isHarmless } from "../kube/read/harmless-kinds.js";
@@ -11,7 +12,6 @@ import { readManifests } from "../kube/read/manifests.js";
 import { type AutoscaledGroup, NodeGroupReader } from "../kube/read/node-groups.js";
 import type { Problems } from "../kube/read/problems.js";
 import { deployedFiles } from "../kube/read/unlisted-files.js";
-import { isCustomGroup } from "../kube/read/unmodelled.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 
 /** A Kubernetes object as written in its file. */

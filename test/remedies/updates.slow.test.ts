@@ -5,11 +5,12 @@
  * The API server does not check what an object refers to, so only the edited objects are sent. Each gets a name of its
  * own, which lets one kubectl command apply them all.
  */
+
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { isDeepEqual, mappingAt } from "../../src/base/units/plain-data.js";
+import { groupOf } from "../../src/kube/read/api-groups.js";
 import type { Mapping } from "../../src/kube/read/operators/manifest.js";
-import { groupOf } from "../../src/kube/read/unmodelled.js";
 import type { EditedFiles } from "../../src/remedies/fixes/files.js";
 import type { Change } from "../../src/remedies/fixes/fix.js";
 import { ofWorkload } from "../../src/remedies/fixes/workloads.js";

@@ -5,6 +5,7 @@ import { counted } from "../../base/text-table.js";
 import type { RunError } from "../../experiments/execution/kind.js";
 import { parseErrorText } from "../../experiments/runner/worker-messages.js";
 import type { Terminal } from "./terminal.js";
+import { REPEAT_LABEL } from "./terminal-text.js";
 
 /** Prints each distinct error once, with the command that repeats the first run that had it. */
 export function reportFailures(failed: readonly RunError[], terminal: Terminal): void {
@@ -29,6 +30,6 @@ export function reportFailures(failed: readonly RunError[], terminal: Terminal):
       terminal.err("check whether it preempts jobs that then start again at once");
     } else terminal.err(`${source} ${run}: ${error}`);
     if (count > 1) terminal.err(`${counted(count, "run")} ended in this error`);
-    if (repeat !== undefined) terminal.err(`repeat it with: ${withProgram(repeat, terminal.program)}`);
+    if (repeat !== undefined) terminal.err(`${REPEAT_LABEL}${withProgram(repeat, terminal.program)}`);
   }
 }

@@ -11,6 +11,7 @@ import { EXIT } from "./exit.js";
 import { groupHelp, withExamplesFor } from "./help.js";
 import type { Terminal } from "./terminal.js";
 import { commandFor } from "./terminal.js";
+import { REPEAT_LABEL } from "./terminal-text.js";
 
 /** Performs a command and resolves to its exit code. */
 export type Work = (terminal: Terminal) => Promise<number>;
@@ -131,6 +132,6 @@ function exitCodeOf(error: unknown, args: readonly string[], terminal: Terminal)
   const source =
     error instanceof PolicyRunError ? `error in the policy file ${error.file}` : "internal error";
   terminal.err(`${source}: ${text}`);
-  terminal.err(`repeat it with: ${commandFor(terminal, args)}`);
+  terminal.err(`${REPEAT_LABEL}${commandFor(terminal, args)}`);
   return EXIT.internal;
 }

@@ -12,12 +12,15 @@ export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
+/** Starts the line that gives the command which repeats an error. */
+export const REPEAT_LABEL = "repeat it with: ";
+
 /** Wraps each line of a message and keeps its indentation. A command is left whole, so that it can be copied. */
 export function fittedMessage(text: string, width: number): string {
   return text
     .split("\n")
     .flatMap((line) => {
-      if (line.length <= width || line.startsWith("repeat it with: ")) return line;
+      if (line.length <= width || line.startsWith(REPEAT_LABEL)) return line;
       const indent = /^ */.exec(line)?.[0] ?? "";
       return wrapped(line, width - indent.length, "  ").map((part) => indent + part);
     })

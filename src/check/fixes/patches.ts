@@ -1,7 +1,8 @@
 /** Renders a changed object as a kustomize patch. A patch has only what changes, because the rest can hold credentials. */
+
 import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
+import { groupOf } from "../../kube/read/api-groups.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { groupOf } from "../../kube/read/unmodelled.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { ObjectChange } from "../../remedies/manifests/edits.js";

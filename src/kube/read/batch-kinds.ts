@@ -2,7 +2,9 @@
  * The kinds for gangs and queues. Several share their name with a kind of another API group (Job, PodGroup,
  * Workload), so they are looked up by group and kind, and one manifest may give any number of objects.
  */
+
 import type { KubernetesObject } from "../api/objects.js";
+import { groupOf } from "./api-groups.js";
 import { itemsOf } from "./api-rules/rule.js";
 import type { Field } from "./field.js";
 import { readNativePodGroup, readNativeWorkload } from "./kinds/gangs.js";
@@ -16,7 +18,6 @@ import {
 import { readKueueConfiguration } from "./kinds/kueue-configuration.js";
 import { readKueueWorkload } from "./kinds/kueue-workload.js";
 import { readHyperNode, readVolcanoJob, readVolcanoPodGroup } from "./kinds/volcano.js";
-import { groupOf } from "./unmodelled.js";
 
 export interface BatchKind {
   readonly group: string;

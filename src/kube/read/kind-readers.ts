@@ -1,7 +1,9 @@
 /** The table of modelled kinds, with the API group and the reader of each. */
+
 import type { BatchObject, KubernetesObject } from "../api/objects.js";
 import type { WorkloadObject } from "../api/workloads.js";
 import { WORKLOAD_KINDS } from "../rules/workload-kinds.js";
+import { groupOf } from "./api-groups.js";
 import { BATCH_KINDS, type BatchKind, MIN_RESOURCES } from "./batch-kinds.js";
 import type { Field } from "./field.js";
 import { readHorizontalPodAutoscaler } from "./kinds/autoscaling.js";
@@ -36,7 +38,6 @@ import {
 } from "./kinds/volumes.js";
 import { readWebhookConfiguration } from "./kinds/webhooks.js";
 import type { ReadOptions } from "./read-options.js";
-import { groupOf } from "./unmodelled.js";
 
 type Reader = (object: Field, options: ReadOptions) => KubernetesObject;
 

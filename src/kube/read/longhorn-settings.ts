@@ -1,8 +1,9 @@
 /** Reads Longhorn's global settings. Source: "Customizing Default Settings" in Longhorn's documentation. */
+
 import { valueAt } from "../../base/units/plain-data.js";
 import { LONGHORN_DELETION_POLICIES, type LonghornSettings } from "../api/storage.js";
+import { groupOf } from "./api-groups.js";
 import { Problems } from "./problems.js";
-import { groupOf } from "./unmodelled.js";
 import { readYaml } from "./yaml-reader.js";
 
 /** The name of each setting, by its key in the `defaultSettings` of the Helm chart. */

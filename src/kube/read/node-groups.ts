@@ -2,6 +2,7 @@
  * Reads the node groups that an eksctl ClusterConfig or Cluster API objects describe. The defaults are those of
  * eksctl (pkg/apis/eksctl.io/v1alpha5), and the annotations those of the Cluster Autoscaler's Cluster API provider.
  */
+
 import { formatQuantity } from "../../base/units/quantity.js";
 import type { Labels } from "../api/metadata.js";
 import type { Taint } from "../api/tolerations.js";
@@ -9,9 +10,9 @@ import { NODE_TEMPLATE_TAG } from "../api/well-known.js";
 import { allocatableOf } from "../machines/allocatable.js";
 import { machineType } from "../machines/catalogue.js";
 import { PROVIDERS, type ProviderName } from "../providers/table.js";
+import { groupOf } from "./api-groups.js";
 import type { Field } from "./field.js";
 import { nodeLimitText, SIMULATION_LIMITS, type SizeLimits } from "./size-limits.js";
-import { groupOf } from "./unmodelled.js";
 
 export interface NodeGroup {
   readonly name: string;

@@ -9,9 +9,9 @@ import { isMapping } from "../../base/units/plain-data.js";
 import type { KubernetesObject } from "../api/objects.js";
 import { ANNOTATION_OPERATOR } from "../api/well-known.js";
 import { isWorkload, subjectOf, workloadKindOf } from "../rules/workload-kinds.js";
+import { groupOf, isCustomGroup } from "./api-groups.js";
 import type { Field } from "./field.js";
 import { reducedManifest } from "./reduce/reduce.js";
-import { groupOf, isCustomGroup } from "./unmodelled.js";
 
 type SourceKind = "ConfigMap" | "Secret";
 /** The prefixes of the fields that refer to a source, such as `secretKeyRef`. */

@@ -21,6 +21,7 @@ import { missingControllers } from "../rules/snapshot/controllers.js";
 import { presentState, type SnapshotHealth } from "../rules/snapshot/present-state.js";
 import { topControllers } from "../rules/snapshot/workloads.js";
 import { isWorkload, type ManagedBy, managedBy, workloadKindOf } from "../rules/workload-kinds.js";
+import { apiVersionOf } from "./api-groups.js";
 import type { Field } from "./field.js";
 import type { FileSource } from "./files.js";
 import { readDocuments } from "./json-documents.js";
@@ -33,7 +34,7 @@ import { isReadByOperator, REDUCED_NOTICE, reducedManifest, reducedYaml, stubOf 
 import { templateStamp } from "./template-stamp.js";
 import type { TextFile } from "./texts.js";
 import { deployedFiles } from "./unlisted-files.js";
-import { apiVersionOf, effectOf } from "./unmodelled.js";
+import { effectOf } from "./unmodelled.js";
 import { withWrittenAdditions } from "./written-additions.js";
 import type { YamlDocument } from "./yaml-document.js";
 

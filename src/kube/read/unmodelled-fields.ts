@@ -9,8 +9,8 @@ import type { KubernetesObject } from "../api/objects.js";
 import { isLoadBalancerGate } from "../api/well-known.js";
 import { itemsOf } from "./api-rules/rule.js";
 import type { Field } from "./field.js";
+import type { IgnoredObjects } from "./ignored-objects.js";
 import { checkProxyAnnotations } from "./proxy-config.js";
-import type { IgnoredObjects } from "./unmodelled.js";
 import { meshRoutingNotes, otherMeshNotes } from "./unmodelled-meshes.js";
 import { multiClusterNotes } from "./unmodelled-multi-cluster.js";
 

@@ -1,6 +1,7 @@
 /** What the manifests suggest about the cluster that they are for. The results quote only the constants below. */
+
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
-import { groupOf } from "../../kube/read/unmodelled.js";
+import { groupOf } from "../../kube/read/api-groups.js";
 import type { WrittenObjects } from "./edits.js";
 
 /** The classes that k3s, Longhorn, MicroK8s and OpenEBS create for the nodes' own disks. */

@@ -2,12 +2,13 @@
  * Changes to manifests, as data. `applyEdits` defines their meaning: its result is what gets simulated, and both the
  * kustomize patches and the edited files are derived from that result.
  */
+
 import { assert } from "../../base/assert.js";
 import type { Location } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isMapping, valueAt, withValue } from "../../base/units/plain-data.js";
+import { groupOf } from "../../kube/read/api-groups.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { groupOf } from "../../kube/read/unmodelled.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 
 /** An object is named by its `manifestKey`. Edits apply in order, so an index refers to the list as edited so far. */

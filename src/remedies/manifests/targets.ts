@@ -1,4 +1,5 @@
 /** Connects a simulated workload with the objects that the user wrote for it, so that a remedy can edit them. */
+
 import { groupedBy } from "../../base/units/lists.js";
 import { valueAt } from "../../base/units/plain-data.js";
 import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
@@ -11,12 +12,12 @@ import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selecto
 import type { Service } from "../../kube/api/services.js";
 import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
+import { groupOf } from "../../kube/read/api-groups.js";
 import { type InjectionOptions, meshIn, withMeshProxies } from "../../kube/read/mesh-proxies.js";
 import { type FieldPaths, WORKLOAD_PATHS } from "../../kube/read/operators/field-paths.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { OPERATORS, operatorId } from "../../kube/read/operators/registry.js";
 import { PodConfiguration } from "../../kube/read/pod-configuration.js";
-import { groupOf } from "../../kube/read/unmodelled.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { withPodAdditions } from "../../kube/rules/snapshot/pod-additions.js";

@@ -36,7 +36,11 @@ export function verdictOf(status: VerdictStatus, sentences: readonly string[]): 
   return { status, headline, detail: others.join(" "), text: sentences.join(" "), sentences };
 }
 
-/** The ordinary words with which the sentences about a policy can start. Any other first word is a name. */
+/**
+ * The ordinary words with which the sentences about a policy can start. Any other first word is a name, and keeps its capital.
+ * A new sentence that starts with another ordinary word needs an entry here. The facts and the `baseline` of a summary are
+ * released as finished sentences, without a key that says how they start.
+ */
 const FIRST_WORDS =
   /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure|Under|Containers|Pods|Overloaded|Two|After|In|If) /;
 

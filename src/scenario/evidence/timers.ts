@@ -2,12 +2,13 @@
  * Takes the timers that a scenario leaves open from the manifests of external-dns, MetalLB and kube-vip. The scenario
  * has precedence, but gets a warning where it is more optimistic than its manifests.
  */
+
 import { durationText } from "../../base/units/duration-text.js";
 import { formatDuration, MILLISECOND, type Micros } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
+import { groupOf } from "../../kube/read/api-groups.js";
 import { itemsOf } from "../../kube/read/api-rules/rule.js";
 import type { Field } from "../../kube/read/field.js";
-import { groupOf } from "../../kube/read/unmodelled.js";
 import type { Topology } from "../../topology/topology.js";
 import { addAssumption, KEY } from "../assumptions.js";
 import type { ObjectContext, WrittenObjects } from "../compile/objects.js";

@@ -1,5 +1,5 @@
 /** The objects that name further sources. */
-import { groupOf } from "../../../kube/read/unmodelled.js";
+import { groupOf } from "../../../kube/read/api-groups.js";
 import { readApplication } from "./application.js";
 import { readApplicationSet } from "./application-set.js";
 import { type DeployerReader, repositoryName, textAt } from "./context.js";

@@ -4,9 +4,9 @@
  * check only the fields that are simulated. This module also checks the other fields, because an error in any
  * of them would make a real cluster reject the manifest. In the fields of inert-fields.ts, such an error is a warning.
  */
+import { apiVersionOf } from "../api-groups.js";
 import type { Field } from "../field.js";
 import { isEncryptedDocument } from "../sops.js";
-import { apiVersionOf } from "../unmodelled.js";
 import { expectPresent } from "./rule.js";
 import { RULES } from "./rules.js";
 import { TYPES } from "./types.js";

@@ -4,16 +4,17 @@
  * A snapshot already has those objects. A resource whose pods or workloads exist therefore adds no workload. It
  * only passes its serving rule on to the existing ones, and adds the Services and budgets that are missing.
  */
+
 import { groupedBy } from "../../../base/units/lists.js";
 import type { KubernetesObject } from "../../api/objects.js";
 import { compileMatchLabels } from "../../api/selectors.js";
 import { ANNOTATION_APPLICATION, ANNOTATION_OPERATOR } from "../../api/well-known.js";
 import { controllerOf } from "../../rules/snapshot/controllers.js";
 import { isWorkload, workloadKindOf } from "../../rules/workload-kinds.js";
+import { groupOf } from "../api-groups.js";
 import { DNS_LABEL, expectFormat } from "../api-rules/names.js";
 import type { Field } from "../field.js";
 import { readMetadata } from "../kinds/metadata.js";
-import { groupOf } from "../unmodelled.js";
 import { readOrLeaveOut } from "../unreadable.js";
 import { type Manifest, type Mapping, patched } from "./manifest.js";
 import type { CustomResource, ExpansionContext, Operator } from "./operator.js";

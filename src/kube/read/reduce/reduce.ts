@@ -5,13 +5,14 @@
  * driver's options. A search for suspicious names would miss some, so a field is kept only if it is listed as allowed.
  * The reduced manifest is valid and is simulated like the original, but it would not work in a cluster.
  */
+
 import { isDeepEqual, isMapping } from "../../../base/units/plain-data.js";
 import { withoutUserInfo } from "../../api/containers.js";
 import { preStopSeconds } from "../../api/pods.js";
 import { ANNOTATION_SNAPSHOT_TEMPLATE } from "../../api/well-known.js";
+import { groupOf } from "../api-groups.js";
 import { OPERATORS } from "../operators/registry.js";
 import { templateStamp } from "../template-stamp.js";
-import { groupOf } from "../unmodelled.js";
 import { writeYaml } from "../yaml.js";
 import { PLACEHOLDER, reducedAnnotation } from "./allowed-annotations.js";
 import {

@@ -1,12 +1,13 @@
 /** The settings of Rook's Ceph pools. Source: Documentation/CRDs/Block-Storage/ceph-block-pool-crd.md of rook/rook. */
+
 import { groupedBy } from "../../../base/units/lists.js";
 import { evenSpread } from "../../../cluster/applications/rules/quorum.js";
 import type { StoreRisk } from "../../../cluster/model/store-risks.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { StorageClass } from "../../../kube/api/storage.js";
+import { groupOf } from "../../../kube/read/api-groups.js";
 import type { Field } from "../../../kube/read/field.js";
 import type { PodConfiguration } from "../../../kube/read/pod-configuration.js";
-import { groupOf } from "../../../kube/read/unmodelled.js";
 import { usersOfClass } from "../../../kube/rules/storage-class-users.js";
 import type { Topology } from "../../../topology/topology.js";
 import type { RiskInput } from "../../schema/applications.js";
