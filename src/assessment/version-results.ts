@@ -1,13 +1,30 @@
 /** Puts the assessment of one version of the files, under one policy, into the form in which versions are compared. */
 
 import type { CompactRun } from "../base/metrics/replication.js";
+import type { Model } from "../cluster/model/model.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import { resultOf, scenarioOutcome } from "../experiments/runner/experiment.js";
+import type { Verdict } from "../experiments/runner/objectives.js";
 import type { RunOutcome } from "../experiments/runner/runs.js";
+import type { RecoveryTable } from "../outages/types.js";
 import { Assessment, type JudgedChallenge } from "./assessment.js";
-import type { VersionResults } from "./fixes/effects.js";
 import { judgePolicy } from "./judgement/judge-scenario.js";
 import { failsRequirement } from "./judgement/required-recovery.js";
+import type { ScenarioResults } from "./scenario-results.js";
+
+export interface VersionResults {
+  readonly model: Model;
+  /** The own runs, followed by those on chosen placements. */
+  readonly runs: readonly CompactRun[];
+  readonly verdicts: readonly Verdict[];
+  readonly table: RecoveryTable;
+  /** Whether `--each-failure` has chosen the failures, whose names then depend on where the pods are. */
+  readonly isEachFailure: boolean;
+  /** The same results in the form that is judged and reported. */
+  readonly whole: ScenarioResults;
+  /** The misses of `spec.requirements`, which count as one objective for each failure. */
+  readonly unmet?: readonly { readonly failure?: string }[];
+}
 
 /** For runs and a challenge that the caller has already. It simulates nothing. */
 export function versionResults(

@@ -2,19 +2,16 @@
 
 import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import {
-  bestFirst,
-  comparedAs,
-  effectsBetween,
-  missedIn,
-  type VersionResults,
-} from "../../assessment/fixes/effects.js";
+import { comparedAs } from "../../assessment/fixes/alike-failures.js";
+import { bestFirst, effectsBetween } from "../../assessment/fixes/effects.js";
+import { missedIn } from "../../assessment/fixes/measured-values.js";
 import { isMiss, lacksObjective } from "../../assessment/fixes/scenario-flaws.js";
 import { ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
 import { flawsOf, searchFixes } from "../../assessment/fixes/search.js";
 import { harmKindOf } from "../../assessment/judgement/harm-kind.js";
 import { judgeResults, requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
+import type { VersionResults } from "../../assessment/version-results.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { ChangeSet, caveatsOf, questionsIn } from "../../remedies/fixes/change-set.js";

@@ -1,10 +1,11 @@
 /** Describes the changes that a search for fixes has simulated and does not recommend, and says why it does not. */
 
-import { effectsBetween, type VersionResults } from "../../assessment/fixes/effects.js";
+import { effectsBetween } from "../../assessment/fixes/effects.js";
 import type { Flaw } from "../../assessment/fixes/flaws.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixSearchResult } from "../../assessment/fixes/search.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
+import type { VersionResults } from "../../assessment/version-results.js";
 import { present } from "../../base/assert.js";
 import type { BlockedOperation } from "../../base/operations.js";
 import { groupedBy } from "../../base/units/lists.js";

@@ -1,13 +1,13 @@
 /** Describes the changes with which a search for a PASS has ended, by the summary that `seatrial run` would give with them. */
 
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import type { VersionResults } from "../../assessment/fixes/effects.js";
 import { reasonsWithOtherSeeds } from "../../assessment/fixes/other-seeds.js";
 import { isMiss } from "../../assessment/fixes/scenario-flaws.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { fixLabelOf, labelOf } from "../../assessment/label.js";
+import type { VersionResults } from "../../assessment/version-results.js";
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
 import { monthlyRise } from "../../remedies/improvements/cost.js";

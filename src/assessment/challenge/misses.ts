@@ -1,7 +1,7 @@
 /** Reads from the results of a run which objectives it has missed. */
 
 import type { Objective } from "../../scenario/objectives.js";
-import type { VersionResults } from "../fixes/effects.js";
+import type { VersionResults } from "../version-results.js";
 import type { SubjectMiss } from "./risks.js";
 
 /** However many of `spec.requirements` are not met, they count as one miss of the cluster. */

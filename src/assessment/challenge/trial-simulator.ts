@@ -9,7 +9,7 @@ import type { Version } from "../../experiments/input/derived-scenario.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { heldRun } from "../../experiments/runner/runs.js";
 import { isOnLatency } from "../../scenario/objectives.js";
-import type { VersionResults } from "../fixes/effects.js";
+import type { VersionResults } from "../version-results.js";
 import { versionResults } from "../version-results.js";
 import { resultOfTrial } from "./errors.js";
 import { failuresWith } from "./failure-runs.js";

@@ -15,7 +15,7 @@ import type { RunnerOptions, RunProgress } from "../../experiments/runner/runner
 import type { SampledPlacement } from "../../placement/sampling/samples.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { ChallengeDepth, Purpose } from "../depth.js";
-import type { VersionResults } from "../fixes/effects.js";
+import type { VersionResults } from "../version-results.js";
 import { OwnRunBaselines } from "./baselines.js";
 import type { AimedFailure } from "./failure-families.js";
 import { missesIn } from "./misses.js";

@@ -10,8 +10,8 @@ import { turnsOf } from "../challenge/failure-runs.js";
 import { isOnEveryRun, missesIn } from "../challenge/misses.js";
 import { challengePlacements } from "../challenge/placements.js";
 import type { Challenge, Risk, SubjectMiss } from "../challenge/risks.js";
-import type { VersionResults } from "../fixes/effects.js";
 import type { Reliance } from "../simplifications/table.js";
+import type { VersionResults } from "../version-results.js";
 import type { WorseReading } from "./worse-reading.js";
 
 /** What the scenario as written has shown under one failure, in its own runs and on the placements of the challenge. */

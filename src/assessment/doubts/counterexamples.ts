@@ -11,7 +11,7 @@
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { missesIn } from "../challenge/misses.js";
 import type { Risk, SubjectMiss } from "../challenge/risks.js";
-import type { VersionResults } from "../fixes/effects.js";
+import type { VersionResults } from "../version-results.js";
 import { isNamedBy, type WrittenBaseline } from "./as-written.js";
 import type { DecidingDoubt } from "./findings.js";
 import type { Doubt } from "./table.js";

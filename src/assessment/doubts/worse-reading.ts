@@ -23,9 +23,9 @@ import { type ChallengeOptions, findRisks } from "../challenge/placements.js";
 import type { Risk, SubjectMiss } from "../challenge/risks.js";
 import { FailureTrials } from "../challenge/trials.js";
 import { writtenObjectives } from "../challenge/witness.js";
-import type { VersionResults } from "../fixes/effects.js";
 import { isAbout } from "../judgement/judge.js";
 import { type Reliance, reliancesIn } from "../simplifications/table.js";
+import type { VersionResults } from "../version-results.js";
 import { type Doubt, doubtsAbout } from "./table.js";
 
 /** Failures with random times have no search for placements, so more of their runs are repeated. */

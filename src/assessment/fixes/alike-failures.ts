@@ -5,39 +5,54 @@
  * Failures are alike if the same thing happens, for the same time, to places of the same level. How they are written does
  * not matter, and neither do the sites of centres, because a cluster's pods can move between its sites.
  */
+
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Model } from "../../cluster/model/model.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
+import type { VersionResults } from "../version-results.js";
 
 export interface Likeness {
   /** It is the same for alike failures. */
   readonly group: string;
-  /** Also those of other levels. For example, the loss of the only centre of a site is the loss of a site too. */
+  /** Also the groups of other levels. For example, the loss of the only centre of a site is the loss of a site too. */
   readonly groups: readonly string[];
   readonly classified: ClassifiedFailure;
 }
 
-const PLACES: readonly FailureTarget["kind"][] = ["node", "rack", "centre", "site", "link"];
-const LEVELS = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite: "site" } as const;
+const PLACE_KINDS: readonly FailureTarget["kind"][] = ["node", "rack", "centre", "site", "link"];
+const LEVEL_OF_CLASS = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite: "site" } as const;
 
-/** A name that is not that of a failure of places is only like itself. */
+/** A failure whose targets are not all places is only like itself. So is a name that no failure has. */
 export function likenessOf(
   name: string,
   { failures, topology }: Pick<Model, "failures" | "topology">,
 ): Likeness {
   const failure = failures.find((candidate) => candidate.name === name);
   const classified = failure ? classifyFailure(failure, topology) : { name, classes: [] };
-  if (!failure?.targets.every(({ kind }) => PLACES.includes(kind)))
+  if (!failure?.targets.every(({ kind }) => PLACE_KINDS.includes(kind)))
     return { group: name, groups: [name], classified };
+
   const { kind, targets, repairUs, slow, clock, provider, spot } = failure;
   // A time to repair that is part of a failure's rates differs from place to place.
-  const duration = classified.key === undefined ? repairUs : undefined;
-  const groupOf = (level: string): string =>
-    JSON.stringify([kind, level, duration, slow, clock, provider, spot]);
-  const group = groupOf(targets.map((target) => target.kind).join());
-  const others = Object.entries(LEVELS).flatMap(([failureClass, level]) =>
-    classified.classes.some((found) => found === failureClass) ? groupOf(level) : [],
-  );
-  return { group, groups: [group, ...others], classified };
+  const durationUs = classified.key === undefined ? repairUs : undefined;
+  const groupAt = (level: string): string =>
+    JSON.stringify([kind, level, durationUs, slow, clock, provider, spot]);
+  const group = groupAt(targets.map((target) => target.kind).join());
+  const groupsOfClasses = Object.entries(LEVEL_OF_CLASS)
+    .filter(([ofLevel]) => classified.classes.some((failureClass) => failureClass === ofLevel))
+    .map(([, level]) => groupAt(level));
+  return { group, groups: [group, ...groupsOfClasses], classified };
+}
+
+/**
+ * Returns the name under which a failure is compared between two versions. `--each-failure` chooses and names nodes and racks
+ * by the pods that they hold, which a change can alter, so only the worst of them is comparable.
+ */
+export function comparedAs(
+  failure: string,
+  { model, isEachFailure }: Pick<VersionResults, "model" | "isEachFailure">,
+): string {
+  const kind = model.failures.find(({ name }) => name === failure)?.targets[0]?.kind;
+  return isEachFailure && (kind === "node" || kind === "rack") ? `any ${kind} lost` : failure;
 }

@@ -7,46 +7,18 @@
  */
 
 import { present } from "../../base/assert.js";
-import { selects } from "../../base/failures/failure-selectors.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
-import { MILLISECOND, SECOND } from "../../base/units/time.js";
-import type { Model } from "../../cluster/model/model.js";
+import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
+import { groupedBy, sumOf } from "../../base/units/lists.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import { type Criterion, chooseByCriteria } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { RecoveryRow, RecoveryTable } from "../../outages/types.js";
-import type { Effect, Improvement, Level, Measure } from "../../remedies/improvements/types.js";
+import type { Effect, Improvement, Measure } from "../../remedies/improvements/types.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { ScenarioResults } from "../scenario-results.js";
+import type { VersionResults } from "../version-results.js";
 import { type Likeness, likenessOf } from "./alike-failures.js";
+import { measuredValuesOf, sizeOf } from "./measured-values.js";
 
-/** The results of one version of the files. */
-export interface VersionResults {
-  readonly model: Model;
-  readonly runs: readonly CompactRun[];
-  readonly verdicts: readonly Verdict[];
-  readonly table: RecoveryTable;
-  readonly isEachFailure: boolean;
-  /** The same in the form that is judged and reported. */
-  readonly whole: ScenarioResults;
-  /** The misses of `spec.requirements`, which count as one objective for each failure. */
-  readonly unmet?: readonly { readonly failure?: string }[];
-}
-
-/**
- * Returns the name under which a failure is compared. `--each-failure` chooses and names nodes and racks by the pods
- * that they hold, which a change can alter, so only the worst of them is comparable.
- */
-export function comparedAs(
-  failure: string,
-  { model, isEachFailure }: Pick<VersionResults, "model" | "isEachFailure">,
-): string {
-  const kind = model.failures.find(({ name }) => name === failure)?.targets[0]?.kind;
-  return isEachFailure && (kind === "node" || kind === "rack") ? `any ${kind} lost` : failure;
-}
-
-/** The smallest difference that is an effect, in the order in which the measures are shown. */
+/** The smallest difference that is an effect, in the order in which the measures are shown. Times are in seconds. */
 const DIFFERENCES_MIN: Readonly<Record<Measure, number>> = {
   objective: 1,
   yearlyDowntime: 1,
@@ -57,21 +29,23 @@ const DIFFERENCES_MIN: Readonly<Record<Measure, number>> = {
   writeLatency: 0.0001,
 };
 
+/** The objectives come first, then the measures on which one was missed, and then the rest. Among equals, the largest does. */
 export function effectsBetween(
   before: VersionResults,
   after: VersionResults,
 ): Pick<Improvement, "better" | "worse"> {
-  const comparisons = comparisonsOf(before, after);
-  const effects = [...groupedBy(comparisons, ({ subject }) => subject).values()].flatMap(withoutLuck);
-  const missed = new Set(before.verdicts.flatMap(({ met, objective }) => (met ? [] : objective.metric)));
-  const measures = Object.keys(DIFFERENCES_MIN);
-  const order = ({ measure }: Effect): number =>
-    measure === "objective" ? -2 : missed.has(measure) ? -1 : measures.indexOf(measure);
-  const sorted = effects.sort((a, b) => order(a) - order(b) || Math.abs(gainOf(b)) - Math.abs(gainOf(a)));
-  return {
-    better: sorted.filter((effect) => gainOf(effect) > 0),
-    worse: sorted.filter((effect) => gainOf(effect) < 0),
+  const bySubject = groupedBy(comparisonsOf(before, after), ({ subject }) => subject);
+  const missedMetrics = new Set(
+    before.verdicts.filter(({ met }) => !met).map(({ objective }) => objective.metric),
+  );
+  const positionOf = ({ measure }: Effect): number => {
+    if (measure === "objective") return -2;
+    return missedMetrics.has(measure) ? -1 : Object.keys(DIFFERENCES_MIN).indexOf(measure);
   };
+  const effects = [...bySubject.values()]
+    .flatMap(withoutLuck)
+    .sort((a, b) => positionOf(a) - positionOf(b) || Math.abs(gainOf(b)) - Math.abs(gainOf(a)));
+  return { better: effects.filter(isGain), worse: effects.filter(isHarm) };
 }
 
 /** One value before and after the change, whether or not it differs. */
@@ -82,32 +56,44 @@ interface Comparison {
   readonly likeness: Pick<Likeness, "group" | "groups">;
 }
 
-/** Failures under which a measure has different bounds are not alike, because the user has told them apart. */
+/** A value that only one version has is not compared, unless it is a missed objective. */
 function comparisonsOf(before: VersionResults, after: VersionResults): Comparison[] {
-  const [old, now] = [readingsOf(before), readingsOf(after)];
-  const verdicts = groupedBy(
+  const [valuesBefore, valuesAfter] = [measuredValuesOf(before), measuredValuesOf(after)];
+  const verdictsByValue = groupedBy(
     [...before.verdicts, ...after.verdicts],
     ({ objective, of }) => `${objective.metric} ${of}`,
   );
-  const likenesses = new Map<string, Likeness>();
-  return [...new Map([...old, ...now])].flatMap(([key, { level: _, objective, ...reading }]) => {
-    const { measure, failure, of } = reading;
-    // Only the missed objectives have a reading.
-    const absent = measure === "objective" ? { value: 0 } : undefined;
-    const [first, second] = [old.get(key)?.level ?? absent, now.get(key)?.level ?? absent];
-    if (!first || !second) return [];
-    const name = failure ?? "";
-    const likeness = likenesses.get(name) ?? likenessOf(name, (old.has(key) ? before : after).model);
-    likenesses.set(name, likeness);
-    const objectives = [...new Set(verdicts.get(`${measure} ${of}`)?.map((verdict) => verdict.objective))];
-    const applies = ({ under }: Objective): boolean =>
-      under?.some((selector) => selects(selector, likeness.classified)) ?? true;
-    const bounds = (objective ? [objective] : objectives.filter(applies)).map(({ under: _, ...bound }) =>
-      JSON.stringify(bound),
-    );
-    const subject = JSON.stringify([measure, of, [...new Set(bounds)].sort()]);
-    return { effect: { ...reading, before: first, after: second }, subject, likeness };
-  });
+  const likenessByFailure = new Map<string, Likeness>();
+  const comparisons: Comparison[] = [];
+  for (const [key, { level: _, objective, ...value }] of new Map([...valuesBefore, ...valuesAfter])) {
+    const { measure, of } = value;
+    const levelIfAbsent = measure === "objective" ? { value: 0 } : undefined;
+    const levelBefore = valuesBefore.get(key)?.level ?? levelIfAbsent;
+    const levelAfter = valuesAfter.get(key)?.level ?? levelIfAbsent;
+    if (levelBefore === undefined || levelAfter === undefined) continue;
+
+    const failure = value.failure ?? "";
+    const { model } = valuesBefore.has(key) ? before : after;
+    const likeness = likenessByFailure.get(failure) ?? likenessOf(failure, model);
+    likenessByFailure.set(failure, likeness);
+    const objectives = objective
+      ? [objective]
+      : objectivesUnder(likeness.classified, verdictsByValue.get(`${measure} ${of}`));
+    // Failures under which a measure has different bounds are not alike, because the user has told them apart.
+    const subject = JSON.stringify([measure, of, boundsOf(objectives)]);
+    comparisons.push({ effect: { ...value, before: levelBefore, after: levelAfter }, subject, likeness });
+  }
+  return comparisons;
+}
+
+function objectivesUnder(failure: ClassifiedFailure, verdicts: readonly Verdict[] = []): Objective[] {
+  const objectives = new Set(verdicts.map(({ objective }) => objective));
+  return [...objectives].filter(({ under }) => under?.some((selector) => selects(selector, failure)) ?? true);
+}
+
+/** Describes the objectives without the failures that they name, in a form that does not depend on their order. */
+function boundsOf(objectives: readonly Objective[]): string[] {
+  return [...new Set(objectives.map(({ under: _, ...bound }) => JSON.stringify(bound)))].sort();
 }
 
 /** Returns the effects on one subject. A gain counts only if the worst of the alike failures is better too. */
@@ -116,11 +102,12 @@ function withoutLuck(comparisons: readonly Comparison[]): Effect[] {
     const groups = new Set(members.flatMap(({ likeness }) => likeness.groups));
     const alike = comparisons.filter(({ likeness }) => likeness.groups.some((group) => groups.has(group)));
     const [worst] = pairedByRank(alike.map(({ effect }) => effect));
-    const isBetter = gainOf(present(worst, "a failure is like itself")) > 0;
+    const isWorstBetter = isGain(present(worst, "a failure is like itself"));
+
     const changed = members.map(({ effect }) => effect).filter((effect) => gainOf(effect) !== 0);
-    const hasMoved =
-      changed.some((effect) => gainOf(effect) > 0) && changed.some((effect) => gainOf(effect) < 0);
-    return (hasMoved ? pairedByRank(changed) : changed).filter((effect) => isBetter || gainOf(effect) < 0);
+    const hasHarmMoved = changed.some(isGain) && changed.some(isHarm);
+    const effects = hasHarmMoved ? pairedByRank(changed) : changed;
+    return isWorstBetter ? effects : effects.filter(isHarm);
   });
 }
 
@@ -128,16 +115,12 @@ function withoutLuck(comparisons: readonly Comparison[]): Effect[] {
 function pairedByRank(effects: readonly Effect[]): Effect[] {
   const worstFirst = (side: "before" | "after"): Effect[] =>
     effects.toSorted((a, b) => sizeOf(b.measure, b[side]) - sizeOf(a.measure, a[side]));
-  const later = worstFirst("after");
-  return worstFirst("before").map((earlier, rank) => {
-    const { after, failure } = present(later[rank], "both orders have all effects");
-    const pair = { ...earlier, after };
-    return gainOf(pair) < 0 ? { ...pair, failure } : pair;
+  const rankedAfter = worstFirst("after");
+  return worstFirst("before").map((rankedBefore, rank) => {
+    const { after, failure } = present(rankedAfter[rank], "both orders have all effects");
+    const pair = { ...rankedBefore, after };
+    return isHarm(pair) ? { ...pair, failure } : pair;
   });
-}
-
-export function missedIn(trial: VersionResults): number {
-  return [...readingsOf(trial).values()].filter(({ measure }) => measure === "objective").length;
 }
 
 const RANKED_MEASURES: readonly Measure[] = ["manualAction", "yearlyDowntime", "rto", "rpo"];
@@ -146,103 +129,37 @@ const RANKED_MEASURES: readonly Measure[] = ["manualAction", "yearlyDowntime", "
  * Orders by the objectives that remain missed, and then by the net gain in each measure. Among equals, the change with
  * less harm and fewer parts comes first.
  */
-export function bestFirst<State extends { readonly improvement: Improvement }>(
-  states: readonly State[],
-): readonly State[] {
-  const by = (merit: string, cost: (one: Improvement) => number): Criterion<State, string> => ({
+export function bestFirst<Item extends { readonly improvement: Improvement }>(
+  items: readonly Item[],
+): readonly Item[] {
+  const lowest = (merit: string, costOf: (improvement: Improvement) => number): Criterion<Item, string> => ({
     merit,
-    cost: ({ improvement }) => cost(improvement),
+    cost: ({ improvement }) => costOf(improvement),
   });
   const netGain = ({ better, worse }: Improvement, measure: Measure): number =>
-    [...better, ...worse].reduce((sum, one) => sum + (one.measure === measure ? gainOf(one) : 0), 0);
+    sumOf([...better, ...worse], (effect) => (effect.measure === measure ? gainOf(effect) : 0));
   return chooseByCriteria(
-    states,
-    [by("objectives", ({ missed }) => missed)],
+    items,
+    [lowest("objectives", ({ missed }) => missed)],
     [
-      ...RANKED_MEASURES.map((measure) => by(measure, (one) => -netGain(one, measure))),
-      by("harm", ({ worse }) => worse.length),
-      by("size", ({ changes }) => changes.length),
+      ...RANKED_MEASURES.map((measure) => lowest(measure, (improvement) => -netGain(improvement, measure))),
+      lowest("harm", ({ worse }) => worse.length),
+      lowest("size", ({ changes }) => changes.length),
     ],
   ).ranked;
 }
 
-/** What a value without an end counts as, in seconds. It is longer than any outage that ends by itself. */
-const UNBOUNDED = 1e6;
-
 /** It is negative for a harm, and 0 if the difference is too small to count. */
 function gainOf({ measure, before, after }: Effect): number {
-  const [first, second] = [sizeOf(measure, before), sizeOf(measure, after)];
-  const isClear = isClearlyLower(Math.min(first, second), Math.max(first, second), DIFFERENCES_MIN[measure]);
-  return isClear ? first - second : 0;
+  const [sizeBefore, sizeAfter] = [sizeOf(measure, before), sizeOf(measure, after)];
+  const [lower, higher] = [Math.min(sizeBefore, sizeAfter), Math.max(sizeBefore, sizeAfter)];
+  return isClearlyLower(lower, higher, DIFFERENCES_MIN[measure]) ? sizeBefore - sizeAfter : 0;
 }
 
-function sizeOf(measure: Measure, { value, censored, end, wasDown }: Level): number {
-  if (measure === "manualAction" || measure === "yearlyDowntime") return value;
-  return wasDown ? 2 * UNBOUNDED : censored || end === "repair" ? UNBOUNDED : value;
+function isGain(effect: Effect): boolean {
+  return gainOf(effect) > 0;
 }
 
-/** In seconds. An outage that lasts is longer than any that ends. */
-export function sizeOfRto(row: RecoveryRow): number {
-  return sizeOf("rto", rtoOf(row) ?? { value: 0 });
-}
-
-export function sizeOfRpo({ rpo }: Pick<RecoveryRow, "rpo">): number {
-  return rpo ? sizeOf("rpo", levelOf(rpo)) : 0;
-}
-
-type MeasuredValue = Omit<Effect, "before" | "after"> & {
-  readonly level: Level;
-  readonly objective?: Objective;
-};
-
-/** Returns the worst value of each measure for each failure and subject. */
-function readingsOf(trial: VersionResults): Map<string, MeasuredValue> {
-  const readings = new Map<string, MeasuredValue>();
-  const add = (
-    measure: Measure,
-    name: string | null,
-    of: string,
-    level: Level | null,
-    objective?: Objective,
-  ): void => {
-    const failure = name === null ? null : comparedAs(name, trial);
-    const key = JSON.stringify([measure, failure, of, objective]);
-    const known = readings.get(key)?.level;
-    if (level !== null && (known === undefined || sizeOf(measure, level) > sizeOf(measure, known)))
-      readings.set(key, {
-        measure,
-        failure,
-        of,
-        ...(objective && { metric: objective.metric, objective }),
-        level,
-      });
-  };
-  for (const { objective, failure = null, of, met } of trial.verdicts)
-    if (!met) add("objective", failure, of, { value: 1 }, objective);
-  for (const { failure = null } of trial.unmet ?? []) add("objective", failure, "cluster", { value: 1 });
-  for (const { failure, rows, noQuorum, manualAction } of trial.table.failures) {
-    for (const row of rows) {
-      add("rto", failure, row.of, rtoOf(row));
-      if (!row.isCache) add("rpo", failure, row.store ?? row.of, row.rpo && levelOf(row.rpo));
-    }
-    add("noQuorum", failure, "etcd", noQuorum && levelOf(noQuorum));
-    const isUnknown = manualAction === "unknown";
-    add("manualAction", failure, "cluster", { value: Number(manualAction !== "no"), censored: isUnknown });
-  }
-  for (const { of, downtime } of trial.table.yearly?.services ?? [])
-    add("yearlyDowntime", null, of, {
-      value: downtime.seconds,
-      censored: downtime.certainty === "lowerBound",
-    });
-  for (const { metric, of, value } of trial.runs.flatMap(({ metrics }) => metrics))
-    if (metric === "writeLatency") add("writeLatency", null, of, { value: (value * MILLISECOND) / SECOND });
-  return readings;
-}
-
-function rtoOf({ rto, wasDown }: RecoveryRow): Level | null {
-  return wasDown ? { value: 0, wasDown } : rto && { ...levelOf(rto), end: rto.end };
-}
-
-function levelOf({ value, censored = false }: Level): Level {
-  return { value, censored };
+function isHarm(effect: Effect): boolean {
+  return gainOf(effect) < 0;
 }

@@ -1,3 +1,5 @@
+/** Decides which harms a report gives advice for, when it has not simulated any fix. */
+
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { FailureOutcome } from "../../outages/types.js";
@@ -9,23 +11,30 @@ import { fails } from "../label.js";
 
 /** Whether failed requests and lost data deserve a remedy. If objectives are missed, a harm that misses none does not. */
 export function harmsToRemedy(failures: readonly FailureOutcome[]): { requests: boolean; data: boolean } {
-  const isAboutData = failures.flatMap(({ missed }) => missed.map((metric) => DATA_METRICS.includes(metric)));
-  const areAllMet = isAboutData.length === 0;
+  const missedMetrics = failures.flatMap(({ missed }) => missed);
+  if (missedMetrics.length === 0) return { requests: true, data: true };
   return {
-    requests: areAllMet || isAboutData.includes(false),
-    data: areAllMet || isAboutData.includes(true),
+    requests: missedMetrics.some((metric) => !DATA_METRICS.includes(metric)),
+    data: missedMetrics.some((metric) => DATA_METRICS.includes(metric)),
   };
 }
 
 const CAPACITY_REMEDIES: Partial<Record<Reason<"requirement">["harm"]["kind"], Remedy>> =
   REQUIREMENT_REMEDIES;
 
-/** Returns a remedy if only requirements on capacity or Pending pods are missed. A faster failover meets none of them. */
+/**
+ * If only requirements on capacity or Pending pods are missed, it returns the first miss with its remedy. The remedies for the
+ * outage's causes would mislead, because a faster failover meets none of these requirements.
+ */
 export function capacityRemedy({ reasons }: Judgement) {
   const misses = reasons.filter(({ kind }) => fails(REASONS[kind]));
-  const remedies = misses.map((one) => "harm" in one && CAPACITY_REMEDIES[one.harm.kind]);
-  const [[reason], [remedy]] = [misses, remedies];
-  return reason?.kind === "requirement" && remedy && remedies.every(Boolean)
-    ? { ...reason, remedy: `${capitalised(remedy.text)}.` }
-    : undefined;
+  const [first] = misses;
+  if (first?.kind !== "requirement") return undefined;
+  const remedy = capacityRemedyFor(first);
+  const areAllOnCapacity = misses.every((miss) => capacityRemedyFor(miss) !== undefined);
+  return remedy && areAllOnCapacity ? { ...first, remedy: `${capitalised(remedy.text)}.` } : undefined;
+}
+
+function capacityRemedyFor(miss: Reason): Remedy | undefined {
+  return "harm" in miss ? CAPACITY_REMEDIES[miss.harm.kind] : undefined;
 }

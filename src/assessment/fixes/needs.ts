@@ -1,4 +1,14 @@
-/** Diagnoses the worst run of a harm, and looks up the fixes for its causes in the list of remedies. */
+/**
+ * Finds the fixes that might remove a harm.
+ *
+ * A harm, such as an outage, appears in several runs, and can have several causes in each. This file takes the worst run,
+ * diagnoses it (outages/diagnosis), and looks up the fixes for each cause in the list of remedies (remedies/list). A fix
+ * with the object that needs it is a *need*. The needs of the main cause come first, which next-fix.ts relies on.
+ *
+ * For example, a run has three causes: 9,000 requests fail until a pod is replaced, then 900 while the new pod starts, and 20
+ * failed in between. The fixes for the first cause are followed by those for the second. The third has less than 2 % of the
+ * failed requests, and is left alone.
+ */
 
 import { greatest } from "d3-array";
 import { ownerOf } from "../../base/metrics/bad-states.js";
@@ -17,21 +27,24 @@ import type { Wanted } from "../../remedies/fixes/fix.js";
 import { needsFor } from "../../remedies/list/list.js";
 import { lossOf, storeThatLost } from "../../remedies/list/losses.js";
 import { FIX_RANKS, listed, type Need } from "../../remedies/list/remedy.js";
-import type { VersionResults } from "./effects.js";
+import type { VersionResults } from "../version-results.js";
 
-/** Without `of`, it is that of every Service, store or workload. Without `failure`, it can be in any run. */
 export interface HarmToFix {
+  /** Failed requests, lost data, or a bad state such as a Pending pod. */
   readonly kind: "requests" | "data" | "state";
+  /** The default is every Service, store or workload. */
   readonly of?: string | undefined;
+  /** The default is any failure. */
   readonly failure?: string | undefined;
 }
 
-/** A cause with a smaller fraction of an outage's failed requests is left alone, unless it lasts longest. */
-const FRACTION_MIN = 0.02;
+/** A cause with a smaller fraction of an outage's failed requests is left alone, unless it ends last. */
+const FAILED_FRACTION_MIN = 0.02;
 
-/** The fixes of the main cause come first. A fix can occur again for another cause. */
+/** A fix can occur more than once, for different causes. */
 export function needsOf(results: VersionResults, harm: HarmToFix): Wanted[] {
   const { model, table } = results;
+  // The table has the worst failure first.
   const outcome = table.failures.find(({ failure }) => failure === (harm.failure ?? failure));
   const run = worstRun(results, harm, outcome);
   if (run === undefined) return [];
@@ -39,125 +52,155 @@ export function needsOf(results: VersionResults, harm: HarmToFix): Wanted[] {
   const failures = model.failures.filter(
     ({ name, separateRuns }) => !separateRuns || name === (turn ?? name),
   );
-  const needs = {
-    requests: () => requestNeeds(run, harm.of, outcome),
-    data: () => dataNeeds(results, run, harm.of, outcome),
-    state: () => [
-      ...drainNeeds(run, harm.of, model),
-      ...stateNeeds(run, harm.of, run.endUs ?? model.horizonUs),
-      ...capacityNeeds(run, harm.of),
-    ],
-  }[harm.kind]();
-  return needs.map((need) => ({ ...need, model, run, failures }));
+  return needsInRun(results, run, harm, outcome).map((need) => ({ ...need, model, run, failures }));
 }
 
+function needsInRun(
+  results: VersionResults,
+  run: CompactRun,
+  harm: HarmToFix,
+  outcome?: FailureOutcome,
+): Need[] {
+  switch (harm.kind) {
+    case "requests":
+      return requestNeeds(run, harm.of, outcome);
+    case "data":
+      return dataNeeds(results, run, harm.of, outcome);
+    case "state":
+      return [
+        ...drainNeeds(run, harm.of, results.model),
+        ...stateNeeds(run, harm.of, run.endUs ?? results.model.horizonUs),
+        ...capacityNeeds(run, harm.of),
+      ];
+  }
+}
+
+/** If the harm points to no run, it is the one with the most failed requests. */
 function worstRun(
   { runs, model }: VersionResults,
   harm: HarmToFix,
   outcome?: FailureOutcome,
 ): CompactRun | undefined {
-  const separate = separateFailuresOf(model);
-  const own = runs.filter(({ replication }) => {
-    const turn = failureOfRun(replication, separate);
+  const separateFailures = separateFailuresOf(model);
+  const runsOfFailure = runs.filter(({ replication }) => {
+    const turn = failureOfRun(replication, separateFailures);
     return turn === undefined || turn === (harm.failure ?? turn);
   });
-  const row = outcome?.rows.find(({ of }) => own.some((run) => serves(run, of, harm.of)));
-  const worst = {
-    requests: harm.failure !== undefined && row?.rto?.value ? row.rto : undefined,
-    data: outcome?.stores.find(({ store }) => store === harm.of)?.rpo,
-    state:
-      own.find(({ conditions }) =>
-        conditions?.some((row) => row.untilUs === null && ownerOf(row) === harm.of),
-      ) ?? outcome?.capacity,
-  }[harm.kind];
+  const worstNumber = numberOfWorstRun(runsOfFailure, harm, outcome);
   return (
-    own.find(({ replication }) => replication === worst?.replication) ??
-    greatest(own, ({ causes = [] }) => failedIn(causes))
+    runsOfFailure.find(({ replication }) => replication === worstNumber) ??
+    greatest(runsOfFailure, ({ causes = [] }) => failedIn(causes))
   );
 }
 
-function serves({ backends }: CompactRun, service: string, of: string | undefined): boolean {
-  return of === undefined || of === service || backends?.[service]?.includes(of) === true;
+function numberOfWorstRun(runs: readonly CompactRun[], harm: HarmToFix, outcome?: FailureOutcome) {
+  switch (harm.kind) {
+    case "requests": {
+      const rto = outcome?.rows.find(({ of }) => runs.some((run) => isServiceOf(run, of, harm.of)))?.rto;
+      return harm.failure !== undefined && rto?.value ? rto.replication : undefined;
+    }
+    case "data":
+      return outcome?.stores.find(({ store }) => store === harm.of)?.rpo?.replication;
+    case "state": {
+      const endsInBadState = ({ conditions = [] }: CompactRun): boolean =>
+        conditions.some((row) => row.untilUs === null && ownerOf(row) === harm.of);
+      return (runs.find(endsInBadState) ?? outcome?.capacity)?.replication;
+    }
+  }
 }
 
-function requestNeeds(run: CompactRun, of: string | undefined, outcome?: FailureOutcome): Need[] {
-  const all = run.causes ?? [];
-  const own = all.filter((cause) => serves(run, cause.of, of));
+/** Whether `subject` is the Service or a workload behind it. Without a subject, every Service counts. */
+function isServiceOf({ backends }: CompactRun, service: string, subject: string | undefined): boolean {
+  return subject === undefined || subject === service || backends?.[service]?.includes(subject) === true;
+}
+
+function requestNeeds(run: CompactRun, subject: string | undefined, outcome?: FailureOutcome): Need[] {
+  const allCauses = run.causes ?? [];
+  const causesOfSubject = allCauses.filter((cause) => isServiceOf(run, cause.of, subject));
   // A store without users of its own is explained by the Services that need it.
-  const causes = own.length > 0 ? own : all;
-  const least = FRACTION_MIN * failedIn(causes);
+  const causes = mainCauses(causesOfSubject.length > 0 ? causesOfSubject : allCauses);
+
+  // If the outage lasts, a shorter timer for a cause that has ended cannot end it.
+  const isTimer = ({ fix }: Need): boolean => FIX_RANKS[fix] === FIX_RANKS.tolerations;
+  const isInVain = (need: Need): boolean =>
+    isTimer(need) && causes[0]?.ongoing === true && !need.cause?.ongoing;
+  const runbooks = (outcome?.timeline?.stages ?? []).flatMap(({ runbook }) => runbook ?? []);
+  return [
+    ...missingReplicaNeeds(run, causes),
+    ...causes.flatMap((cause) => needsFor(diagnose(run, cause), allCauses)).filter((need) => !isInVain(need)),
+    ...(outcome?.noQuorum?.value ? [{ fix: "etcdLayout", subject: "etcd" } as const] : []),
+    ...runbooks.map((runbook) => ({ fix: "parallelSteps", subject: runbook }) as const),
+  ];
+}
+
+/** The causes that last until the end of the run come first, and then those that fail more requests. */
+function mainCauses(causes: readonly CauseRow[]): CauseRow[] {
+  const failedRequestsMin = FAILED_FRACTION_MIN * failedIn(causes);
   const last = greatest(causes, ({ untilUs }) => untilUs);
-  const main = causes
-    .filter((cause) => cause === last || cause.failedRequests >= least)
+  return causes
+    .filter((cause) => cause === last || cause.failedRequests >= failedRequestsMin)
     .sort(
       (a, b) =>
         Number(b.ongoing === true) - Number(a.ongoing === true) || b.failedRequests - a.failedRequests,
     );
-  // No timer of an earlier cause ends an outage that lasts.
-  const canHelp = ({ fix, cause }: Need): boolean =>
-    FIX_RANKS[fix] !== FIX_RANKS.tolerations || !main[0]?.ongoing || cause?.ongoing === true;
-  const runbooks = (outcome?.timeline?.stages ?? []).flatMap(({ runbook }) => runbook ?? []);
-  return [
-    ...missingReplicaNeeds(run, main),
-    ...main.flatMap((cause) => needsFor(diagnose(run, cause), all)).filter(canHelp),
-    ...(outcome?.noQuorum?.value ? [{ fix: "etcdLayout", subject: "etcd" } as const] : []),
-    ...runbooks.map((subject) => ({ fix: "parallelSteps", subject }) as const),
-  ];
 }
 
-/** A replica that never found a node fails no request itself, but would have kept the Service up. */
+/** A replica that was Pending before the outage, and still is, fails no request itself, but would have kept the Service up. */
 function missingReplicaNeeds(run: CompactRun, causes: readonly CauseRow[]): Need[] {
-  const atEnd = (run.conditions ?? []).filter(({ untilUs }) => untilUs === null);
-  return atEnd.flatMap(({ of, fromUs, facts }) =>
-    facts?.pending && causes.some(({ object }) => object === of) && causes.every((one) => fromUs < one.fromUs)
-      ? needsFor(diagnosePending(atEnd, of, facts.pending), run.causes)
-      : [],
-  );
+  const conditionsAtEnd = (run.conditions ?? []).filter(({ untilUs }) => untilUs === null);
+  return conditionsAtEnd.flatMap(({ of, fromUs, facts }) => {
+    const isOfFailedWorkload = causes.some(({ object }) => object === of);
+    const precedesOutage = causes.every((cause) => fromUs < cause.fromUs);
+    if (!facts?.pending || !isOfFailedWorkload || !precedesOutage) return [];
+    return needsFor(diagnosePending(conditionsAtEnd, of, facts.pending), run.causes);
+  });
 }
 
-function stateNeeds(run: CompactRun, of: string | undefined, endUs: Micros): Need[] {
-  const all = diagnoseStates(run, endUs).sort(
+/** The states that last until the end of the run come first. If the subject has none of its own, all of them count. */
+function stateNeeds(run: CompactRun, subject: string | undefined, endUs: Micros): Need[] {
+  const diagnoses = diagnoseStates(run, endUs).sort(
     (a, b) => Number(b.row.untilUs === null) - Number(a.row.untilUs === null),
   );
-  const own = all.filter(({ object, row }) => object === of || row.of === of);
-  return (own.length > 0 ? own : all).flatMap((diagnosis) => needsFor(diagnosis, run.causes));
+  const ofSubject = diagnoses.filter(({ object, row }) => object === subject || row.of === subject);
+  return (ofSubject.length > 0 ? ofSubject : diagnoses).flatMap((diagnosis) =>
+    needsFor(diagnosis, run.causes),
+  );
 }
 
-/** A drain that never ends is an obstacle of its node. The remedy is a change to what its budgets select. */
-function drainNeeds({ conditions = [] }: CompactRun, of: string | undefined, { objects }: Model): Need[] {
-  const blocking = conditions.flatMap((row) => (row.of === of && row.facts?.blockedBy) || []);
-  return objects
-    .filter((one) => one.kind === "PodDisruptionBudget")
-    .filter((budget) => blocking.some((one) => one.of === subjectOf(budget)))
-    .flatMap(({ selector, metadata }) =>
-      objects
-        .filter(isWorkload)
-        .filter(
-          (one) =>
-            one.metadata.namespace === metadata.namespace &&
-            compileLabelSelector(selector)(one.template.labels),
-        ),
-    )
-    .map((workload) => ({ fix: "unblockDrain", subject: subjectOf(workload) }));
+/** A drain that never ends is a state of its node, but the remedy is a change to the workloads whose budgets block it. */
+function drainNeeds({ conditions = [] }: CompactRun, node: string | undefined, { objects }: Model): Need[] {
+  const blockers = conditions.filter(({ of }) => of === node).flatMap(({ facts }) => facts?.blockedBy ?? []);
+  const blockingBudgets = objects
+    .filter((object) => object.kind === "PodDisruptionBudget")
+    .filter((budget) => blockers.some(({ of }) => of === subjectOf(budget)));
+  return blockingBudgets.flatMap((budget) =>
+    objects
+      .filter(isWorkload)
+      .filter(({ metadata }) => metadata.namespace === budget.metadata.namespace)
+      .filter(({ template }) => compileLabelSelector(budget.selector)(template.labels))
+      .map((workload): Need => ({ fix: "unblockDrain", subject: subjectOf(workload) })),
+  );
 }
 
 /** The required capacity can be missing although no pod is Pending. */
-function capacityNeeds({ facts }: CompactRun, of: string | undefined): Need[] {
-  return of === "cluster" && facts?.remainingCapacity ? [{ fix: "nodes", subject: of }] : [];
+function capacityNeeds({ facts }: CompactRun, subject: string | undefined): Need[] {
+  return subject === "cluster" && facts?.remainingCapacity ? [{ fix: "nodes", subject }] : [];
 }
 
 function dataNeeds(
   { whole }: VersionResults,
   run: CompactRun,
-  of?: string,
+  subject?: string,
   outcome?: FailureOutcome,
 ): Need[] {
   const stores = outcome?.stores ?? [];
   const rpoOf = (name: string) => stores.find(({ store }) => store === name)?.rpo;
-  return stores.flatMap((one) => {
-    if (!hasLostData(one) || one.store !== (of ?? one.store)) return [];
-    const store = storeThatLost(one.store, whole, (name) => rpoOf(name)?.value);
+  const losses = stores.filter((row) => hasLostData(row) && row.store === (subject ?? row.store));
+  return losses.flatMap((loss) => {
+    const store = storeThatLost(loss.store, whole, (name) => rpoOf(name)?.value);
     const [, remedies] = lossOf(store, rpoOf(store)?.censored === true, run, whole);
-    return listed(remedies).flatMap(({ fix, subject = store }) => (fix ? { fix, subject } : []));
+    return listed(remedies).flatMap((remedy) =>
+      remedy.fix ? { fix: remedy.fix, subject: remedy.subject ?? store } : [],
+    );
   });
 }

@@ -9,54 +9,41 @@
  * no node for it, and is held by the disruption budget. It finished with the original files, so it is simulated, and an hour
  * later a pod is still on the node. The diagnosis of that run tells the search what else to try.
  */
+
 import { present } from "../../base/assert.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { formatSubject } from "../../base/metrics/subject.js";
 import { type BlockedOperation, countsPods, type Operation, operationKey } from "../../base/operations.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
-import { scenarioPlan } from "../../experiments/runner/experiment.js";
-import { type RunnerOptions, runPlan } from "../../experiments/runner/runner.js";
-import { heldRun } from "../../experiments/runner/runs.js";
+import type { RunnerOptions } from "../../experiments/runner/runner.js";
 import { workOfRuns } from "../../experiments/runner/work-estimate.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { RehearsedOperation } from "../../placement/sampling/operations.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
-import { resultOfTrial, unlessStopped } from "../challenge/errors.js";
+import { unlessStopped } from "../challenge/errors.js";
 import { runSampling } from "../challenge/screened-samples.js";
-import { versionResults } from "../version-results.js";
-import { needsOf } from "./needs.js";
-import { modelWith, type OperationRun, quietModel, reachedIn, STARTED_US } from "./quiet-runs.js";
+import { quietScenario, type SimulatedOperation, STARTED_US, simulateOperation } from "./quiet-runs.js";
 
 export interface OperationHarm {
   readonly operation: BlockedOperation;
   /** False if it got only part of the way without the changes too. */
   readonly hadFinished: boolean;
-  /** What might let it finish again. */
+  /** The fixes that might let it finish again. */
   readonly needs: () => Wanted[];
 }
 
+/** A rehearsed operation with the name of its cluster, if there are several. */
 type ClusterOperation = RehearsedOperation & Operation;
 
-interface SimulatedOperation {
-  readonly reached: number;
-  readonly quota: string | undefined;
-  readonly needs: () => Wanted[];
-}
-
-const FIRST_RUN = { variant: 0, policyIndex: 0, replication: 0 } as const;
-
-/** The operations of one version of the files. Nothing is rehearsed or simulated twice. */
+/** The operations of one version of the files. The original is compared with many candidates, so it keeps its results. */
 export class OrdinaryOperation {
   readonly #quiet: ScenarioModel;
   readonly #runner: RunnerOptions;
+  /** Both are by `operationKey`. */
   #rehearsed: Promise<ReadonlyMap<string, ClusterOperation>> | undefined;
   readonly #reached = new Map<string, Promise<number>>();
 
-  /** `compiled` has one policy. */
   constructor(compiled: ScenarioModel, runner: RunnerOptions) {
-    const options = { ...compiled.options, controlRun: false, playback: false, events: false };
-    this.#quiet = { ...compiled, model: quietModel(compiled.model), replications: 1, options };
+    this.#quiet = quietScenario(compiled);
     this.#runner = runner;
   }
 
@@ -65,75 +52,65 @@ export class OrdinaryOperation {
     return unlessStopped(async () => {
       const unfinished = [...(await this.#rehearse()).values()].filter((operation) => !isFinished(operation));
       if (unfinished.length === 0) return [];
-      const before = await original.#rehearse();
+      const originalOperations = await original.#rehearse();
       const harms = await concurrently(unfinished, this.#runner, async (operation) => {
-        const old = before.get(operationKey(operation));
-        return old ? this.#harmTo(operation, { ...old, reached: await original.#reachedBy(old) }) : [];
+        const before = originalOperations.get(operationKey(operation));
+        if (before === undefined) return undefined;
+        return this.#harmTo(operation, { ...before, reached: await original.#reachedBy(before) });
       });
-      return harms.flat();
+      return harms.filter((harm) => harm !== undefined);
     });
   }
 
-  async #harmTo(rehearsed: ClusterOperation, before: ClusterOperation): Promise<OperationHarm[]> {
-    if (!isWorse(rehearsed.reached, before)) return [];
+  async #harmTo(rehearsed: ClusterOperation, before: ClusterOperation): Promise<OperationHarm | undefined> {
+    if (!isWorse(rehearsed.reached, before)) return undefined;
     const { reached, quota, needs } = await this.#simulate(rehearsed);
-    if (!isWorse(reached, before)) return [];
+    if (!isWorse(reached, before)) return undefined;
     const { maximum: _maximum, goal: _goal, reached: _reached, nodes: _nodes, ...operation } = rehearsed;
     const pods = countsPods(operation) && { pods: { after: reached, before: before.reached } };
-    return [
-      {
-        operation: { ...operation, ...pods, ...(quota && { quota }) },
-        hadFinished: isFinished(before),
-        needs,
-      },
-    ];
+    return {
+      operation: { ...operation, ...pods, ...(quota && { quota }) },
+      hadFinished: isFinished(before),
+      needs,
+    };
   }
 
   #rehearse(): Promise<ReadonlyMap<string, ClusterOperation>> {
-    const { model, policies } = this.#quiet;
-    const policy = present(policies[0], "a version has a policy");
-    const task = { kind: "sampling", model, policy, atUs: STARTED_US, rehearsesOperations: true } as const;
-    this.#rehearsed ??= runSampling(task, 1, workOfRuns(this.#quiet, 1), this.#runner).then(([result]) => {
-      const operations = present(result?.operations, "the job rehearses").flatMap((ofCluster, index) => {
-        const cluster = model.clusters?.[index]?.name;
-        return ofCluster.map((operation) => ({ ...operation, ...(cluster !== undefined && { cluster }) }));
-      });
-      return new Map(operations.map((operation) => [operationKey(operation), operation]));
-    });
+    this.#rehearsed ??= rehearse(this.#quiet, this.#runner);
     return this.#rehearsed;
   }
 
+  /** How far an operation gets. One that does not finish in the rehearsal may still finish with time, so it is simulated. */
   async #reachedBy(operation: ClusterOperation): Promise<number> {
     if (isFinished(operation)) return operation.reached;
     const key = operationKey(operation);
-    const reached = this.#reached.get(key) ?? this.#simulate(operation).then(({ reached }) => reached);
+    const reached =
+      this.#reached.get(key) ?? this.#simulate(operation).then((simulated) => simulated.reached);
     this.#reached.set(key, reached);
     return reached;
   }
 
-  /** Of several drains, it returns the first that does not finish. */
+  /** A drain takes one run for each node on which the rehearsal left pods. The first that does not finish is returned. */
   async #simulate({ nodes, ...operation }: ClusterOperation): Promise<SimulatedOperation> {
     let last: SimulatedOperation | undefined;
     for (const run of nodes?.map((node) => ({ ...operation, node })) ?? [operation]) {
-      last = await this.#run(run);
+      last = await simulateOperation(this.#quiet, run, this.#runner);
       if (last.reached === 0) break;
     }
     return present(last, "an unfinished drain has a node");
   }
+}
 
-  async #run(operation: OperationRun): Promise<SimulatedOperation> {
-    const compiled = { ...this.#quiet, model: modelWith(this.#quiet.model, operation) };
-    const plan = scenarioPlan(compiled, [FIRST_RUN], ({ pods, nodes: _nodes, events: _events, ...run }) => ({
-      run,
-      reached: reachedIn(pods, operation),
-    }));
-    const [outcome] = await runPlan(plan, this.#runner);
-    const { run, reached } = resultOfTrial(present(outcome, "the plan has a run"));
-    const refusal = run.conditions?.find(
-      ({ condition, of }) => condition === "overQuota" && of === operation.of,
-    );
-    return { reached, quota: refusal?.facts?.quota, needs: () => needsIn(compiled, run, operation) };
-  }
+async function rehearse(quiet: ScenarioModel, runner: RunnerOptions): Promise<Map<string, ClusterOperation>> {
+  const { model, policies } = quiet;
+  const policy = present(policies[0], "a version has a policy");
+  const task = { kind: "sampling", model, policy, atUs: STARTED_US, rehearsesOperations: true } as const;
+  const [result] = await runSampling(task, 1, workOfRuns(quiet, 1), runner);
+  const operations = present(result?.operations, "the job rehearses").flatMap((ofCluster, index) => {
+    const cluster = model.clusters?.[index]?.name;
+    return ofCluster.map((operation) => ({ ...operation, ...(cluster !== undefined && { cluster }) }));
+  });
+  return new Map(operations.map((operation) => [operationKey(operation), operation]));
 }
 
 function isFinished({ goal, reached }: RehearsedOperation): boolean {
@@ -142,16 +119,6 @@ function isFinished({ goal, reached }: RehearsedOperation): boolean {
 
 /** An autoscaler whose maximum never fitted may lose the few pods whose capacity a new replica takes. */
 function isWorse(reached: number, before: RehearsedOperation): boolean {
-  return isFinished(before) || before.kind !== "scaling"
-    ? reached < before.reached
-    : isClearlyLower(reached, before.reached);
-}
-
-function needsIn(compiled: ScenarioModel, run: CompactRun, { kind, of, node }: OperationRun): Wanted[] {
-  const results = versionResults({ compiled, objectives: [] }, [heldRun(FIRST_RUN, run)], false);
-  const subjects = node === undefined ? [of] : [of, formatSubject({ kind: "node", name: node })];
-  const diagnosed = subjects.flatMap((subject) => needsOf(results, { kind: "state", of: subject }));
-  // Whatever keeps the surge pod from running, a rollout can stop an old pod first.
-  const strategy: Wanted = { fix: "unblockRollout", subject: of, model: compiled.model, run, failures: [] };
-  return kind === "rollout" ? [strategy, ...diagnosed] : diagnosed;
+  const neverFitted = before.kind === "scaling" && !isFinished(before);
+  return neverFitted ? isClearlyLower(reached, before.reached) : reached < before.reached;
 }

@@ -1,22 +1,91 @@
-/** Builds the runs that test ordinary operation, and reads from their pods how far the operation got. */
+/**
+ * Simulates one ordinary operation, for ordinary-operation.ts, and reads from the pods how far it got.
+ *
+ * The run is *quiet*: it has no failures and no users, so nothing but the operation can hold a pod back. For example, the run
+ * for a drain at the autoscaler's maximum lets the cluster start for 20 minutes, scales the workload, drains the node an hour
+ * later, and ends after another hour. The drain has finished if no pod of the workload is left on the node.
+ */
+
 import { present } from "../../base/assert.js";
-import type { PodRow } from "../../base/metrics/replication.js";
+import type { PodRow, Replication } from "../../base/metrics/replication.js";
+import { formatSubject } from "../../base/metrics/subject.js";
 import { countsPods, type Operation } from "../../base/operations.js";
 import { HOUR, MINUTE } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
-import type { Model } from "../../cluster/model/model.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { RolloutModel } from "../../cluster/model/workload.js";
+import type { RunnerOptions } from "../../experiments/runner/runner.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { Wanted } from "../../remedies/fixes/fix.js";
+import { assess } from "../assess.js";
+import { ChallengeStopped, FailedTrial } from "../challenge/errors.js";
+import { compactRun } from "../own-runs.js";
+import { resultsOfAssessment, type VersionResults } from "../version-results.js";
+import { needsOf } from "./needs.js";
 
 /** By this time, the members of a store that start in turn are running too. */
 export const STARTED_US = 20 * MINUTE;
 /** The time for each step, such as scaling. It covers the start of new nodes, and several rounds of evictions. */
 const STEP_US = HOUR;
 
-/** What one run does. `node` is the node to drain. */
+/** What one run does. */
 export interface OperationRun extends Operation {
+  /** The number of replicas to which it first scales the workload. */
   readonly maximum?: number;
+  /** The node to drain. */
   readonly node?: string;
+}
+
+export interface SimulatedOperation {
+  /** As in {@link reachedIn}. */
+  readonly reached: number;
+  /** The ResourceQuota that has refused a pod of the workload. */
+  readonly quota: string | undefined;
+  /** The fixes that might let it get further. */
+  readonly needs: () => Wanted[];
+}
+
+/** `quiet` is a result of {@link quietScenario}. Throws {@link ChallengeStopped} if it was interrupted. */
+export async function simulateOperation(
+  quiet: ScenarioModel,
+  operation: OperationRun,
+  runner: RunnerOptions,
+): Promise<SimulatedOperation> {
+  const compiled = { ...quiet, model: modelWith(quiet.model, operation) };
+  const keep = (run: Replication) => ({ ...compactRun(run), reached: reachedIn(run.pods, operation) });
+  const assessment = await assess(
+    { compiled, objectives: [], purpose: "verdict", runs: { keep } },
+    "runs",
+    runner,
+  );
+  if (assessment === undefined) throw new ChallengeStopped();
+  const { failed, replications } = assessment.ownRuns;
+  if (failed[0] !== undefined) throw new FailedTrial(failed[0].error);
+
+  const { reached, conditions = [] } = present(replications[0], "a quiet scenario has a run");
+  const refusal = conditions.find(({ condition, of }) => condition === "overQuota" && of === operation.of);
+  const needs = (): Wanted[] => needsToUnblock(operation, resultsOfAssessment(assessment, false));
+  return { reached, quota: refusal?.facts?.quota, needs };
+}
+
+function needsToUnblock({ kind, of, node }: OperationRun, results: VersionResults): Wanted[] {
+  const subjects = node === undefined ? [of] : [of, formatSubject({ kind: "node", name: node })];
+  const diagnosed = subjects.flatMap((subject) => needsOf(results, { kind: "state", of: subject }));
+  if (kind !== "rollout") return diagnosed;
+  // Whatever keeps the surge pod from running, a rollout can stop an old pod first.
+  const run = present(results.runs[0], "a quiet scenario has a run");
+  return [{ fix: "unblockRollout", subject: of, model: results.model, run, failures: [] }, ...diagnosed];
+}
+
+/** Returns one quiet run under the first policy. */
+export function quietScenario(compiled: ScenarioModel): ScenarioModel {
+  return {
+    ...compiled,
+    model: quietModel(compiled.model),
+    policies: compiled.policies.slice(0, 1),
+    replications: 1,
+    options: { ...compiled.options, controlRun: false, playback: false, events: false },
+  };
 }
 
 /** Returns the cluster without failures, runbooks, users or jobs, so that nothing but the operation changes it. */
@@ -41,7 +110,7 @@ export function quietModel(model: Model): Model {
   };
 }
 
-/** `quiet` is a result of {@link quietModel}. */
+/** Adds the operation to a result of {@link quietModel}. */
 export function modelWith(quiet: Model, run: OperationRun): Model {
   const rollouts = rolloutsOf(quiet, run);
   const clusters = quiet.clusters?.map((cluster) =>
@@ -51,7 +120,10 @@ export function modelWith(quiet: Model, run: OperationRun): Model {
   return { ...quiet, ...(clusters && { clusters }), rollouts, failures, horizonUs: beginUsOf(run) + STEP_US };
 }
 
-/** Returns what `RehearsedOperation.reached` means. An operation that still makes progress at the end counts as finished. */
+/**
+ * For running and scaling, it returns the number of pods that have a node. For a drain or a rollout, it returns 1 if that has
+ * finished, and otherwise 0. One that has made a pod Ready in its last half hour is only slow, and counts as finished.
+ */
 export function reachedIn(pods: readonly PodRow[], run: OperationRun): number {
   const beginUs = beginUsOf(run);
   const alive = pods.filter(

@@ -17,8 +17,9 @@ import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import { type AssessedScenario, type AssessOptions, assess, type ChallengeRecord } from "../assess.js";
 import { unlessStopped } from "../challenge/errors.js";
 import { compactRun } from "../own-runs.js";
+import type { VersionResults } from "../version-results.js";
 import { resultsOfAssessment, versionResults } from "../version-results.js";
-import { comparedAs, type VersionResults } from "./effects.js";
+import { comparedAs } from "./alike-failures.js";
 import { type Flaw, INVALID_CANDIDATE } from "./flaws.js";
 import { OrdinaryOperation } from "./ordinary-operation.js";
 import {

@@ -9,7 +9,7 @@ import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../assess
 import { FailureTrials } from "../challenge/trials.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
 import { judgeResults } from "../judgement/judge-scenario.js";
-import type { VersionResults } from "./effects.js";
+import type { VersionResults } from "../version-results.js";
 import { needsOf } from "./needs.js";
 
 export interface DiagnosedWitness {

@@ -1,6 +1,8 @@
 /** A gain holds for the worst of the alike failures, and a pod that only moves has no effect. */
+
 import { afterAll, expect, it } from "vitest";
-import { effectsBetween, type VersionResults } from "../../../src/assessment/fixes/effects.js";
+import { effectsBetween } from "../../../src/assessment/fixes/effects.js";
+import type { VersionResults } from "../../../src/assessment/version-results.js";
 import { openScenario } from "../../../src/experiments/input/open-scenario.js";
 import { compileWithFailures } from "../../../src/outages/compile-failures.js";
 import { Workspace } from "../../app/cli/harness.js";
