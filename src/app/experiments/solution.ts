@@ -8,6 +8,7 @@ import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { fixLabelOf, labelOf } from "../../assessment/label.js";
 import type { VersionResults } from "../../assessment/version-results.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
 import { monthlyRise } from "../../remedies/improvements/cost.js";
@@ -56,7 +57,10 @@ function outcomeOf(
   advice: string | undefined;
 } {
   const after = present(evidence.results, "a solution was simulated");
-  const { judgement, opening, explanation, objectives } = summaryOf(after.whole, () => "");
+  const { judgement, opening, explanation, objectives } = summaryOf(
+    withoutFixesOfRisks(after.whole),
+    () => "",
+  );
   const isDeclined = candidate.files.opened.options.challenge === false;
   const omission = isDeclined ? missingChallenge({ cause: "declined" }) : evidence.challenge?.omission;
   const label = labelOf(judgement, omission);
@@ -77,6 +81,14 @@ function outcomeOf(
       ...(status === "pass" ? [] : left),
     ],
   };
+}
+
+/** The change that a risk names first is no advice at the end of a search, which may have tried it in vain. */
+function withoutFixesOfRisks(results: ScenarioResults): ScenarioResults {
+  const { placements } = results;
+  if (placements === undefined) return results;
+  const risks = placements.risks.map((risk) => ({ ...risk, fix: null }));
+  return { ...results, placements: { ...placements, risks } };
 }
 
 function otherSeedText(reason: Reason): string {

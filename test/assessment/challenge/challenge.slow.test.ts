@@ -189,6 +189,20 @@ describe("pods that are harmless to lose one at a time", () => {
 });
 
 describe("a fix", () => {
+  it("that has not removed a risk is no advice for what the solution leaves", async () => {
+    const more = {
+      replications: 1,
+      failures: [{ kind: "power", scope: { centre: "a" }, at: "3m" }],
+      objectives: [rto(WEB), rto(DB, { atMost: "2s" })],
+    };
+    const spec = store(STRICT, { profile: "patroni", primaryIn: ["b"] }, more, (set) => [set, ...LUCKY]);
+    const { report, answer } = await resultOf(spec, { tryFixes: true });
+    const { solution } = answer.improvements ?? {};
+    expect(report.placements?.risks.map(({ of }) => of)).toContain(DB);
+    expect(solution?.label).toBe("WARN");
+    expect(solution?.remaining.at(-1)).toContain("db apart");
+  });
+
   it("does not buy an RPO with an outage that no objective covers", async () => {
     const rule = { profile: "patroni", primaryIn: ["c"], replication: { mode: "sync" } };
     const spec = store(STRICT, rule, {
