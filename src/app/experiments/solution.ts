@@ -7,8 +7,8 @@ import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js
 import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { fixLabelOf, labelOf } from "../../assessment/label.js";
-import type { VersionResults } from "../../assessment/version-results.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
+import type { VersionResults } from "../../assessment/version-results.js";
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
 import { monthlyRise } from "../../remedies/improvements/cost.js";

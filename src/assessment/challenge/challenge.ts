@@ -1,14 +1,31 @@
 /**
- * The only way from a scenario to the evidence that a PASS needs. A command names a candidate and a depth, and this module
- * decides what to challenge.
+ * The challenge tries to refute what a scenario's own runs have met. `assess` calls it, and judges its record with those runs.
  *
- * An assessment depends only on the files, and not on which runs the process has. A shard can therefore store it, and
- * `seatrial merge` judges it with the runs of all shards (assessment/challenged-results.ts) without simulating anything.
+ * The own runs show a new cluster, a few of its placements, and the favourable reading of every doubt. The challenge derives
+ * other scenarios from the user's files, and simulates those that could go worse. What it tries is decided in these places:
+ *
+ *   failures    scope.ts says which are covered, and `failuresByStartTime` in placements.ts lists them with the runbooks' steps.
+ *   histories   `HISTORIES` in placement/sampling/histories.ts has the events that move pods, and `SAMPLE_COUNTS` in
+ *               samples.ts there says which are sampled, and how often.
+ *   placements  screening.ts lists what makes a sample suspect, and search.ts chooses the samples to simulate.
+ *   doubts      `DOUBTS` in doubts/table.ts has the worse reading of each. A reading gets own runs and a search for placements too.
+ *
+ * The depth (depth.ts) ends the work early: `passesAt` in passes.ts leaves out the histories, and doubts/search.ts the doubts.
+ * All of it starts from the one state that the files describe, which {@link challengeScenario} passes on as `version`.
+ *
+ * For example, `web` has two replicas that are spread over nodes, and must recover within 3m from the loss of centre a. Its three
+ * own runs take at most 50s. The record has 280 samples, 2 simulations, the risk that both pods are in centre a, and a chosen
+ * run on that placement, which takes 5m 59s. placements.ts follows this example through the search.
+ *
+ * The record depends only on the files, and not on which runs the process has. A shard can therefore store it, and
+ * `seatrial merge` judges it with the runs of all shards without simulating anything.
  */
 
 import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
+import type { PolicyModel } from "../../cluster/model/model.js";
+import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { LossKind } from "../../outages/loss-kinds.js";
 import type { AssessedScenario, AssessOptions } from "../assessed-scenario.js";
 import type { TriedPolicy } from "../choice/loss-trials.js";
@@ -21,14 +38,24 @@ import type { PlacementFindings } from "./risks.js";
 import { canChallenge, coverageOf, lacksFixedTimes } from "./scope.js";
 import { type WitnessBases, witnessBases } from "./witness-scenario.js";
 
-/** It is plain data, which a shard stores. */
+/** The result of a challenge. It is plain data, which a shard stores. */
 export interface ChallengeRecord {
   readonly policy: string;
   readonly findings: PlacementFindings;
   readonly chosenRuns: readonly ChosenRun[];
+  /** The scenario to which the fields of each witness apply. It is empty if there is no witness. */
   readonly bases: WitnessBases;
   /** Set if some of the challenge was not possible. */
   readonly omission?: Reason<"unchallenged">;
+}
+
+/** A scenario reduced to the policy that is challenged. */
+interface SinglePolicyScenario {
+  readonly policy: PolicyModel;
+  readonly opened: AssessedScenario["opened"];
+  readonly version: Version;
+  /** Returns an own run of that policy, if the caller has it. */
+  readonly known: (replication: number) => CompactRun | undefined;
 }
 
 /** Returns undefined if it was interrupted. An error of ours is thrown, because no verdict may rest on it. */
@@ -38,50 +65,42 @@ export async function challengeScenario(
   { progressOf, ...runner }: AssessOptions,
 ): Promise<ChallengeRecord | undefined> {
   if (runner.signal?.aborted === true) return undefined;
-  const { opened, version, policy, known } = underPolicy(subject);
-  const empty: ChallengeRecord = {
-    policy: policy.name,
-    findings: { samples: 0, simulations: 0, risks: [], untried: [], searches: [{ policy: policy.name }] },
-    chosenRuns: [],
-    bases: {},
-    ...(lacksFixedTimes(version) && { omission: missingChallenge({ cause: "randomTimes" }) }),
-  };
+  const { purpose } = subject;
+  const { opened, version, policy, known } = underItsPolicy(subject);
+  const emptyRecord = recordWithoutFindings(version, policy);
   const hasDoubts = doubtsAbout(opened.parsed.scenario.spec, version.compiled.model).length > 0;
-  if (!canChallenge(version) && !hasDoubts) return empty;
+  if (!canChallenge(version) && !hasDoubts) return emptyRecord;
+
   // This module loads the simulator, which the main thread otherwise does not need.
   const { challengeWithDoubts } = await import("../doubts/search.js");
   const isOneOfSeveral = subject.compiled.policies.length > 1;
   const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
+  const isCovered = coverageOf(version);
+  const isWanted = (turn: FailureModel): boolean => isCovered(turn) && (runner.isWanted?.(turn) ?? true);
+  const options = { ...runner, depth, purpose, isWanted, known, ...(onProgress && { onProgress }) };
   try {
-    const covers = coverageOf(version);
-    const isWanted = (one: FailureModel): boolean => covers(one) && (runner.isWanted?.(one) ?? true);
-    const options = {
-      ...runner,
-      depth,
-      purpose: subject.purpose,
-      isWanted,
-      known,
-      ...(onProgress && { onProgress }),
-    };
     const challenge = await challengeWithDoubts(opened, version, options);
     if (challenge === undefined) return undefined;
     const { chosenRuns, ...findings } = challenge;
     const hasWitness = findings.risks.length > 0 || (findings.deciding ?? []).length > 0;
     const bases = hasWitness ? witnessBases(opened, version.compiled.model.terms) : {};
-    return { ...empty, findings, chosenRuns, bases };
+    return { ...emptyRecord, findings, chosenRuns, bases };
   } catch (error) {
-    // A plan has no results of its own runs to keep.
-    if (subject.purpose === "plan") throw error;
+    // After an error in the user's policy file, the results of the own runs still stand. A plan has none to keep.
+    if (purpose === "plan") throw error;
     const omission = missingChallenge({
       cause: "policyError",
       policy: policy.name,
       error: policyErrorOf(error, policy),
     });
-    return { ...empty, findings: { ...empty.findings, searches: [] }, omission };
+    return { ...emptyRecord, findings: { ...emptyRecord.findings, searches: [] }, omission };
   }
 }
 
-/** Moves the scenario's failures to every other place of their kinds. Returns undefined if it was interrupted. */
+/**
+ * Moves the scenario's failures to every other place of their kinds (other-losses.ts). `name` is that of the candidate, if it is
+ * not a policy. Returns undefined if it was interrupted.
+ */
 export async function assessUnderOtherLosses(
   subject: AssessedScenario,
   kinds: readonly LossKind[],
@@ -89,7 +108,7 @@ export async function assessUnderOtherLosses(
   name?: string,
 ): Promise<TriedPolicy | undefined> {
   if (runner.signal?.aborted === true) return undefined;
-  const { opened, version, policy, known } = underPolicy(subject);
+  const { opened, version, policy, known } = underItsPolicy(subject);
   const candidate = name ?? policy.name;
   if (kinds.length === 0) return { policy: candidate, trials: [] };
   const { tryOtherLosses } = await import("./other-losses.js");
@@ -109,21 +128,33 @@ export async function assessUnderOtherLosses(
   }
 }
 
-function underPolicy({ opened, compiled, objectives, outcomes = [], policy: name }: AssessedScenario) {
-  const index = compiled.policies.findIndex((one) => one.name === (name ?? one.name));
-  const policy = present(compiled.policies[index], "a subject names one of its policies");
-  const own = new Map(outcomes.flatMap((one) => (one.policyIndex === index ? [[one.replication, one]] : [])));
+function recordWithoutFindings(version: Version, { name: policy }: PolicyModel): ChallengeRecord {
+  return {
+    policy,
+    findings: { samples: 0, simulations: 0, risks: [], untried: [], searches: [{ policy }] },
+    chosenRuns: [],
+    bases: {},
+    ...(lacksFixedTimes(version) && { omission: missingChallenge({ cause: "randomTimes" }) }),
+  };
+}
+
+function underItsPolicy(subject: AssessedScenario): SinglePolicyScenario {
+  const { opened, compiled, objectives, outcomes = [] } = subject;
+  const policyIndex = compiled.policies.findIndex(({ name }) => name === (subject.policy ?? name));
+  const policy = present(compiled.policies[policyIndex], "a subject names one of its policies");
+  const outcomesOfPolicy = outcomes.filter((outcome) => outcome.policyIndex === policyIndex);
+  const outcomeByReplication = new Map(outcomesOfPolicy.map((outcome) => [outcome.replication, outcome]));
   return {
     policy,
     opened: {
       ...opened,
-      policies: opened.policies.filter((one) => one.name === policy.name),
-      // A witness must name its policy, unless that is the file's first.
+      policies: opened.policies.filter(({ name }) => name === policy.name),
+      // A witness would run under the file's first policy, unless it names another.
       options: { ...opened.options, ...(opened.policies.length > 1 && { policy: [policy.name] }) },
     },
     version: { compiled: { ...compiled, policies: [policy] }, objectives },
-    known: (replication: number): CompactRun | undefined => {
-      const outcome = own.get(replication);
+    known: (replication) => {
+      const outcome = outcomeByReplication.get(replication);
       return outcome?.status === "done" ? outcome.read() : undefined;
     },
   };

@@ -8,6 +8,13 @@
  * 3. It simulates the few samples that would lose more than any placement that was simulated before (search.ts).
  * 4. It reports a miss as a risk once a scenario file, the witness, has repeated it (witnessed-risks.ts).
  *
+ * For example, three centres have two nodes each, and two replicas of `web` are spread over nodes. They must recover within 3m
+ * from the loss of centre a. The own runs have at most one pod there, and take 50s. Some of the 280 samples have both there.
+ * They all have the same exposure, so one is simulated, and takes 5m 59s. A second simulation confirms its witness.
+ *
+ * Two further steps read the trials of the search, and simulate nothing: one names a fix for each risk (first-fix.ts), and one
+ * selects the runs that join the scenario's results (worse-runs.ts).
+ *
  * The result depends only on the files, and neither on the number of workers nor on the runs that the caller already has.
  */
 
@@ -64,7 +71,7 @@ export function challengePlacements(
   const { depth, purpose } = options;
   return unlessStopped(async () => {
     const search = await searchPlacements(files, version, options, trialUseFor(purpose));
-    // The lowest depth only discards candidates, so its risks are never shown.
+    // The lowest depth only screens the many candidates of a search, which need no advice.
     const findings = reaches(depth, "doubts") ? withFirstFixes(search) : search.findings;
     return { ...findings, chosenRuns: purpose === "plan" ? [] : await worseRuns(search) };
   });

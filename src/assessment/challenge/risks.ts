@@ -1,4 +1,7 @@
-/** What the search for bad placements has found (assessment/challenge/placements.ts), as plain data. */
+/**
+ * What the search for bad placements (placements.ts) has found, as plain data. Shards store it and `--json` prints most of it, so
+ * its keys are released.
+ */
 
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { ExposureKind, PlacementHistory } from "../../outages/placement-kinds.js";
@@ -23,9 +26,11 @@ export interface Risk {
   readonly policy: string;
   /** The layout, variant or month, if there are several. */
   readonly candidate?: string;
+  /** The subject that is badly placed. Another one can miss the objective because of it. */
   readonly of: string;
+  /** How the cluster gets the placement. */
   readonly history: PlacementHistory;
-  /** The witness has `count` of `size` in `place`, such as `centre a`. */
+  /** These five fields describe the exposure of the witness, as in "2 of 3 members in centre a". */
   readonly kind: ExposureKind;
   readonly count: number;
   readonly size: number;
@@ -37,7 +42,7 @@ export interface Risk {
   readonly witness: WitnessFile & { readonly fields: ScenarioFields };
   /** The fixes that prevent the placement, as remedies/list names them. Older shards lack it. */
   readonly needs?: readonly RiskNeed[];
-  /** It is null if no remedy applies. */
+  /** It is null if no remedy applies, and at the depth `placements`. */
   readonly fix: RiskFix | null;
 }
 
@@ -64,7 +69,9 @@ export interface RiskFix {
 }
 
 export interface PlacementFindings extends DoubtFindings {
+  /** The number of sampled placements. */
   readonly samples: number;
+  /** The number of runs on those placements and of their witnesses, without those under the worse readings of doubts. */
   readonly simulations: number;
   readonly risks: readonly Risk[];
   /** The subjects with a suspect placement that could not be simulated. */
@@ -79,11 +86,13 @@ export interface RiskSearch {
   readonly missed?: readonly (Objective | typeof REQUIREMENTS)[];
 }
 
+/** The findings with the chosen runs, which a `ChallengeRecord` keeps apart. */
 export interface Challenge extends PlacementFindings {
   /** The runs on placements of a new cluster that went worse than the scenario's own. */
   readonly chosenRuns: readonly ChosenRun[];
 }
 
+/** The part of a risk from which its sentence is made. */
 export type RiskPlacement = Pick<Risk, "of" | "history" | "kind" | "count" | "size" | "place" | "dependent">;
 
 export function placementOf({ of, history, kind, count, size, place, dependent }: Risk): RiskPlacement {

@@ -41,7 +41,7 @@ export interface TrialOptions extends RunnerOptions {
   /** Called for each run of the scenario itself. */
   readonly onOwnRun?: (replication: number, run: CompactRun) => void;
   /** Called for each run on a chosen placement. */
-  readonly onTrial?: (files: OpenedScenario, failure: FailureModel, results: VersionResults) => void;
+  readonly onTrial?: (turn: FailureModel, results: VersionResults) => void;
   /** The total grows as the search goes on. */
   readonly onProgress?: (progress: RunProgress) => void;
 }
@@ -88,7 +88,7 @@ export class FailureTrials {
     this.simulations++;
     const { run, pods } = await this.#simulator.simulate(version.compiled, use);
     const results = resultsOfRun(version, run);
-    this.#options.onTrial?.(files, failure.turn, results);
+    this.#options.onTrial?.(failure.turn, results);
     return { run, pods, results, misses: await this.baselines.newMisses(failure.turn, results) };
   }
 

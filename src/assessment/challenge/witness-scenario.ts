@@ -1,6 +1,6 @@
 /**
  * Makes the scenario of a witness from its fields (witness.ts). A challenge stores only those fields and the scenario to which
- * they apply, so that `seatrial merge` can write the witnesses without the user's files.
+ * they apply, so that `seatrial merge` can write the witnesses too.
  */
 
 import type { TopologyTerms } from "../../base/topology-terms.js";
@@ -38,7 +38,7 @@ export function witnessOf({ witness }: Pick<Risk, "witness">, base: PortableScen
   return { ...base, scenario: { ...head, metadata: { name }, spec } };
 }
 
-/** A witness is about one placement, so it is not challenged. It gives that placement by its nodes, or by the seed of a sample. */
+/** A witness is about one placement, so by default it is not challenged. It gives that placement by its nodes, or by the seed of a sample. */
 export function isWitness({ metadata, spec }: Scenario): boolean {
   const isPlaced = spec.workload?.placement?.some(({ exact }) => exact === true) === true;
   return SUFFIX.test(metadata.name) && (isPlaced || /^placement-\d+$/.test(String(spec.seed)));

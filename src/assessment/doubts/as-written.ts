@@ -93,9 +93,7 @@ async function challengeAndRecordReliances(
   const onPlacements: PlacementReliances[] = [];
   const challenge = await challengePlacements(written.files, written.version, {
     ...written.options,
-    onTrial(files, failure, results) {
-      // A trial of other files says nothing about the scenario as written.
-      if (files !== written.files) return;
+    onTrial(failure, results) {
       onPlacements.push({ failure: failure.name, reliances: written.reliancesIn(results) });
     },
   });

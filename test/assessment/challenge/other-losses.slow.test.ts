@@ -125,9 +125,9 @@ describe("the challenge of a winner", () => {
     const [lost] = lossOf({ centre: "c" }).failures;
     const kindsOf = async (...failures: object[]) => {
       const { version } = await openedOf(specOf(WEB, { failures }), false);
-      return lossKindsOf(version.compiled.model, ["anyCentre"]).map((one) => [
-        one.failures.length,
-        one.isLoss,
+      return lossKindsOf(version.compiled.model, ["anyCentre"]).map((kind) => [
+        kind.failures.length,
+        kind.isLoss,
       ]);
     };
     expect(await kindsOf({ ...lost, kind: "apiUnreachable" })).toEqual([

@@ -12,8 +12,8 @@ async function bothChallengesOf(spec: object) {
   const { opened, version } = await openedOf(spec, true);
   const { model, policies } = version.compiled;
   const policy = present(policies[0], "a scenario has a policy");
-  const runs = model.failures.map((one, index) =>
-    isCentreLoss(one) ? simulate(model, policy, index) : undefined,
+  const runs = model.failures.map((failure, index) =>
+    isCentreLoss(failure) ? simulate(model, policy, index) : undefined,
   );
   const options = { workers: 0, isWanted: isCentreLoss, known: (index: number) => runs[index] };
   const challenge = (unoptimised: boolean) =>
