@@ -10,6 +10,7 @@
  */
 
 import { present } from "../base/assert.js";
+import { WITH_ASSUMPTIONS } from "../base/released-assumptions.js";
 import { WITH_UNMODELLED } from "../base/released-problems.js";
 import { Conversion } from "../base/translation.js";
 import {
@@ -97,7 +98,7 @@ export const REASON = new Conversion(releasedReason, currentReason);
 /** A challenge's record, and a plan. */
 export const WITH_OMISSION = { omission: new Conversion(releasedOmission, currentOmission) } as const;
 
-export const SCENARIO_RESULTS = { ...WITH_OMISSION, ...WITH_UNMODELLED } as const;
+export const SCENARIO_RESULTS = { ...WITH_OMISSION, ...WITH_UNMODELLED, ...WITH_ASSUMPTIONS } as const;
 
 /** An answer, a comparison with a drill, and the result of a node count. */
 export const WITH_JUDGEMENT = { judgement: { reasons: REASON, uncovered: REASON } } as const;
@@ -118,7 +119,7 @@ export const DESIGN_TRIAL = { judged: WITH_REASONS } as const;
 /** What a shard of a scenario or of a comparison of layouts stores besides its runs. */
 export const SHARD_SETUP = {
   ...WITH_OMISSION,
-  scenario: WITH_UNMODELLED,
+  scenario: { ...WITH_UNMODELLED, ...WITH_ASSUMPTIONS },
   layouts: WITH_UNMODELLED,
   assessed: WITH_OMISSION,
   planned: SCENARIO_RESULTS,

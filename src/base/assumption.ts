@@ -60,6 +60,11 @@ export interface AssumptionCondition {
   readonly exceptFailures?: readonly string[];
 }
 
+/** Makes an assumption of a command that tracks no files. `field` is the field or the option that replaces it. */
+export function assumed(text: string, field?: string): Assumption {
+  return { text, file: "", ...(field !== undefined && { field }) };
+}
+
 /** Returns the assumptions that are listed whatever happens in the runs. */
 export function unconditional(assumptions: readonly Assumption[] = []): Assumption[] {
   return assumptions.filter(({ condition }) => condition === undefined);

@@ -1,48 +1,66 @@
 /**
- * Translates assumptions to and from the forms that are released. Only code that writes or reads such a form calls this.
+ * The released forms of assumptions. Only code that writes or reads such a form uses this module.
  *
- * Shards and the library's results have two lists: `assumptions` holds those without a condition, and `outageDefaults` the
- * others, each with the keys of its condition among its own.
+ * - Shards and the library's results have two lists. `assumptions` holds those without a condition, and `outageDefaults` the
+ *   others, each with the keys of its condition among its own.
+ * - plan.json and the dry run of an autoscaler have a phrase for each.
  */
 import { present } from "./assert.js";
 import { type Assumption, type AssumptionCondition, unconditional } from "./assumption.js";
+import { Conversion } from "./translation.js";
 
-/** A compiled scenario or its results. */
-interface WithAssumptions {
+/** Returns phrases such as "no zone is left without nodes (spec.plan.pools)". */
+export function assumptionPhrases(assumptions: readonly Assumption[]): string[] {
+  return assumptions.map(({ text, field }) => (field === undefined ? text : `${text} (${field})`));
+}
+
+/** Returns the keys of plan.json for a plan of several pools. The deciding assumptions are in both lists. */
+export function planAssumptionRecords(assumptions: readonly Assumption[]): {
+  readonly assumptions: readonly string[];
+  readonly decidingAssumptions?: readonly string[];
+} {
+  const deciding = assumptions.filter(({ decidesResult }) => decidesResult);
+  return {
+    assumptions: assumptionPhrases(assumptions),
+    ...(deciding.length > 0 && { decidingAssumptions: assumptionPhrases(deciding) }),
+  };
+}
+
+/** The translation table (base/translation.ts) of a compiled scenario, or of its results. */
+export const WITH_ASSUMPTIONS = { $object: new Conversion(withTwoLists, withOneList) } as const;
+
+export interface OneList {
   readonly assumptions?: readonly Assumption[];
 }
 
-export interface WithTwoLists extends WithAssumptions {
-  readonly outageDefaults?: readonly ReleasedDefault[];
+export interface TwoLists extends OneList {
+  readonly outageDefaults?: readonly DefaultRecord[];
 }
 
-type ReleasedDefault = AssumptionCondition & Required<Pick<Assumption, "text" | "file" | "field">>;
+type DefaultRecord = AssumptionCondition & Required<Pick<Assumption, "text" | "file" | "field">>;
 
 /** `outageDefaults` directly follows `assumptions`, because the order of the keys is visible in JSON. */
-export function withTwoLists<Data extends WithAssumptions>(data: Data): Data & WithTwoLists {
+function withTwoLists(data: OneList): TwoLists {
   const { assumptions = [] } = data;
+  const lists = {
+    assumptions: unconditional(assumptions),
+    outageDefaults: assumptions.flatMap(defaultRecord),
+  };
   const members = Object.entries(data).flatMap(([key, value]) =>
-    key === "assumptions"
-      ? Object.entries({
-          assumptions: unconditional(assumptions),
-          outageDefaults: assumptions.flatMap(releasedDefault),
-        })
-      : [[key, value]],
+    key === "assumptions" ? Object.entries(lists) : [[key, value]],
   );
   return Object.fromEntries(members);
 }
 
-/** The inverse of {@link withTwoLists}. */
-export function withOneList<Data extends WithAssumptions>(released: Data & WithTwoLists): Data {
-  const { outageDefaults, ...data } = released;
-  if (outageDefaults === undefined) return released;
+function withOneList({ outageDefaults, ...data }: TwoLists): OneList {
+  if (outageDefaults === undefined) return data;
   const conditional = outageDefaults.map(
     ({ text, field, file, ...condition }): Assumption => ({ text, field, condition, file }),
   );
-  return { ...(data as Data), assumptions: [...(released.assumptions ?? []), ...conditional] };
+  return { ...data, assumptions: [...(data.assumptions ?? []), ...conditional] };
 }
 
-function releasedDefault({ text, field, file, condition }: Assumption): ReleasedDefault[] {
+function defaultRecord({ text, field, file, condition }: Assumption): DefaultRecord[] {
   if (condition === undefined) return [];
   const { decides, ...limits } = condition;
   return [{ decides, text, field: present(field, "a default has a field"), ...limits, file }];

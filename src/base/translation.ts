@@ -3,7 +3,7 @@
 /**
  * The renamed parts of some data. An entry maps the current name of a key or a string value to its former name, or
  * a key to the names inside its value. There, `$` is the former name of the key itself. The names of a list or a
- * `Map` apply to its items.
+ * `Map` apply to its items. `$object` converts the object that the table describes, and may change only keys that have no entry.
  */
 export interface Names {
   readonly [current: string]: string | Names | AnyConversion;
@@ -36,7 +36,17 @@ export type Former<T, N> = T extends string
         ? ReadonlyMap<Key, Former<Item, N>>
         : [T, N] extends [object, { readonly toFormer: (current: never) => infer Old }]
           ? Old
-          : { [Key in keyof T as FormerName<Key, N>]: Key extends keyof N ? Inside<T[Key], N[Key]> : T[Key] };
+          : {
+              [Key in keyof T as FormerName<Key, N>]: Key extends keyof N ? Inside<T[Key], N[Key]> : T[Key];
+            } & AddedKeys<T, N>;
+
+/** The keys that `$object` adds to an object. */
+type AddedKeys<T, N> = [T, N] extends [
+  object,
+  { readonly $object: { readonly toFormer: (current: never) => infer Old } },
+]
+  ? Old
+  : unknown;
 
 type Inside<T, Entry> = Entry extends string ? T : Former<T, Entry>;
 
@@ -60,14 +70,6 @@ export function returning<Args extends unknown[], Result, N extends Names>(
   names: N,
 ): (...args: Args) => Former<Result, N> {
   return (...args) => withFormerNames(call(...args), names);
-}
-
-/** Wraps a function whose result differs from the released one in more than names. */
-export function andThen<Args extends unknown[], Result, Released>(
-  call: (...args: Args) => Result,
-  translate: (result: Result) => Released,
-): (...args: Args) => Released {
-  return (...args) => translate(call(...args));
 }
 
 export function withFormerNames<T, N extends Names>(data: T, names: N): Former<T, N> {
@@ -95,7 +97,9 @@ function renamed(data: unknown, names: Names | AnyConversion, copies: Copies = n
   const known = copies.get(names) ?? new Map<object, unknown>();
   copies.set(names, known);
   if (!known.has(data)) {
-    const entries = Object.entries(data).map(([key, value]) => {
+    const { $object } = names;
+    const converted = $object instanceof Conversion ? ($object.toFormer(data) as object) : data;
+    const entries = Object.entries(converted).map(([key, value]) => {
       const inside = names[key];
       return [nameIn(names, key), typeof inside === "object" ? renamed(value, inside, copies) : value];
     });

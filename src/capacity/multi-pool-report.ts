@@ -98,6 +98,7 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, ReportedVerif
   readonly excess?: Excess;
   /** A cheaper plan for changed manifests. All other fields are about the manifests as they are. */
   readonly withChanges?: SecondPlan;
+  /** The released phrases of the list in plan-assumptions.ts. */
   readonly assumptions: readonly string[];
   /** The assumptions on which the verdict rests. It is absent if there are none. */
   readonly decidingAssumptions?: readonly string[];

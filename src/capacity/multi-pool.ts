@@ -5,6 +5,7 @@
  */
 
 import { qualifiedName } from "../base/metrics/subject.js";
+import { planAssumptionRecords } from "../base/released-assumptions.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { deliverSignals } from "../experiments/runner/pool.js";
@@ -25,7 +26,7 @@ import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
 import type { MultiPoolPlan, MultiPoolReport, PlanAlternative } from "./multi-pool-report.js";
 import { Planner } from "./plan.js";
-import { assumptionsOf, decidingAssumptionsOf } from "./plan-assumptions.js";
+import { assumptionsOf } from "./plan-assumptions.js";
 import type { PlanFolder } from "./plan-folder.js";
 import { isAborted, type PlanHooks, type PlanOptions, PlanStopped, poolOf } from "./plan-options.js";
 import { type PlanTotals, totalsOfToday } from "./plan-totals.js";
@@ -151,8 +152,7 @@ export async function planMultiPool(
         setup.cluster.expand(setup.task.now).objects,
       ),
     }),
-    assumptions: assumptionsOf(setup, search, verification.proofs),
-    ...decidingAssumptionsOf(setup),
+    ...planAssumptionRecords(assumptionsOf(setup, search, verification.proofs)),
     ...(setup.uncounted.length > 0 && { uncounted: setup.uncounted }),
     ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
   };

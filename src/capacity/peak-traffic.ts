@@ -1,4 +1,6 @@
 /** Chooses the one moment whose traffic a plan holds. The peaks of different times together are a load that never occurs. */
+
+import { type Assumption, assumed } from "../base/assumption.js";
 import { sumOf } from "../base/units/lists.js";
 import { formatDuration, MILLISECOND, MINUTE, type Micros } from "../base/units/time.js";
 import { listText } from "../base/words.js";
@@ -41,7 +43,7 @@ export function busiestUs(model: Model): Micros {
 /** A smaller ratio of two rates can come from rounding the time. */
 const SAME_RATE_RATIO = 1.000_001;
 
-export function peakAssumptions(model: Model): string[] {
+export function peakAssumptions(model: Model): Assumption[] {
   const atUs = busiestUs(model);
   const others = [...(model.load?.users ?? [])].flatMap(([service, { demand }]) =>
     demandAt(demand, peakUs(demand, model.horizonUs)) > SAME_RATE_RATIO * demandAt(demand, atUs)
@@ -49,5 +51,7 @@ export function peakAssumptions(model: Model): string[] {
       : [],
   );
   const held = `the traffic stays as at ${formatDuration(atUs)}, when the total load is highest`;
-  return others.length === 0 ? [] : [`${held}, so no loss is tested at the peak of ${listText(others)}`];
+  return others.length === 0
+    ? []
+    : [assumed(`${held}, so no loss is tested at the peak of ${listText(others)}`)];
 }

@@ -1,5 +1,6 @@
 /** Prepares a multi-pool plan: its pools and prices, its workloads, and the models for placement and simulation. */
 
+import type { Assumption } from "../base/assumption.js";
 import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model, PolicyModel } from "../cluster/model/model.js";
 import { modelForPolicy } from "../cluster/under-policy.js";
@@ -36,8 +37,8 @@ export interface PlanSetup {
   readonly policy: PolicyModel;
   readonly pools: readonly PlanPool[];
   readonly currency: string;
-  readonly priceDoubts: readonly string[];
-  readonly assumedDisks: readonly string[];
+  readonly priceAssumptions: readonly Assumption[];
+  readonly diskAssumptions: readonly Assumption[];
   readonly task: PlanTask;
   readonly sizing: Sizing;
   readonly cluster: PlanCluster;
@@ -143,8 +144,8 @@ export async function setUpPlan(
     policy,
     pools,
     currency: currencyOf(given, pools, prices),
-    priceDoubts: prices?.doubts ?? [],
-    assumedDisks: assumedDisks(base.compiled.assumptions),
+    priceAssumptions: prices?.assumptions ?? [],
+    diskAssumptions: assumedDisks(base.compiled.assumptions),
     task: {
       pools,
       ratios: options.pool === undefined ? ratios : [],

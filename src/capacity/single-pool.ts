@@ -14,6 +14,7 @@ import { unmetHarms } from "../assessment/plan/loss.js";
 import { distinctWarnings } from "../assessment/plan/reasons.js";
 import { present } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
+import { assumptionPhrases } from "../base/released-assumptions.js";
 import { VERSION } from "../base/version.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
@@ -103,7 +104,7 @@ export interface CountResults {
 export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict> {
   readonly name: string;
   readonly policy: string | undefined;
-  /** It is set only if the period of the prices is in doubt. */
+  /** It is set only if the period of the prices is uncertain. */
   readonly assumptions?: readonly string[];
   /** What keeps the runs of the chosen count from a plain PASS. */
   readonly doubts?: readonly Reason[];
@@ -196,7 +197,7 @@ export async function planSinglePool(
       policy: opened.policies[0]?.name,
       ...found,
       ...(doubts.length > 0 && { doubts }),
-      ...(prices?.doubts?.length ? { assumptions: prices.doubts } : {}),
+      ...(prices?.assumptions?.length ? { assumptions: assumptionPhrases(prices.assumptions) } : {}),
     },
     inputs: inputsOf(opened, priced.now, seed),
     terms,

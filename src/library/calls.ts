@@ -8,15 +8,7 @@ import * as planning from "../app/experiments/plan.js";
 import * as scenarioFiles from "../app/experiments/scenario-files.js";
 import * as worst from "../app/experiments/worst.js";
 import type { Replication } from "../base/metrics/replication.js";
-import { type WithTwoLists, withTwoLists } from "../base/released-assumptions.js";
-import {
-  andThen,
-  type Former,
-  returning,
-  taking,
-  withCurrentNames,
-  withFormerNames,
-} from "../base/translation.js";
+import { type Former, returning, taking, withCurrentNames, withFormerNames } from "../base/translation.js";
 import type * as multiPool from "../capacity/multi-pool-report.js";
 import type * as planOptions from "../capacity/plan-options.js";
 import type * as singlePool from "../capacity/single-pool.js";
@@ -38,15 +30,14 @@ import * as starter from "../scenario/init/starter.js";
 import * as parser from "../scenario/scenario.js";
 import type * as schema from "../scenario/schema/scenario.js";
 import * as runState from "../snapshot/queries/run-state.js";
-import { type ReleasedCompilation, releasedCompilation, withReleasedDetails } from "./assumption-lists.js";
 import * as NAMES from "./former-names.js";
 
 export type Scenario = Former<schema.Scenario, typeof NAMES.SCENARIO>;
 export type ScenarioFile = Former<parser.ScenarioFile, typeof NAMES.SCENARIO_FILE>;
 export type ParsedScenario = Former<parser.ParsedScenario, typeof NAMES.PARSED>;
-export type CompiledScenario = Former<ReleasedCompilation, typeof NAMES.COMPILED>;
+export type CompiledScenario = Former<compiler.CompiledScenario, typeof NAMES.COMPILED>;
 export type Model = Former<model.Model, typeof NAMES.MODEL>;
-export type ScenarioModel = Former<model.ScenarioModel & WithTwoLists, typeof NAMES.WITH_MODEL>;
+export type ScenarioModel = Former<model.ScenarioModel, typeof NAMES.SCENARIO_MODEL>;
 export type InspectedRun = Former<runState.InspectedRun, typeof NAMES.WITH_MODEL>;
 export type ExperimentResult<Run = Replication> = Former<
   experiment.ExperimentResult<Run>,
@@ -70,22 +61,16 @@ export type LoadedEtcdStudy = Former<etcdStudy.LoadedEtcdStudy, typeof NAMES.WIT
 export type EtcdExperimentResult = Former<etcdResult.EtcdExperimentResult, typeof NAMES.WITH_ETCD_STUDY>;
 
 export const parseScenario = returning(parser.parseScenario, NAMES.PARSED);
-export const compile = returning(
-  andThen(taking(compiler.compile, NAMES.SCENARIO_FILE), releasedCompilation),
-  NAMES.COMPILED,
-);
-export const loadScenario = returning(andThen(compiler.loadScenario, releasedCompilation), NAMES.COMPILED);
-export const compileStarter = returning(andThen(starter.compileStarter, releasedCompilation), NAMES.COMPILED);
+export const compile = returning(taking(compiler.compile, NAMES.SCENARIO_FILE), NAMES.COMPILED);
+export const loadScenario = returning(compiler.loadScenario, NAMES.COMPILED);
+export const compileStarter = returning(starter.compileStarter, NAMES.COMPILED);
 export const simulate = taking(simulation.simulate, NAMES.MODEL);
-export const runExperiment = returning(taking(experiment.runExperiment, NAMES.WITH_MODEL), NAMES.RESULT);
-export const firstDivergence = taking(divergence.firstDivergence, NAMES.WITH_MODEL);
+export const runExperiment = returning(taking(experiment.runExperiment, NAMES.SCENARIO_MODEL), NAMES.RESULT);
+export const firstDivergence = taking(divergence.firstDivergence, NAMES.SCENARIO_MODEL);
 export const explainPendingAt = taking(runState.explainPendingAt, NAMES.WITH_MODEL);
 export const nodeViews = taking(runState.nodeViews, NAMES.WITH_MODEL);
 export const searchWorstCase = returning(worst.searchWorstCase, NAMES.WORST_CASE);
-export const assess = returning(
-  andThen(assessment.assessFiles, (assessed) => assessed.then(withReleasedDetails)),
-  NAMES.EXECUTION,
-);
+export const assess = returning(assessment.assessFiles, NAMES.EXECUTION);
 export const loadEtcdStudy = returning(etcdStudy.loadEtcdStudy, NAMES.WITH_ETCD_STUDY);
 export const runEtcdVariant = taking(etcdRun.runEtcdVariant, NAMES.ETCD_STUDY);
 export const runEtcdExperiment = returning(
@@ -106,10 +91,7 @@ export function mergeShards(...args: Parameters<typeof merge.mergeShards>) {
 function withVerdict<Details>(ended: execution.Execution<Details>): Execution<Details> {
   // A program can define a kind of experiment, whose details have no answer.
   const { answer } = (ended.details ?? {}) as Partial<open.ExperimentDetails>;
-  return {
-    ...(answer && { verdict: answer.verdict }),
-    ...withFormerNames(withReleasedDetails(ended), NAMES.EXECUTION),
-  };
+  return { ...(answer && { verdict: answer.verdict }), ...withFormerNames(ended, NAMES.EXECUTION) };
 }
 
 export function writeResult(
@@ -146,8 +128,7 @@ export async function planCapacity(
 ): Promise<ReleasedCapacityPlan & { readonly verdict: Headline }> {
   const plan = await planning.planCapacity(file, options, {
     ...hooks,
-    onSearch: (range, compiled) =>
-      hooks.onSearch?.(range, withFormerNames(withTwoLists(compiled), NAMES.WITH_MODEL)),
+    onSearch: (range, compiled) => hooks.onSearch?.(range, withFormerNames(compiled, NAMES.SCENARIO_MODEL)),
   });
   return { verdict: planning.planVerdict(plan), ...withFormerNames(plan, NAMES.CAPACITY_PLAN) };
 }

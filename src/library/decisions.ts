@@ -4,7 +4,6 @@ import * as designs from "../app/experiments/plan-design.js";
 import { type Former, withFormerNames } from "../base/translation.js";
 import type * as designPlans from "../capacity/designs/plan-designs.js";
 import type { PlanOptions } from "../capacity/plan-options.js";
-import { releasedComparison } from "./assumption-lists.js";
 import * as NAMES from "./former-names.js";
 
 export type ReleasedDesignPlan = Former<designPlans.DesignPlan, typeof NAMES.DESIGN_PLAN>;
@@ -36,5 +35,5 @@ export function writeDrillSheet(file: string, options: DrillOptions = {}) {
 
 export async function compareDrill(file: string, options: DrillOptions) {
   const compared = await drill.compareDrill(file, { ...DRILL_DEFAULTS, ...options });
-  return withFormerNames({ ...compared, comparison: releasedComparison(compared.comparison) }, NAMES.DRILL);
+  return withFormerNames(compared, NAMES.DRILL);
 }

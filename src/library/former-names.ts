@@ -10,6 +10,7 @@ import {
   WITH_REASONS,
 } from "../assessment/released-reasons.js";
 import { RECORDED_KINDS } from "../base/failures/failure-kinds.js";
+import { WITH_ASSUMPTIONS } from "../base/released-assumptions.js";
 import { WITH_UNMODELLED } from "../base/released-problems.js";
 import { RECORDED_ACTIONS } from "../etcd/standalone/model.js";
 
@@ -68,7 +69,8 @@ export const MODEL = {
 export const SCENARIO_FILE = { scenario: SCENARIO } as const;
 export const PARSED = { scenario: SCENARIO_FILE } as const;
 export const WITH_MODEL = { model: MODEL, ...WITH_UNMODELLED } as const;
-export const COMPILED = { ...PARSED, compiled: { $: "study", ...WITH_MODEL } } as const;
+export const SCENARIO_MODEL = { ...WITH_MODEL, ...WITH_ASSUMPTIONS } as const;
+export const COMPILED = { ...PARSED, compiled: { $: "study", ...SCENARIO_MODEL } } as const;
 export const RESULT = { header: "study" } as const;
 export const WORST_CASE = { failures: { kind: RECORDED_KINDS }, simplifications: REASON } as const;
 

@@ -1,4 +1,12 @@
-/** Records assumptions: those that a scenario declares, and those that the compiler makes. */
+/**
+ * Records assumptions, each with the line at which the user can change it: those that a scenario declares in
+ * `spec.assumptions`, and those that the compiler makes.
+ *
+ * A generated scenario marks its guesses as placeholders, and the user should not have to delete a mark after replacing the
+ * value. An entry with `placeholder` therefore counts only while its field still has that value. For example,
+ * `{ field: "workload.traffic[].rate", placeholder: 100 }` is recorded at the first rate that is 100, and not at all once
+ * none is.
+ */
 import type { Assumption } from "../base/assumption.js";
 import { isDeepEqual, valueAt } from "../base/units/plain-data.js";
 import type { Problems } from "../kube/read/problems.js";
@@ -9,6 +17,8 @@ import { addProblem, type Place } from "./shape.js";
 import { pathAsWritten } from "./spellings.js";
 
 type Marks = Pick<Assumption, "field" | "isKey" | "decidesResult" | "isPlaceholder">;
+
+type DeclaredAssumption = NonNullable<ScenarioSpec["assumptions"]>[number];
 
 /** Marks an assumption that the summary never hides, such as one that decides whether an application serves. */
 export const KEY: Marks = { isKey: true };
@@ -32,35 +42,29 @@ export function addAssumption(
 
 /** Records the entries of `spec.assumptions`. `place` is the position of `spec`. */
 export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problems: Problems): void {
-  for (const [index, { text, field, decidesResult, accepts, placeholder, unexplained, missed }] of (
-    spec.assumptions ?? []
-  ).entries()) {
+  for (const [index, entry] of (spec.assumptions ?? []).entries()) {
+    const { text, field, placeholder, unexplained, missed } = entry;
+    const entryPath = ["assumptions", index];
     if (unexplained || missed) {
-      addProblem(
-        place,
-        ["assumptions", index],
-        { message: text, severity: "warning", isUnmodelled: true, ...(missed && { isMiss: true }) },
-        problems,
-      );
-      continue;
+      // A drill has shown something that the model does not reproduce. That is a problem, and no value that was chosen.
+      const warning = { message: text, severity: "warning", isUnmodelled: true } as const;
+      addProblem(place, entryPath, { ...warning, ...(missed && { isMiss: true }) }, problems);
+    } else if (placeholder === undefined) {
+      addAssumption(place, field ?? entryPath, text, problems, marksOf(entry));
+    } else if (field === undefined) {
+      addProblem(place, entryPath, { message: "expected the field that has the placeholder" }, problems);
+    } else {
+      const unchangedPath = placeholderPath(spec, field, placeholder);
+      if (unchangedPath !== undefined)
+        addAssumption(place, unchangedPath, text, problems, { field, ...KEY, isPlaceholder: true });
     }
-    if (placeholder !== undefined) {
-      const path = placeholderPath(spec, field ?? "", placeholder);
-      if (field === undefined)
-        addProblem(
-          place,
-          ["assumptions", index],
-          { message: "expected the field that has the placeholder" },
-          problems,
-        );
-      else if (path !== undefined)
-        addAssumption(place, path, text, problems, { field, ...KEY, isPlaceholder: true });
-      continue;
-    }
-    const isKey = accepts !== undefined || field === "workload.calls" || field?.startsWith("autoscaling.");
-    const marks = decidesResult ? DECIDING : isKey ? KEY : {};
-    addAssumption(place, field ?? ["assumptions", index], text, problems, marks);
   }
+}
+
+function marksOf({ field, decidesResult, accepts }: DeclaredAssumption): Marks {
+  if (decidesResult) return DECIDING;
+  const isKey = accepts !== undefined || field === "workload.calls" || field?.startsWith("autoscaling.");
+  return isKey ? KEY : {};
 }
 
 /** Returns the first path that matches `field` and still has the placeholder. */
@@ -68,29 +72,39 @@ export function placeholderPath(spec: object, field: string, placeholder: unknow
   return matchingPaths(spec, field).find((path) => isDeepEqual(valueAt(spec, path), placeholder));
 }
 
-/** Items are matched by a pattern, so that adding or removing another item does not hide a placeholder. */
+/**
+ * Returns the paths that a pattern such as `actors[].do[promoteReplica].duration` matches. A pattern need not give an index,
+ * so that adding or removing another item does not hide a placeholder.
+ */
 export function matchingPaths(spec: object, field: string): YamlPath[] {
   let paths: YamlPath[] = [[]];
-  for (const [name, key] of field.matchAll(/\[([^\]]*)\]|[^.[\]]+/g))
-    paths = paths.flatMap((path) => {
-      if (key === undefined) return [pathAsWritten(spec, [...path, name])];
-      const list = valueAt(spec, path);
-      return (Array.isArray(list) ? list : []).flatMap((item: unknown, index) =>
-        ["", String(index), valueAt(item, ["name"]), valueAt(item, ["of"])].includes(key) ||
-        valueAt(item, [key]) !== undefined
-          ? [[...path, index]]
-          : [],
-      );
-    });
+  for (const [name, selector] of field.matchAll(/\[([^\]]*)\]|[^.[\]]+/g))
+    paths = paths.flatMap((path) =>
+      selector === undefined ? [pathAsWritten(spec, [...path, name])] : selectedItems(spec, path, selector),
+    );
   return paths;
 }
 
+/** An empty selector matches every item. Any other is an item's index, its `name`, its `of`, or a key that it has. */
+function selectedItems(spec: object, listPath: YamlPath, selector: string): YamlPath[] {
+  const list = valueAt(spec, listPath);
+  if (!Array.isArray(list)) return [];
+  return list.flatMap((item: unknown, index) => {
+    const identifiers = ["", String(index), valueAt(item, ["name"]), valueAt(item, ["of"])];
+    const isSelected = identifiers.includes(selector) || valueAt(item, [selector]) !== undefined;
+    return isSelected ? [[...listPath, index]] : [];
+  });
+}
+
+/** Gives a `shownFile` to each assumption that is in a file which the scenario extends. */
 export function withShownFiles(
   assumptions: readonly Assumption[],
   document: Place["document"],
 ): Assumption[] {
-  return assumptions.map((one) =>
-    document.baseFiles?.includes(one.file) ? { ...one, shownFile: shownPath(document, one.file) } : one,
+  return assumptions.map((assumption) =>
+    document.baseFiles?.includes(assumption.file)
+      ? { ...assumption, shownFile: shownPath(document, assumption.file) }
+      : assumption,
   );
 }
 
@@ -98,9 +112,9 @@ export function locationOf(
   { document, at, writtenAt }: Place,
   below: YamlPath,
 ): { file: string; line?: number } {
-  const here = [...at, ...below];
+  const path = [...at, ...below];
   const { file = document.file, line } = document.positionOf(
-    pathAsWritten(document.data, writtenAt?.(here) ?? here),
+    pathAsWritten(document.data, writtenAt?.(path) ?? path),
   );
   return { file, ...(line === undefined ? {} : { line }) };
 }

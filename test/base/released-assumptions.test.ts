@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Assumption } from "../../src/base/assumption.js";
-import { withOneList, withTwoLists } from "../../src/base/released-assumptions.js";
+import { type Assumption, assumed } from "../../src/base/assumption.js";
+import { planAssumptionRecords, WITH_ASSUMPTIONS } from "../../src/base/released-assumptions.js";
+import { withCurrentNames, withFormerNames } from "../../src/base/translation.js";
 
 const file = "scenario.yaml";
 const STATED: Assumption = { text: "a guess", file, line: 3 };
@@ -27,14 +28,29 @@ const RELEASED = {
 
 describe("the released form of a compiled scenario", () => {
   it("has the defaults with a condition in a list of their own, with the keys in the released order", () => {
-    expect(JSON.stringify(withTwoLists(COMPILED))).toBe(JSON.stringify(RELEASED));
+    expect(JSON.stringify(withFormerNames(COMPILED, WITH_ASSUMPTIONS))).toBe(JSON.stringify(RELEASED));
   });
 
   it("has that list even if it is empty", () => {
-    expect(withTwoLists({ assumptions: [STATED] })).toEqual({ assumptions: [STATED], outageDefaults: [] });
+    expect(withFormerNames({ assumptions: [STATED] }, WITH_ASSUMPTIONS)).toEqual({
+      assumptions: [STATED],
+      outageDefaults: [],
+    });
   });
 
   it("is read back as one list", () => {
-    expect(withOneList(RELEASED)).toEqual(COMPILED);
+    expect(withCurrentNames(RELEASED, WITH_ASSUMPTIONS)).toEqual(COMPILED);
+  });
+});
+
+describe("the assumptions in plan.json", () => {
+  it("are phrases that end with their field, and have no list of deciding ones unless one decides", () => {
+    const usual = [assumed("a guess"), assumed("a default", "--flag")];
+    const assumptions = ["a guess", "a default (--flag)"];
+    expect(planAssumptionRecords(usual)).toStrictEqual({ assumptions });
+    expect(planAssumptionRecords([...usual, { ...assumed("a fact"), decidesResult: true }])).toEqual({
+      assumptions: [...assumptions, "a fact"],
+      decidingAssumptions: ["a fact"],
+    });
   });
 });

@@ -126,7 +126,7 @@ describe("the busiest moment", () => {
     const web = { shape: doubledAt(1) };
     expect(peakAssumptions(modelOf({ web, api: web }))).toEqual([]);
     expect(peakAssumptions(modelOf({ web, api: { shape: doubledAt(3) } }))).toEqual([
-      expect.stringMatching(/as at 1h,.* peak of default\/api$/),
+      expect.objectContaining({ text: expect.stringMatching(/as at 1h,.* peak of default\/api$/) }),
     ]);
   });
 });

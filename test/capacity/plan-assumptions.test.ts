@@ -1,5 +1,6 @@
 /** Starts from a hand-made plan that assumes nothing, and expects each change to add its own assumption. */
 import { expect, it } from "vitest";
+import { assumptionPhrases } from "../../src/base/released-assumptions.js";
 import { assumptionsOf } from "../../src/capacity/plan-assumptions.js";
 import type { PlanSetup } from "../../src/capacity/setup.js";
 import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
@@ -15,15 +16,15 @@ function assumptionsWith({ options = {}, spec = {}, cluster, ...fields }: Change
     pools: [PRICED],
     task: {},
     currency: "EUR",
-    priceDoubts: [],
-    assumedDisks: [],
+    priceAssumptions: [],
+    diskAssumptions: [],
     model: modelWith(),
     sizing: { assumptions: [], applyTo: (model) => model },
     opened: { options, parsed: { scenario: { spec } } },
     cluster: { objects: [], survive: [], parts: [], ...cluster },
     ...fields,
   });
-  return assumptionsOf(setup, partly({ counts: { "a/web": 2, "b/gpu": 1 } }), []);
+  return assumptionPhrases(assumptionsOf(setup, partly({ counts: { "a/web": 2, "b/gpu": 1 } }), []));
 }
 
 it.each<[Changes, string[]]>([

@@ -1,6 +1,7 @@
 /** Tests how a plan changes the workloads: by load, by growth, by measured use and without their rules. */
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
+import { assumptionPhrases } from "../../src/base/released-assumptions.js";
 import { formatQuantity } from "../../src/base/units/quantity.js";
 import { measuredSpecs } from "../../src/capacity/measured-use.js";
 import { factorsFor, projectionOf } from "../../src/capacity/months/projection.js";
@@ -108,7 +109,10 @@ describe("a workload under more load", () => {
 
 describe("the sizing of a plan", () => {
   const objects = [...web(), ...autoscaled("api", 10), ...autoscaled("off", 0), ...DNS];
-  const sizing = (options: SizingOptions, all = objects) => sizingOf(all, [defaultProfile()], options);
+  const sizing = (options: SizingOptions, all = objects) => {
+    const { applyTo, assumptions } = sizingOf(all, [defaultProfile()], options);
+    return { applyTo, assumptions: assumptionPhrases(assumptions) };
+  };
 
   it.each<[SizingOptions, number[], RegExp]>([
     [{}, [10, 10, 0, 2], /^$/],

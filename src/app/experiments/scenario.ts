@@ -15,7 +15,6 @@ import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { commandLine } from "../../base/command-line.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
-import { withOneList, withTwoLists } from "../../base/released-assumptions.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
@@ -188,16 +187,10 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   describeFailure: ({ scenario, repeat, nodes }, run) =>
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
   storedSetup: {
-    write: (setup) => withFormerNames(withTranslatedAssumptions(setup, withTwoLists), SHARD_SETUP),
-    read: (stored: Former<Setup, typeof SHARD_SETUP>) =>
-      withTranslatedAssumptions(withCurrentNames(stored, SHARD_SETUP), withOneList),
+    write: (setup) => withFormerNames(setup, SHARD_SETUP),
+    read: (stored: Former<Setup, typeof SHARD_SETUP>) => withCurrentNames(stored, SHARD_SETUP),
   },
 };
-
-function withTranslatedAssumptions(setup: Setup, translate: typeof withOneList): Setup {
-  const { scenario, planned } = setup;
-  return { ...setup, scenario: translate(scenario), ...(planned && { planned: planned.map(translate) }) };
-}
 
 export function ownResult(
   { scenario, repeat, nodes, costs }: Setup,

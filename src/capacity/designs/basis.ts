@@ -2,6 +2,7 @@
 
 import { present } from "../../base/assert.js";
 import { type Assumption, unconditional } from "../../base/assumption.js";
+import { assumptionPhrases } from "../../base/released-assumptions.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { mean } from "../../engine/variates.js";
@@ -40,6 +41,7 @@ export interface DesignBasis {
   /** The hourly price of a node, by `centre/pool`. It includes today's control plane nodes. */
   readonly prices: Readonly<Record<string, number>>;
   readonly currency: string;
+  /** What is assumed about the periods of the prices. The library returns the basis, so the name and the form are released. */
   readonly priceDoubts: readonly string[];
   readonly assumptions?: readonly Assumption[] | undefined;
   /** The hourly price of one control plane machine, or of a managed control plane. */
@@ -91,7 +93,7 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Desig
     sizes,
     prices,
     currency: spec.topology?.currency ?? "",
-    priceDoubts: list?.doubts ?? [],
+    priceDoubts: assumptionPhrases(list?.assumptions ?? []),
     assumptions: unconditional(compiled.assumptions),
     controlPlanePrice,
     hasEtcd: controlPlane.etcd.members.length > 0,

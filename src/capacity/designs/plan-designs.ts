@@ -122,7 +122,7 @@ export async function findDesign(
       (await compileAndValidate(basis.opened)).compiled,
     );
     for (const line of basis.warnings) execution.onWarning?.(line);
-    for (const line of peaks) execution.onWarning?.(`warning: ${line}`);
+    for (const { text } of peaks) execution.onWarning?.(`warning: ${text}`);
     const runner = new TrialRunner(basis, execution, folder.path, journal);
     const proceed = async (): Promise<true> => {
       await execution.onSearching?.(undefined);

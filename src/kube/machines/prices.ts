@@ -1,5 +1,6 @@
 /** The user's hourly prices of machine types. Seatrial ships no prices, because they age and differ by contract. */
 
+import type { Assumption } from "../../base/assumption.js";
 import { spotNodesOf } from "../providers/detect.js";
 import { machineType } from "./catalogue.js";
 
@@ -17,8 +18,8 @@ export interface PriceList {
   readonly prices: readonly Price[];
   /** The symbol or code of the currency, or "" if the file names none. */
   readonly currency: string;
-  /** The periods that are not certain, as phrases for a plan's list of assumptions. */
-  readonly doubts?: readonly string[];
+  /** One for each column whose period, such as an hour or a month, the file leaves uncertain. */
+  readonly assumptions?: readonly Assumption[];
   /** The columns that seem to hold committed prices. They are read only on request, because their terms are not known. */
   readonly commitmentColumns?: readonly string[];
 }

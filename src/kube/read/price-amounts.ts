@@ -19,8 +19,8 @@ export interface PriceCell {
   readonly currencies: readonly string[];
 }
 
-/** Receives a price, the period in hours for which it is read, and the reason to doubt that. */
-type OnDoubt = (cell: PriceCell, hours: number, reason: string) => void;
+/** Receives a price, the period in hours for which it is read, and what speaks against that period. */
+type OnUncertainPeriod = (cell: PriceCell, hours: number, reason: string) => void;
 
 interface Period {
   readonly hours: number;
@@ -40,13 +40,17 @@ interface ParsedCell extends PriceCell {
 }
 
 /** Returns the hourly price of each cell, and reports the invalid ones to their rows. `title` is the text above the header. */
-export function hourlyPrices(cells: readonly PriceCell[], title: string, onDoubt: OnDoubt): number[] {
+export function hourlyPrices(
+  cells: readonly PriceCell[],
+  title: string,
+  onUncertain: OnUncertainPeriod,
+): number[] {
   const parsed = withHints(cells.map(parseCell), title);
   const decimalMark = decimalMarkOf([{ cells: parsed.map(({ digits }) => digits) }]);
   const likely = likelyPeriods(parsed, decimalMark);
   return parsed.map((cell) => {
     const { row, column, digits } = cell;
-    const hours = hoursOf(cell, likely.get(cell), onDoubt);
+    const hours = hoursOf(cell, likely.get(cell), onUncertain);
     const amount = amountOf(cell, hours, decimalMark);
     // Rounding removes the error of the division, so that 70.08 a month equals 0.096 an hour.
     if (typeof amount === "number" && amount > 0)
@@ -57,18 +61,18 @@ export function hourlyPrices(cells: readonly PriceCell[], title: string, onDoubt
   });
 }
 
-function hoursOf(cell: ParsedCell, likely: LikelyPeriod | undefined, onDoubt: OnDoubt): number {
+function hoursOf(cell: ParsedCell, likely: LikelyPeriod | undefined, onUncertain: OnUncertainPeriod): number {
   const { row, column, stated, hint } = cell;
   const hours = stated?.hours ?? 1;
   if (hint === undefined || !row.ok) return hours;
   // No contract has a term of less than a month.
   if (hint.kind === "unit" && hint.hours < HOURS_PER_MONTH) return hint.hours;
   if (hint.kind === "unit" && likely !== "hour") {
-    if (likely === "unclear") onDoubt(cell, hint.hours, "a large machine can cost that in an hour");
+    if (likely === "unclear") onUncertain(cell, hint.hours, "a large machine can cost that in an hour");
     return hint.hours;
   }
   if (likely === "hour" || (hint.kind === "mention" && (likely === "unclear" || stated !== undefined)))
-    onDoubt(cell, hours, hint.source);
+    onUncertain(cell, hours, hint.source);
   else if (stated !== undefined)
     row.problem(column.name, `expected a period that agrees with ${stated.source}, but ${hint.source}`);
   else

@@ -1,4 +1,6 @@
 /** Reads the user's CSV file of machine prices. */
+
+import type { Assumption } from "../../base/assumption.js";
 import { commonCurrency } from "../machines/currencies.js";
 import type { Price, PriceList } from "../machines/prices.js";
 import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
@@ -75,15 +77,15 @@ function readColumns(
       .filter(({ name }) => !UNAVAILABLE.test(row.optionalText(name)))
       .map((column) => ({ row, column, type: row.text(typeColumn), currencies: currenciesOf(row, column) })),
   );
-  const doubts = new Map<PriceColumn, string>();
+  const assumptions = new Map<PriceColumn, Assumption>();
   const amounts = hourlyPrices(cells, title, ({ row, column, type }, hours, reason) => {
-    if (doubts.has(column)) return;
+    if (assumptions.has(column)) return;
     const period = hours === 1 ? "an hour" : `${Number(hours.toPrecision(6))} hours`;
-    const doubt = `${row.optionalText(column.name)} is read as the price of one ${type} for ${period}, although ${reason}`;
-    doubts.set(column, doubt);
+    const reading = `${row.optionalText(column.name)} is read as the price of one ${type} for ${period}, although ${reason}`;
+    assumptions.set(column, { text: reading, file, line: row.line });
     const remedy =
       column.hours === "unstated" ? '; a header such as "price per month" states the period' : "";
-    const message = doubt + remedy;
+    const message = reading + remedy;
     problems.add({ file, line: row.line, path: column.name, message, severity: "warning" });
   });
   const prices = new Map<string, Price>();
@@ -106,7 +108,10 @@ function readColumns(
   }
   if (prices.size === 0 && !problems.hasErrors)
     problems.addFileError(file, "expected at least one row with a machine type and its price");
-  return { list: { prices: [...prices.values()], currency, doubts: [...doubts.values()] }, problems };
+  return {
+    list: { prices: [...prices.values()], currency, assumptions: [...assumptions.values()] },
+    problems,
+  };
 }
 
 const COMMITMENT = /commit|reserv|savings|\bcud\b|\b[13] ?-?y(?:ea)?r?s?\b/i;

@@ -2,7 +2,6 @@
 
 import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
@@ -10,64 +9,82 @@ import { costToday } from "./money.js";
 import { monthName } from "./months.js";
 import { shortfallText, type Terms } from "./words.js";
 
+/** Each note is a sentence. Month 0 of a plan is today, and month 1 is the first that it can change. */
 export function monthNotes(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {
-  const short = plan.months.find(({ missing }) => missing !== undefined);
-  const raises = plan.projection.exceptions.maxReplicas;
-  const raised = raises.map(({ workload, now, needed }) => `${workload} from ${now} to ${needed}`);
   return [
-    short?.limit !== undefined && `In ${monthName(plan, short.month)}, ${shortfallText(short.limit, terms)}.`,
-    raises.length > 0 &&
-      `Before ${monthName(plan, Math.min(...raises.map(({ month }) => month)))}, raise the maxReplicas of ${listText(raised, 2)}.`,
-    ...autoscalerLines(plan),
-    costToday(report) === undefined &&
-      plan.months.length > 1 &&
-      `The plan replaces today's nodes that have no price in ${monthName(plan, 1)}. Give them a price to compare keeping them.`,
-    ...retirementLines(report, plan),
-    ...maximumLines(plan),
-  ].filter((line) => line !== false);
-}
-
-/** Owned machines that the plan does not have even in month 1. */
-function retirementLines({ pools, now }: MultiPoolReport, plan: MonthlyPlan): string[] {
-  const owned = pools.flatMap(({ name, max, priced }) => {
-    const own = plan.procurement[name];
-    if (own?.ownership !== "owned" || (priced === "none" && max === 0)) return [];
-    const ended = sum(own.endOfLife, ({ month, nodes }) => (month < 0 ? nodes : 0));
-    return { name, ended, excess: (now[name] ?? 0) - ended - max };
-  });
-  const ended = sum(owned, (one) => one.ended);
-  const over = owned.filter(({ excess }) => excess > 0);
-  const first = monthName(plan, 1);
-  return [
-    ended > 0 &&
-      `${counted(ended, "node is", "nodes are")} already past the end of life, and the plan has none of them in ${first}.`,
-    over.length > 0 &&
-      `The plan gives up ${counted(
-        sum(over, ({ excess }) => excess),
-        "owned node",
-      )} in ${first}, above the maximum size of ${listText(over.map(({ name }) => name))}.`,
-  ].filter((line) => line !== false);
-}
-
-function maximumLines(plan: MonthlyPlan): string[] {
-  return [...groupedBy(plan.atMaximum, ({ month }) => month)].slice(0, 1).map(([month, first]) => {
-    const later = plan.atMaximum.length - first.length;
-    const pools = listText(first.map(({ pool, max }) => `${pool} (${max})`));
-    const more = later === 0 ? "" : `, and later by ${counted(later, "more pool")}`;
-    return `In ${monthName(plan, month)}, the maximum size is reached by ${pools}${more}.`;
-  });
-}
-
-function autoscalerLines(plan: MonthlyPlan): string[] {
-  const exceeded = Object.entries(plan.procurement).flatMap(([pool, terms]) => {
-    const max = terms.ownership === "rented" ? terms.autoscalerMax : undefined;
-    const counts = plan.months.slice(1).map((month) => month.counts[pool] ?? 0);
-    const month = 1 + counts.findIndex((count) => max !== undefined && count > max);
-    return month === 0 ? [] : { month, text: `${Math.max(...counts)} in ${pool}` };
-  });
-  if (exceeded.length === 0) return [];
-  const first = monthName(plan, Math.min(...exceeded.map(({ month }) => month)));
-  return [
-    `Before ${first}, raise the node autoscaler's max to ${listText(exceeded.map(({ text }) => text))}.`,
+    ...shortfallNotes(plan, terms),
+    ...maxReplicasNotes(plan),
+    ...autoscalerNotes(plan),
+    ...unpricedNotes(report, plan),
+    ...retirementNotes(report, plan),
+    ...maximumSizeNotes(plan),
   ];
+}
+
+function shortfallNotes(plan: MonthlyPlan, terms: Terms): string[] {
+  const firstShort = plan.months.find(({ missing }) => missing !== undefined);
+  if (firstShort?.limit === undefined) return [];
+  return [`In ${monthName(plan, firstShort.month)}, ${shortfallText(firstShort.limit, terms)}.`];
+}
+
+function maxReplicasNotes(plan: MonthlyPlan): string[] {
+  const raises = plan.projection.exceptions.maxReplicas;
+  if (raises.length === 0) return [];
+  const firstMonth = monthName(plan, Math.min(...raises.map(({ month }) => month)));
+  const changes = raises.map(({ workload, now, needed }) => `${workload} from ${now} to ${needed}`);
+  return [`Before ${firstMonth}, raise the maxReplicas of ${listText(changes, 2)}.`];
+}
+
+/** Names the rented pools that outgrow their node autoscaler's maximum, each with the largest size that it needs. */
+function autoscalerNotes(plan: MonthlyPlan): string[] {
+  const outgrown = Object.entries(plan.procurement).flatMap(([pool, procurement]) => {
+    const max = procurement.ownership === "rented" ? procurement.autoscalerMax : undefined;
+    if (max === undefined) return [];
+    const plannedCounts = plan.months.slice(1).map(({ counts }) => counts[pool] ?? 0);
+    const firstIndex = plannedCounts.findIndex((count) => count > max);
+    return firstIndex < 0 ? [] : { month: firstIndex + 1, need: `${Math.max(...plannedCounts)} in ${pool}` };
+  });
+  if (outgrown.length === 0) return [];
+  const firstMonth = monthName(plan, Math.min(...outgrown.map(({ month }) => month)));
+  const needs = listText(outgrown.map(({ need }) => need));
+  return [`Before ${firstMonth}, raise the node autoscaler's max to ${needs}.`];
+}
+
+function unpricedNotes(report: MultiPoolReport, plan: MonthlyPlan): string[] {
+  if (costToday(report) !== undefined || plan.months.length <= 1) return [];
+  return [
+    `The plan replaces today's nodes that have no price in ${monthName(plan, 1)}. Give them a price to compare keeping them.`,
+  ];
+}
+
+/** Counts the owned machines that the plan does not have even in month 1. */
+function retirementNotes({ pools, now }: MultiPoolReport, plan: MonthlyPlan): string[] {
+  const ownedPools = pools.flatMap(({ name, max, priced }) => {
+    const procurement = plan.procurement[name];
+    // `unpricedNotes` is about a pool that is replaced for want of a price.
+    if (procurement?.ownership !== "owned" || (priced === "none" && max === 0)) return [];
+    const retired = sum(procurement.endOfLife, ({ month, nodes }) => (month < 0 ? nodes : 0));
+    return { name, retired, excess: (now[name] ?? 0) - retired - max };
+  });
+  const retiredCount = sum(ownedPools, ({ retired }) => retired);
+  const oversized = ownedPools.filter(({ excess }) => excess > 0);
+  const excessCount = sum(oversized, ({ excess }) => excess);
+  const firstMonth = monthName(plan, 1);
+  return [
+    retiredCount > 0 &&
+      `${counted(retiredCount, "node is", "nodes are")} already past the end of life, and the plan has none of them in ${firstMonth}.`,
+    excessCount > 0 &&
+      `The plan gives up ${counted(excessCount, "owned node")} in ${firstMonth}, above the maximum size of ${listText(oversized.map(({ name }) => name))}.`,
+  ].filter((note) => note !== false);
+}
+
+/** Names the pools that reach their maximum size first, and counts the others. */
+function maximumSizeNotes(plan: MonthlyPlan): string[] {
+  const month = plan.atMaximum[0]?.month;
+  if (month === undefined) return [];
+  const earliest = plan.atMaximum.filter((reached) => reached.month === month);
+  const laterCount = plan.atMaximum.length - earliest.length;
+  const pools = listText(earliest.map(({ pool, max }) => `${pool} (${max})`));
+  const later = laterCount === 0 ? "" : `, and later by ${counted(laterCount, "more pool")}`;
+  return [`In ${monthName(plan, month)}, the maximum size is reached by ${pools}${later}.`];
 }

@@ -3,7 +3,7 @@
  * because each resource of the nodes has rows and columns in the results.
  */
 
-import type { Assumption } from "../../base/assumption.js";
+import { type Assumption, assumed } from "../../base/assumption.js";
 import { ALLOCATABLE_FRACTION, diskSettingsOf } from "../../cluster/load/rules/node-disk.js";
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -35,14 +35,14 @@ export function withAssumedDisks(
     arrivals.some(({ classes }) => classes.some(({ template }) => requestsDisk(template.spec)));
   const disks = (topology?.disks ?? []).map(settingsOf);
   if (!isRequested && disks.length === 0 && !workload?.diskWrites?.length) return spec;
-  const assumed = new Set<string>();
+  const texts = new Set<string>();
   const withDisk = <One extends Machine>(machine: One, firstNode: string): One => {
     const { allocatable, instanceType } = machine;
     if (allocatable === undefined || instanceType !== undefined || RESOURCE in allocatable) return machine;
     const { sizeBytes } = diskSettingsOf(disks, firstNode);
     if (sizeBytes !== undefined && !isRequested) return machine;
     const amount = sizeBytes ? String(Math.floor(sizeBytes * ALLOCATABLE_FRACTION)) : TOPOLOGY_DEFAULTS.disk;
-    assumed.add(
+    texts.add(
       sizeBytes
         ? `pods can request ${100 * ALLOCATABLE_FRACTION} % of a disk in topology.disks`
         : `a node pool without a stated disk has ${amount} of ${RESOURCE}`,
@@ -60,7 +60,7 @@ export function withAssumedDisks(
     ...group,
     template: group.template && withDisk(group.template, group.name),
   }));
-  for (const text of assumed) assumeFact(context, text, FIELD, users);
+  for (const text of texts) assumeFact(context, text, FIELD, users);
   return {
     ...spec,
     ...(sites && { topology: { ...topology, sites } }),
@@ -68,9 +68,9 @@ export function withAssumedDisks(
   };
 }
 
-/** For the commands that list their assumptions as sentences. */
-export function assumedDisks(assumptions: readonly Assumption[] = []): string[] {
-  return assumptions.flatMap(({ text, field }) => (field === FIELD ? `${text} (${FIELD})` : []));
+/** Returns those of a scenario's assumptions that are about its disks, for the commands that have a list of their own. */
+export function assumedDisks(assumptions: readonly Assumption[] = []): Assumption[] {
+  return assumptions.flatMap(({ text, field }) => (field === FIELD ? assumed(text, FIELD) : []));
 }
 
 function requestsDisk(pod: PodSpec | undefined): boolean {

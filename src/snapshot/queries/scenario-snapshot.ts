@@ -3,6 +3,7 @@
  * manifests, which are either Pending or already scheduled.
  */
 
+import { assumptionPhrases } from "../../base/released-assumptions.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import { objectsAt } from "../../cluster/store/objects-at.js";
 import { BadInput, stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
@@ -92,8 +93,8 @@ export function scenarioSnapshot(
   if (compiled === undefined || scenario === undefined)
     return { snapshot: empty, added: empty, profiles, kubernetesVersion };
   const { name, model } = chosenCluster(compiled.model, wanted);
-  for (const text of [...storageAssumptions(model.objects), ...assumedDisks(compiled.assumptions)])
-    warn(`assumed: ${text}`);
+  const aboutDisks = assumptionPhrases(assumedDisks(compiled.assumptions));
+  for (const text of [...storageAssumptions(model.objects), ...aboutDisks]) warn(`assumed: ${text}`);
   const [policy] = compiled.policies;
   if (policy?.file !== undefined && (usesProfiles || isSettled || atUs !== undefined))
     throw new BadInput([

@@ -185,10 +185,10 @@ describe("a price file", () => {
     ["type,price,period\nx,7.3,monthly", 0.01],
     ["type;price per month;Einheit\nx;73;Stück", 0.1],
     ["type;price;Preiseinheit\nx;73/mo;1", 0.1],
-  ])("reads %j as %d an hour, and records the doubt", (text, hourly) => {
+  ])("reads %j as %d an hour, and records the assumption", (text, hourly) => {
     expect(readPrices(text, "p.csv", new Problems())).toMatchObject({
       prices: [{ hourly }],
-      doubts: [expect.any(String)],
+      assumptions: [expect.objectContaining({ text: expect.any(String) })],
     });
   });
 

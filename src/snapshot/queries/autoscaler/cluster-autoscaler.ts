@@ -4,6 +4,7 @@
  */
 
 import { present } from "../../../base/assert.js";
+import { type Assumption, assumed } from "../../../base/assumption.js";
 import {
   eventualScaleDown,
   podVerdicts,
@@ -39,9 +40,12 @@ import { defaultProfile } from "../../../policies/profiles.js";
 import { registryWith } from "../../../policies/registry.js";
 import type { DryRunInput } from "./dry-run.js";
 import type { SnapshotGroup } from "./node-groups.js";
-import type { DryRun, NewNodes } from "./types.js";
+import type { AutoscalerDecisions, NewNodes } from "./types.js";
 
-export function clusterAutoscalerDryRun(input: DryRunInput, found: readonly SnapshotGroup[]): DryRun {
+export function clusterAutoscalerDryRun(
+  input: DryRunInput,
+  found: readonly SnapshotGroup[],
+): AutoscalerDecisions {
   const { objects, budgets, nowUs = 0 } = input;
   const cluster = input.cluster.copy();
   const { cache } = cluster;
@@ -290,7 +294,7 @@ function podFactsOf({ metadata, spec, status }: Pod): PodFacts {
   };
 }
 
-function assumptionsOf(groups: readonly SnapshotGroup[], objects: readonly KubernetesObject[]): string[] {
+function assumptionsOf(groups: readonly SnapshotGroup[], objects: readonly KubernetesObject[]): Assumption[] {
   const names = (test: (group: SnapshotGroup) => boolean): string =>
     groups
       .filter(test)
@@ -302,15 +306,20 @@ function assumptionsOf(groups: readonly SnapshotGroup[], objects: readonly Kuber
   const untagged = names(({ missingTags }) => missingTags.length > 0);
   const untainted = names(({ missingTags }) => missingTags.some((tag) => tag.startsWith("taint/")));
   return [
-    "the autoscaler's default flags (expander least-waste; a node goes after being unneeded for 10m)",
-    unlimited !== "" && `no size limits for ${unlimited} (--node-group NAME=MIN:MAX)`,
-    untagged !== "" && `the autoscaler remembers no earlier node of ${untagged}, as after its restart`,
+    assumed(
+      "the autoscaler's default flags (expander least-waste; a node goes after being unneeded for 10m)",
+    ),
+    unlimited !== "" && assumed(`no size limits for ${unlimited}`, "--node-group NAME=MIN:MAX"),
+    untagged !== "" &&
+      assumed(`the autoscaler remembers no earlier node of ${untagged}, as after its restart`),
     untainted !== "" &&
-      `no node-template tag shows the taints of ${untainted}, so a node may be launched for pods that cannot run on it`,
+      assumed(
+        `no node-template tag shows the taints of ${untainted}, so a node may be launched for pods that cannot run on it`,
+      ),
     unknown !== "" &&
-      `no growth of ${unknown}, because neither a node nor the capacity annotations show its size`,
+      assumed(`no growth of ${unknown}, because neither a node nor the capacity annotations show its size`),
     objects.some(({ kind }) => kind === "ResourceSlice") &&
-      "new nodes have no ResourceSlices, so they take no pod with resourceClaims",
-    starting !== "" && `the replicas of ${starting} that have no Node in the snapshot are starting`,
-  ].filter((text) => text !== false);
+      assumed("new nodes have no ResourceSlices, so they take no pod with resourceClaims"),
+    starting !== "" && assumed(`the replicas of ${starting} that have no Node in the snapshot are starting`),
+  ].filter((assumption) => assumption !== false);
 }

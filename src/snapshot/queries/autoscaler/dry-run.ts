@@ -1,4 +1,7 @@
 /** Chooses the node autoscaler of a snapshot and runs its decisions once. Nothing in the snapshot is changed. */
+
+import { assumed } from "../../../base/assumption.js";
+import { assumptionPhrases } from "../../../base/released-assumptions.js";
 import { SECOND } from "../../../base/units/time.js";
 import { timeUs } from "../../../cluster/autoscaling/rules/karpenter/from-objects.js";
 import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
@@ -58,9 +61,10 @@ export function autoscalerDryRun(
           options.spotToSpot === true,
         )
       : clusterAutoscalerDryRun(input, snapshotGroups(cluster.nodes, declared, options.nodeGroup ?? []));
-  if (options.autoscaler !== undefined || !hasNodePools || (by === "karpenter" && declared.length === 0))
-    return run;
-  return { ...run, assumptions: [...run.assumptions, "the other autoscaler does nothing (--autoscaler)"] };
+  const ignoresOther =
+    options.autoscaler === undefined && hasNodePools && (by !== "karpenter" || declared.length > 0);
+  const aboutOther = ignoresOther ? [assumed("the other autoscaler does nothing", "--autoscaler")] : [];
+  return { ...run, assumptions: assumptionPhrases([...run.assumptions, ...aboutOther]) };
 }
 
 export interface DryRunInput {

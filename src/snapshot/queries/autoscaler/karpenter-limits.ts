@@ -1,4 +1,6 @@
 /** Finds the cases in a snapshot in which Karpenter would do something that the dry run does not model. */
+
+import { type Assumption, assumed } from "../../../base/assumption.js";
 import { counted } from "../../../base/text-table.js";
 import {
   conflictingKey,
@@ -10,7 +12,7 @@ import { LABEL_CAPACITY_TYPE } from "../../../kube/api/karpenter.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 
 /** Returns an assumption for each such case. */
-export function unmodelledCases(objects: readonly KubernetesObject[], state: KarpenterState): string[] {
+export function unmodelledCases(objects: readonly KubernetesObject[], state: KarpenterState): Assumption[] {
   const marked = new Set(
     objects.flatMap((object) => (object.kind === "NodeClaim" && object.isDrifted ? [object.nodeName] : [])),
   );
@@ -27,10 +29,11 @@ export function unmodelledCases(objects: readonly KubernetesObject[], state: Kar
     ),
   );
   return [
-    drifted.length > 0 && `drift is ignored, although Karpenter would replace ${namesOf(drifted)} for it`,
-    expired.length > 0 && `expireAfter is ignored, although it has passed for ${namesOf(expired)}`,
-    reserving !== undefined && `NodePool ${reserving.metadata.name} has no reserved capacity left`,
-  ].filter((text) => text !== false);
+    drifted.length > 0 &&
+      assumed(`drift is ignored, although Karpenter would replace ${namesOf(drifted)} for it`),
+    expired.length > 0 && assumed(`expireAfter is ignored, although it has passed for ${namesOf(expired)}`),
+    reserving !== undefined && assumed(`NodePool ${reserving.metadata.name} has no reserved capacity left`),
+  ].filter((assumption) => assumption !== false);
 }
 
 /** Whether a label of the node is outside its NodePool's requirements (areRequirementsDrifted). */

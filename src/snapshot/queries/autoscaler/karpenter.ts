@@ -1,4 +1,6 @@
 /** Karpenter's dry run: one provisioning pass, and then one disruption pass. */
+
+import { assumed } from "../../../base/assumption.js";
 import { podName } from "../../../cluster/autoscaling/rules/karpenter/candidates.js";
 import { KarpenterCluster } from "../../../cluster/autoscaling/rules/karpenter/cluster.js";
 import { priceOf } from "../../../cluster/autoscaling/rules/karpenter/consolidate.js";
@@ -25,13 +27,13 @@ import { firesWithin } from "../../../kube/read/cron-times.js";
 import type { DryRunInput } from "./dry-run.js";
 import { unmodelledCases } from "./karpenter-limits.js";
 import { dryRunTypes } from "./karpenter-types.js";
-import type { DryRun, NewNodes, Removal } from "./types.js";
+import type { AutoscalerDecisions, NewNodes, Removal } from "./types.js";
 
 export function karpenterDryRun(
   input: DryRunInput,
   prices: PriceList | undefined,
   spotToSpot: boolean,
-): DryRun {
+): AutoscalerDecisions {
   const { objects, cluster, budgets, nowUs = 0 } = input;
   const pools = objects.filter((object) => object.kind === "NodePool");
   const { types, zones, provider } = dryRunTypes(pools, cluster.nodes, prices);
@@ -74,18 +76,22 @@ export function karpenterDryRun(
     removals: command === undefined ? [] : [removalOf(command, prices)],
     stays: verdicts,
     assumptions: [
-      `the instance types of ${catalogue}${prices ? " that have a price" : ""} are available in ${zones.join(", ")}`,
+      assumed(
+        `the instance types of ${catalogue}${prices ? " that have a price" : ""} are available in ${zones.join(", ")}`,
+      ),
       prices === undefined &&
-        "a smaller type is cheaper, and spot costs half as much (give real prices with --prices)",
+        assumed("a smaller type is cheaper, and spot costs half as much (give real prices with --prices)"),
       prices?.prices.every(({ capacityType }) => capacityType !== "spot") === true &&
-        "there is no spot capacity, because the price file has no spot prices",
-      unknown.length > 0 && `every type meets the requirements on ${unknown.join(", ")}`,
+        assumed("there is no spot capacity, because the price file has no spot prices"),
+      unknown.length > 0 && assumed(`every type meets the requirements on ${unknown.join(", ")}`),
       !hasClaims &&
         state.nodes.some(({ claim }) => claim !== undefined) &&
-        `nodes labelled ${LABEL_NODE_POOL} are past consolidateAfter, because the snapshot has no NodeClaims`,
+        assumed(
+          `nodes labelled ${LABEL_NODE_POOL} are past consolidateAfter, because the snapshot has no NodeClaims`,
+        ),
       ...unmodelledCases(objects, state),
-      isScheduled && "budget schedules are evaluated at the snapshot's latest timestamp",
-    ].filter((text) => text !== false),
+      isScheduled && assumed("budget schedules are evaluated at the snapshot's latest timestamp"),
+    ].filter((assumption) => assumption !== false),
   };
 }
 

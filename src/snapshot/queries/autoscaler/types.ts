@@ -1,7 +1,14 @@
-/** The result of a node autoscaler's dry run on a snapshot. It is also the JSON output. */
+/** The result of a node autoscaler's dry run on a snapshot. Its keys are those of the JSON output. */
+
+import type { Assumption } from "../../../base/assumption.js";
 import type { NodeVerdict, PodVerdict } from "../../../cluster/autoscaling/rules/verdicts.js";
 
-export interface DryRun {
+/** The released form, whose assumptions are phrases. */
+export interface DryRun extends Omit<AutoscalerDecisions, "assumptions"> {
+  readonly assumptions: readonly string[];
+}
+
+export interface AutoscalerDecisions {
   readonly by: "karpenter" | "cluster-autoscaler";
   readonly launches: readonly NewNodes[];
   /** The Pending pods that need no launch, because they fit on a node that exists or is starting. */
@@ -10,7 +17,7 @@ export interface DryRun {
   readonly removals: readonly Removal[];
   readonly stays: readonly NodeVerdict[];
   /** What the snapshot does not say and the dry run had to assume. */
-  readonly assumptions: readonly string[];
+  readonly assumptions: readonly Assumption[];
 }
 
 export interface NewNodes {

@@ -1,0 +1,75 @@
+/**
+ * Describes the harm that the chosen design suffers without missing an objective.
+ *
+ * The search finds the cheapest design that meets the objectives, so it saves on whatever they leave out. The user should
+ * learn that before building it. One sentence names the failure with the most such harm: lasting outages count first, and
+ * then slow recoveries and lost writes. For example, with an RTO but no RPO, it names the writes that a database loses.
+ */
+
+import { isOutage } from "../../assessment/judgement/harms.js";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
+import { amountText } from "../../base/metrics/metric-text.js";
+import { namePattern } from "../../base/name-pattern.js";
+import { nameText } from "../../base/words.js";
+import { type Goal, isAmong } from "../../capacity/designs/goal.js";
+import { recoverySeconds } from "../../capacity/designs/misses.js";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
+import type { RatedDesign } from "../../capacity/designs/search.js";
+import type { DesignTrial } from "../../capacity/designs/trial.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { hasLostData } from "../../outages/data-losses.js";
+import { outagesText } from "../phrases/harms.js";
+
+/** Returns one sentence, or none if the objectives cover every harm. */
+export function uncoveredTexts({ trials }: RatedDesign, { goal }: Pick<DesignPlan, "goal">): string[] {
+  const harms = trials.map((trial) => {
+    const outages = (trial.judged.harms ?? [])
+      .filter(isOutage)
+      .filter(({ of }) => !trial.caches.includes(of));
+    // A lost quorum matters through the Services and the data that it takes with it.
+    const effects = outages.filter(({ kind }) => kind !== "quorum");
+    const outageClauses = outages.length > 0 ? [outagesText(effects.length > 0 ? effects : outages)] : [];
+    const lesserClauses = [...slowRecoveryClauses(trial, goal), ...lostWriteClauses(trial, goal)];
+    return {
+      failure: trial.failure.name,
+      clauses: [...outageClauses, ...lesserClauses],
+      weight: outages.length * trials.length + lesserClauses.length,
+    };
+  });
+  const [worst] = harms.sort((a, b) => b.weight - a.weight);
+  if (worst === undefined || worst.weight === 0) return [];
+  return [
+    `Under ${worst.failure}, ${worst.clauses.join(", and ")}; no objective covers that, so add one if it matters.`,
+  ];
+}
+
+/** A recovery is slow if it takes longer than any RTO for this failure allows, and than the recoveries that they cover. */
+function slowRecoveryClauses(trial: DesignTrial, goal: Goal): string[] {
+  const boundsSeconds = goal.objectives.flatMap(({ metric, under, atMost }) =>
+    metric === "rto" && isAmong(under, trial.failure) ? (atMost ?? []) : [],
+  );
+  const loosestSeconds = Math.max(0, ...boundsSeconds);
+  if (loosestSeconds === 0) return [];
+  const isSlow = (seconds: number): boolean =>
+    seconds > loosestSeconds && seconds > (recoverySeconds(trial, goal) ?? 0);
+  return (trial.outcome?.rows ?? []).flatMap(({ of, rto }) =>
+    rto?.course === "recovers" && isSlow(rto.value)
+      ? `${nameText(of)} takes ${amountText(rto.value, "s")} to recover`
+      : [],
+  );
+}
+
+function lostWriteClauses({ outcome, failure }: DesignTrial, goal: Goal): string[] {
+  return (outcome?.stores ?? [])
+    .filter(
+      (loss) => hasLostData(loss) && !loss.rpo?.censored && !hasDataObjective(loss.store, failure, goal),
+    )
+    .map(({ store, rpo }) => `${nameText(store)} loses ${amountText(rpo?.value ?? 0, "s")} of writes`);
+}
+
+function hasDataObjective(store: string, failure: ClassifiedFailure, { objectives }: Goal): boolean {
+  return objectives.some(
+    ({ metric, of, under }) =>
+      DATA_METRICS.includes(metric) && namePattern(of).test(store) && isAmong(under, failure),
+  );
+}
