@@ -58,7 +58,7 @@ export function readObjects(
 ): ReadObjects {
   const raw = new Map<KubernetesObject, RawObject>();
   const leftOut = new Map<string, number>();
-  const claims = new Unmodelled(unmodelled);
+  const claims = new UnmodelledFeatures(unmodelled);
   const files = deployedFiles(paths, from, problems);
   const nodeGroups = new NodeGroupReader();
   const objects = readManifests(documentsOf(files, from, problems), problems, {
@@ -88,7 +88,7 @@ function* documentsOf(
 }
 
 /** Collects the unmodelled features in use, so that each is reported once, at its first occurrence. */
-class Unmodelled {
+class UnmodelledFeatures {
   readonly #severity: Severity;
   #podClaims: Field | undefined;
   readonly #found = new Map<string, { readonly first: Field; count: number }>();
