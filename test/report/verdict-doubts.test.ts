@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { policyAdviceOf } from "../../src/assessment/choice/policies/policy-advice.js";
 import type { PolicyChoice } from "../../src/assessment/choice/policies/policy-choice.js";
+import { judgeChoice } from "../../src/assessment/choice/variants/variant-reliability.js";
 import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { Ranking } from "../../src/base/metrics/ranking.js";
@@ -125,7 +126,8 @@ describe("the winner of a study", () => {
       { metric: "nodesUsed", of: "cluster" },
     ]);
     const choice = { chosen, passes: true, ranked: ["new", "old"], steps: [] };
-    return studyAnswer({ question: "", tuning }, rankings, choice, judgeVerdicts([])).verdict;
+    const judgement = judgeChoice(judgeVerdicts([]), choice, tuning, []);
+    return studyAnswer({ question: "", tuning }, rankings, choice, judgement).verdict;
   }
 
   it("is recommended if nothing is in doubt", () => {

@@ -3,10 +3,8 @@
  * are no scheduling policies to compare.
  */
 
+import { judgeEtcdStudy } from "../../assessment/choice/variants/judge-study.js";
 import { etcdChoice } from "../../assessment/choice/variants/variant-choice.js";
-import { withReasons } from "../../assessment/judgement/judge.js";
-import { judgeVerdicts } from "../../assessment/judgement/judge-scenario.js";
-import type { Reason } from "../../assessment/judgement/reasons.js";
 import { present } from "../../base/assert.js";
 import { commandLine } from "../../base/command-line.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
@@ -69,14 +67,12 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
     );
     const rankings = etcdRankings(result);
     const causes = etcdCauses(result);
-    const states = causes.flatMap(({ diagnosis }): Reason[] =>
-      diagnosis?.warns ? [{ kind: "badState", of: diagnosis.of, condition: diagnosis.state }] : [],
-    );
+    const badStates = causes.flatMap(({ diagnosis }) => (diagnosis?.warns ? diagnosis : []));
     const answer = studyAnswer(
       study,
       rankings,
       etcdChoice(result, verdicts),
-      withReasons(judgeVerdicts(verdicts), states),
+      judgeEtcdStudy(verdicts, badStates),
       etcdRival(result, rankings[0]),
     );
     const details: EtcdDetails = {

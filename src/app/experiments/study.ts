@@ -62,7 +62,7 @@ import {
   writeStudyResults,
 } from "../../experiments/results/study-tables.js";
 import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
-import { CONFIRMATION_FILE, type Tuning, tuningFiles } from "../../experiments/results/tuning.js";
+import { CONFIRMATION_FILE, tuningFiles } from "../../experiments/results/tuning.js";
 import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import type { RunPlan } from "../../experiments/runner/runner.js";
@@ -95,16 +95,13 @@ interface Setup extends TunedStudy {
   readonly isAssessed?: boolean;
 }
 
-const NOT_RUN: Tuning = { outcome: "notRun" };
-
 export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   evaluate(setup, outcomes, experimentHead) {
     const ended = outcomes.filter((run) => run.status !== "skipped");
     const head = rankedHead(experimentHead as StudyHead, ended);
     const summarised = summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
     const { summary, runs, verdicts, worstRtos, judgements, choice, warnings } = summarised;
-    const { judgement, evidence, omission } = judgeStudy(head, summarised, setup.isAssessed);
-    const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
+    const { judgement, evidence, omission, tuning } = judgeStudy(head, summarised, setup);
     const answer = withUnmodelled(
       studyAnswer(
         { ...head, tuning, ...(hasRequirements(head) && { judgements }) },

@@ -29,7 +29,7 @@ import type { Reason, ReasonKind } from "./reasons.js";
 import { type Requirements, requirementsOf } from "./requirements.js";
 
 export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
-export const DOUBTFUL_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
+export const UNRELIABLE_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
 
 /** With a reason of one of these kinds, the absence of harm proves nothing. */
 export const NO_TEST: readonly ReasonKind[] = ["lateFailure", "didNotOccur", "wasDown"];
@@ -56,7 +56,7 @@ export function judgeResults(
   );
   return withReasons(whole, [
     ...(failedRuns.length > 0 ? [RUN_ERROR] : interruptionReasons(omission)),
-    ...(isChoiceUnreliable ? [DOUBTFUL_CHOICE] : []),
+    ...(isChoiceUnreliable ? [UNRELIABLE_CHOICE] : []),
     ...inputReasons(results.unmodelled),
   ]);
 }

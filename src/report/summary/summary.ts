@@ -3,10 +3,9 @@
 import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { plannedComparison } from "../../assessment/choice/policies/planned-results.js";
-import { isChoiceUnreliable } from "../../assessment/choice/policies/policy-reliability.js";
+import { judgeWithChoice } from "../../assessment/choice/policies/policy-reliability.js";
 import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
 import { isMissed, REQUEST_METRICS } from "../../assessment/judgement/judge.js";
-import { judgeResults } from "../../assessment/judgement/judge-scenario.js";
 import { worstTable } from "../../assessment/judgement/recovery-table.js";
 import { fails } from "../../assessment/label.js";
 import { resultsUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
@@ -64,11 +63,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const { choice, policyTable } = answer;
-  const judgement = judgeResults(
-    input,
-    choice && isChoiceUnreliable(choice, planned ?? input),
-    choice?.chosen,
-  );
+  const judgement = judgeWithChoice(input, choice, planned);
   const chosen = policies.filter(({ results: { policy } }) => choice?.chosen.includes(policy) ?? true);
   const { quoted, topic, ...verdict } = scenarioVerdict(
     judgement,

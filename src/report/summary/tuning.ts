@@ -1,4 +1,6 @@
 /** Says whether the winner of a study that tunes the scheduler held on new seeds, and whether it can be deployed. */
+import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.js";
+import { isDeployable } from "../../assessment/choice/variants/variant-reliability.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { capitalised, listText } from "../../base/words.js";
 import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
@@ -16,8 +18,7 @@ import {
 } from "./choice-text.js";
 import { phraseOf } from "./ranking-text.js";
 
-/** `doubts` are the results of {@link tuningDoubts}. A winner that has any is not recommended. */
-export function tuningSentences(tuning: Tuning, doubts: readonly string[] = []): string[] {
+export function tuningSentences(tuning: Tuning, choice: VariantChoice): string[] {
   switch (tuning.outcome) {
     case "noWinner":
       return ["No configuration was written, because the study has no winner that changes the scheduler."];
@@ -34,7 +35,7 @@ export function tuningSentences(tuning: Tuning, doubts: readonly string[] = []):
     case "held": {
       const { winner, seeds, isRepeated, exported } = tuning;
       const measured = measuredSentences(tuning);
-      const isAdvised = doubts.length === 0;
+      const isAdvised = isDeployable(tuning, choice);
       if (isAdvised)
         return [
           `Choose ${winner.name}, which held on ${seeds} new seeds.`,
@@ -44,14 +45,21 @@ export function tuningSentences(tuning: Tuning, doubts: readonly string[] = []):
       const lead = isRepeated
         ? `${winner.name} is best on this workload.`
         : `${winner.name} held on ${seeds} new seeds.`;
-      return [lead, ...doubts, ...measured, exportSentence(exported, isAdvised)];
+      return [
+        lead,
+        ...reservationSentences(tuning, choice.risk),
+        ...measured,
+        exportSentence(exported, isAdvised),
+      ];
     }
   }
 }
 
 /** The reasons not to deploy a winner without a check. `studyRisk` is that of the study's own runs. */
-export function tuningDoubts(tuning: Tuning, studyRisk?: PendingRisk): string[] {
-  if (tuning.outcome !== "held") return [];
+function reservationSentences(
+  tuning: Extract<Tuning, { outcome: "held" }>,
+  studyRisk?: PendingRisk,
+): string[] {
   const { winner, exported, otherChanges, risk = studyRisk } = tuning;
   const { hasExtenders = false, outOfTreePlugins = [] } = "configuration" in exported ? exported : {};
   return [

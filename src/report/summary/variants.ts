@@ -4,7 +4,7 @@ import { isMissedIn } from "../../assessment/choice/layouts/layout-judgement.js"
 import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
 import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
 import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.js";
-import { judgeChoice, withoutTie } from "../../assessment/choice/variants/variant-reliability.js";
+import { withoutTie } from "../../assessment/choice/variants/variant-reliability.js";
 import type { Judgement } from "../../assessment/judgement/judge.js";
 import type { ReasonKind } from "../../assessment/judgement/reasons.js";
 import { fails, partialFailLabel, statusOf } from "../../assessment/label.js";
@@ -26,7 +26,7 @@ import { layoutSentences } from "./layouts.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, rankingSentences } from "./ranking-text.js";
 import { doubtSentences, reasonSentence } from "./reason-text.js";
-import { lessSafeSentence, tuningDoubts, tuningSentences } from "./tuning.js";
+import { lessSafeSentence, tuningSentences } from "./tuning.js";
 import type { Answer } from "./types.js";
 
 /**
@@ -50,7 +50,7 @@ export function studyAnswer(
   },
   rankings: readonly Ranking[],
   choice: VariantChoice,
-  variants: Judgement,
+  judgement: Judgement,
   rival?: Rival,
 ): Answer {
   const sentences = rankingSentences(rankings, rankBy === undefined ? "variants" : `values of ${rankBy}`);
@@ -73,16 +73,14 @@ export function studyAnswer(
   const unfair = lenientPolicies.map(unfairSentence);
   const [first = "", ...rest] = ruling.length === 0 || (passes && unfair.length > 0) ? sentences : ruling;
   const own = [...unfair, first, ...cautions, ...rest];
-  const doubts = tuning === undefined ? [] : tuningDoubts(tuning, choice.risk);
   const shown = withoutTie(tuning, choice);
-  const lead = shown === undefined ? own : withTuning(own, shown, choice, doubts, ruling.slice(1));
+  const lead = shown === undefined ? own : withTuning(own, shown, choice, ruling.slice(1));
   const all = sentences.length === 0 ? ["No run finished."] : [...lead, ...notes];
-  const judgement = judgeChoice(variants, choice, tuning, lenientPolicies);
   const meeting = !passes && ruling.length > 0 ? [] : meetingSentences(judgements);
-  // That another variant fails must not hide the doubts about the chosen one.
-  const doubted = (fails(judgement) && judgements.get(chosen[0] ?? "")) || judgement;
-  const misses = [doubted, judgement].find(fails)?.reasons.slice(0, judgements.size > 0 ? 1 : 0) ?? [];
-  const reasons = [...misses.map(reasonSentence), ...doubtSentences(doubted, chosen)];
+  // That another variant fails must not hide the reasons against the chosen one.
+  const explained = (fails(judgement) && judgements.get(chosen[0] ?? "")) || judgement;
+  const misses = [explained, judgement].find(fails)?.reasons.slice(0, judgements.size > 0 ? 1 : 0) ?? [];
+  const reasons = [...misses.map(reasonSentence), ...doubtSentences(explained, chosen)];
   const verdict = verdictOf(statusOf(judgement), [...meeting, ...all].toSpliced(1, 0, ...reasons));
   return { verdict, judgement, question, rankings, choice: { chosen, passes } };
 }
@@ -122,19 +120,19 @@ function cautionSentences({ chosen, lessSafe = [], slower, risk, clairvoyant }: 
 function withTuning(
   own: readonly string[],
   tuning: Tuning,
-  { chosen, lessSafe = [] }: VariantChoice,
-  doubts: readonly string[],
+  choice: VariantChoice,
   rejections: readonly string[],
 ): string[] {
+  const { chosen, lessSafe = [] } = choice;
   if (tuning.outcome === "noWinner" && lessSafe.length > 0)
     return [
       ...own,
       "No configuration was written, because no variant is both better than the baseline and as safe.",
     ];
-  if (!("winner" in tuning)) return [...own, ...tuningSentences(tuning)];
+  if (!("winner" in tuning)) return [...own, ...tuningSentences(tuning, choice)];
   const tied = chosen.slice(1).filter((name) => name !== tuning.baseline.name);
   const ties = tied.length === 0 ? [] : [`In the study, it tied with ${listText(tied, 3)}.`];
-  return [...tuningSentences(tuning, doubts), ...ties, ...rejections];
+  return [...tuningSentences(tuning, choice), ...ties, ...rejections];
 }
 
 /** Returns nothing if the ranking can speak for itself, because none of its leaders fails a requirement. */

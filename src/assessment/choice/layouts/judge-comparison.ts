@@ -10,10 +10,10 @@ import { unmodelledRecord } from "../../../base/released-problems.js";
 import type { ChallengeRecord } from "../../challenge/challenge.js";
 import { withReasons } from "../../judgement/judge.js";
 import {
-  DOUBTFUL_CHOICE,
   inputReasons,
   interruptionReasons,
   RUN_ERROR,
+  UNRELIABLE_CHOICE,
 } from "../../judgement/judge-scenario.js";
 import { missingChallenge, type Reason } from "../../judgement/reasons.js";
 import { statusOf } from "../../label.js";
@@ -49,7 +49,7 @@ export function judgeLayoutComparison(comparison: LayoutComparison) {
   const judged = isAdvisory ? ranking.chosen : view.layouts;
   const judgement = withReasons(judgeLayouts({ layouts: judged }), [
     ...inputReasons(unmodelled),
-    ...(isRanked(ranking) ? [] : [DOUBTFUL_CHOICE]),
+    ...(isRanked(ranking) ? [] : [UNRELIABLE_CHOICE]),
     ...(hasRunError ? [RUN_ERROR] : interruptionReasons(omission)),
   ]);
   // Each failure was simulated alone. That can only flatter a layout whose file has several in one run.

@@ -8,17 +8,33 @@
  * 400 seconds, and that of the baseline 40 seconds. Without an RTO objective, the choice is unreliable. With one, the user has
  * said which recovery is acceptable, so the slower recovery causes no WARN.
  */
+
 import type { Ranking } from "../../../base/metrics/ranking.js";
 import {
   isClearlyLower,
   WORST_RTO_RESOLUTION_SECONDS,
 } from "../../../experiments/statistics/clearly-better.js";
+import type { Judgement } from "../../judgement/judge.js";
+import { judgeResults } from "../../judgement/judge-scenario.js";
 import type { ScenarioResults } from "../../scenario-results.js";
 import { reservationsAbout } from "./policy-advice.js";
 import type { PolicyChoice } from "./policy-choice.js";
 import { figuresOf } from "./policy-figures.js";
 import { decidingGainOf, lastFault } from "./policy-gain.js";
 import { recoverySeconds, type SlowestRecovery } from "./policy-harms.js";
+
+/**
+ * Makes the judgement of `seatrial run` and `seatrial compare`. A single policy has no `choice`. With `--survive`, the choice
+ * was made among the `planned` clusters, but the label still comes from the file's own.
+ */
+export function judgeWithChoice(
+  results: ScenarioResults,
+  choice: PolicyChoice | undefined,
+  planned: ScenarioResults = results,
+): Judgement {
+  if (choice === undefined) return judgeResults(results);
+  return judgeResults(results, isChoiceUnreliable(choice, planned), choice.chosen);
+}
 
 export function isChoiceUnreliable(choice: PolicyChoice, results: ScenarioResults): boolean {
   if (isSafetyUnproven(choice, results) || isComparisonMisleading(choice, results)) return true;

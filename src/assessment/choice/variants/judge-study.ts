@@ -1,5 +1,5 @@
 /**
- * Decides the label of a study from the judgements of its variants. Whether its choice can be relied on is added later
+ * Decides the label of a study from the judgements of its variants, and from whether its choice can be relied on
  * (variant-reliability.ts).
  *
  * The worst variant gives the label. For example, if one of two variants misses an objective, the study is a FAIL, although
@@ -7,29 +7,52 @@
  */
 
 import { unmodelledIn } from "../../../base/released-problems.js";
-import { combined, withReasons } from "../../judgement/judge.js";
-import { inputReasons, interruptionReasons } from "../../judgement/judge-scenario.js";
+import type { Tuning } from "../../../experiments/results/tuning.js";
+import type { Verdict } from "../../../experiments/runner/objectives.js";
+import { combined, type Judgement, withReasons } from "../../judgement/judge.js";
+import { inputReasons, interruptionReasons, judgeVerdicts } from "../../judgement/judge-scenario.js";
 import { missingChallenge, type Reason } from "../../judgement/reasons.js";
 import { joinedVariants } from "./assess-variants.js";
 import type { UnchallengedVariant } from "./evaluate-variant.js";
 import { isChallengeDeclined, type JudgedHead } from "./study-judgement.js";
 import type { SummarisedStudy } from "./summarise-study.js";
+import { judgeChoice } from "./variant-reliability.js";
 
-/** `isAssessed` says whether a placement can change the answer. It is unknown when shards are merged. */
+/** What the process did after the study's own runs. Both are unknown when shards are merged. */
+export interface StudyFollowUp {
+  /** Whether a placement can change the answer. */
+  readonly isAssessed?: boolean;
+  readonly tuning?: Tuning | undefined;
+}
+
 export function judgeStudy(
   head: JudgedHead,
   { runs, judgements, choice, challenged, unchallenged }: SummarisedStudy,
-  isAssessed: boolean | undefined,
+  followUp: StudyFollowUp,
 ) {
   const evidence = joinedVariants(head, challenged, choice.chosen);
-  const omission = omissionOf(head, unchallenged, isAssessed) ?? evidence?.omission;
+  const omission = omissionOf(head, unchallenged, followUp.isAssessed) ?? evidence?.omission;
   // With `--each-failure`, each variant that lacks its challenge has a reason of its own. So has one whose run had an error.
   const isSaidOfVariants = head.eachFailure !== undefined || runs.some(({ status }) => status === "failed");
-  const judgement = withReasons(combined([...judgements.values()]), [
+  const ofVariants = withReasons(combined([...judgements.values()]), [
     ...inputReasons(unmodelledIn(head.caveats)),
     ...(isSaidOfVariants ? [] : interruptionReasons(omission)),
   ]);
-  return { judgement, evidence, omission };
+  const needsConfirmation = head.tunedAxes !== undefined && head.shard === undefined;
+  const tuning: Tuning | undefined = needsConfirmation
+    ? (followUp.tuning ?? { outcome: "notRun" })
+    : undefined;
+  const judgement = judgeChoice(ofVariants, choice, tuning, head.lenientPolicies ?? []);
+  return { judgement, evidence, omission, tuning };
+}
+
+/** A study of etcd has no pods, and so no challenge. `badStates` are the diagnosed states that deserve a warning. */
+export function judgeEtcdStudy(
+  verdicts: readonly Verdict[],
+  badStates: readonly { readonly of: string; readonly state: Reason<"badState">["condition"] }[],
+): Judgement {
+  const reasons = badStates.map(({ of, state }): Reason => ({ kind: "badState", of, condition: state }));
+  return withReasons(judgeVerdicts(verdicts), reasons);
 }
 
 /** Says why some variants lack their challenge. */

@@ -10,7 +10,7 @@
 import type { Tuning } from "../../../experiments/results/tuning.js";
 import type { LenientPolicy } from "../../../scenario/plugin-points.js";
 import { type Judgement, withReasons } from "../../judgement/judge.js";
-import { DOUBTFUL_CHOICE } from "../../judgement/judge-scenario.js";
+import { UNRELIABLE_CHOICE } from "../../judgement/judge-scenario.js";
 import type { VariantChoice } from "./variant-choice.js";
 
 /** Adds a reason to the judgement of the variants if the choice is unreliable. */
@@ -22,7 +22,7 @@ export function judgeChoice(
 ): Judgement {
   // A lenient policy turns off a filter, so the comparison is not fair.
   const isUnreliable = lenientPolicies.length > 0 || isWinnerUnreliable(choice, withoutTie(tuning, choice));
-  return withReasons(variants, isUnreliable ? [DOUBTFUL_CHOICE] : []);
+  return withReasons(variants, isUnreliable ? [UNRELIABLE_CHOICE] : []);
 }
 
 /** A variant that only tied with its baseline has not won, so it is no setback if the new seeds show no gain either. */
@@ -40,7 +40,7 @@ function isWinnerUnreliable(choice: VariantChoice, tuning: Tuning | undefined): 
       return true;
     case "held":
       // `slower` compares with the first variant. A confirmed winner was compared with its own baseline instead.
-      return risk !== undefined || isConfirmationFlawed(tuning);
+      return !isDeployable(tuning, choice);
     case "noWinner":
     case undefined: {
       const hasWinner = passes && steps.length > 0;
@@ -49,11 +49,12 @@ function isWinnerUnreliable(choice: VariantChoice, tuning: Tuning | undefined): 
   }
 }
 
-function isConfirmationFlawed(tuning: Extract<Tuning, { outcome: "held" }>): boolean {
-  const { risk, isRepeated, isClairvoyant, lenientPolicies, otherChanges, exported } = tuning;
+/** Whether a winner that has held on new seeds is recommended without a reservation. */
+export function isDeployable(tuning: Extract<Tuning, { outcome: "held" }>, choice: VariantChoice): boolean {
+  const { risk = choice.risk, isRepeated, isClairvoyant, lenientPolicies, otherChanges, exported } = tuning;
   const hasUnfairGain = isClairvoyant === true || lenientPolicies.length > 0 || otherChanges.length > 0;
   // The exported configuration keeps these, although they were not simulated.
   const { hasExtenders = false, outOfTreePlugins = [] } = "configuration" in exported ? exported : {};
   const hasUnsimulatedParts = hasExtenders || outOfTreePlugins.length > 0;
-  return risk !== undefined || isRepeated || hasUnfairGain || hasUnsimulatedParts;
+  return risk === undefined && !isRepeated && !hasUnfairGain && !hasUnsimulatedParts;
 }
