@@ -50,6 +50,9 @@ const RUNS_PER_FAILURE_MIN = 3;
 /** Seeds are numbered, and this is the number of the scenario's own. */
 const OWN_SEED = 0;
 
+/** The key of a candidate lists its edited objects, so that of the user's own files is empty. */
+const UNCHANGED: Pick<ChangeSet, "key"> = { key: "" };
+
 /** One candidate with one seed. */
 interface CompiledCandidate {
   readonly scenario: Omit<AssessedScenario, "outcomes">;
@@ -187,14 +190,11 @@ export class ScenarioTrials {
       return { results: resultsOfRuns, challenge: undefined };
 
     const { scenario, outcomes } = await this.#compiled(candidate, OWN_SEED);
-    const assessment = await assess(
-      { ...scenario, outcomes: [...outcomes.values()].sort(compareTableOrder) },
-      "full",
-      {
-        ...this.#optionsFor(candidate),
-        isWanted: ({ name }) => this.#isAmong(failures, name, scenario),
-      },
-    );
+    const withRuns = { ...scenario, outcomes: [...outcomes.values()].sort(compareTableOrder) };
+    const assessment = await assess(withRuns, "full", {
+      ...this.#optionsFor(candidate),
+      isWanted: ({ name }) => this.#isAmong(failures, name, scenario),
+    });
     if (assessment === undefined) return undefined;
     return { results: resultsOfAssessment(assessment, this.#isEachFailure), challenge: assessment.challenge };
   }
@@ -252,8 +252,6 @@ export class ScenarioTrials {
     };
   }
 }
-
-const UNCHANGED: Pick<ChangeSet, "key"> = { key: "" };
 
 function keyOf({ key }: Pick<ChangeSet, "key">, seed: number): string {
   return `${seed} ${key}`;

@@ -107,6 +107,18 @@ describe("the search for a PASS", () => {
     expect(changes).toEqual([expected]);
   });
 
+  it("tries settings before timers before nodes, and changes the workloads of related flaws too", async () => {
+    const { trials } = await searchWith(() => [
+      { key: "a", needs: ["nodes web", "tolerations web", "replicas web"] },
+      { key: "b", needs: ["replicas api"] },
+    ]);
+    expect(trials.slice(1, 4).map(({ candidate }) => candidate.shown().map(changeText))).toEqual([
+      ["web: replicas", "api: replicas"],
+      ["web: tolerations"],
+      ["pool: 3 nodes"],
+    ]);
+  });
+
   it.each([
     [2, ["w0: spread", "w1: spread"]],
     [3, ["pool: 1 nodes"]],
