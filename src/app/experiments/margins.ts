@@ -2,10 +2,11 @@
 
 import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
 import { type ChosenRun, numberedRuns } from "../../assessment/challenge/chosen-runs.js";
-import { challengedScenario, type WorseInput } from "../../assessment/margins/challenge.js";
-import { type MarginSample, samplesOf } from "../../assessment/margins/groups.js";
-import { findMargins, type SimulateChallenge } from "../../assessment/margins/search.js";
+import type { SimulateWorseInput } from "../../assessment/margins/input-margin.js";
+import { type MarginSample, samplesOf } from "../../assessment/margins/samples.js";
+import { findMargins } from "../../assessment/margins/search.js";
 import type { Margins } from "../../assessment/margins/types.js";
+import { scenarioWithWorseInput, type WorseInput } from "../../assessment/margins/worse-scenario.js";
 import { present } from "../../base/assert.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { roundOf } from "../../cluster/under-policy.js";
@@ -40,13 +41,13 @@ export async function marginsOf(
     WorseInput["input"],
     { readonly key: string; readonly scenario: ScenarioModel }
   >();
-  const simulate: SimulateChallenge = async (challenge, replications) => {
-    const { input, value, mayLengthen } = challenge;
+  const simulate: SimulateWorseInput = async (worse, replications) => {
+    const { input, value, mayLengthen } = worse;
     const key = [input.input, input.of, input.field, value, mayLengthen].join();
     const missing = replications.filter((one) => !known.has(`${key}/${one}`)).sort((a, b) => a - b);
     if (missing.length > 0) {
       const before = latest.get(input);
-      const changed = before?.key === key ? before.scenario : challengedScenario(opened, compiled, challenge);
+      const changed = before?.key === key ? before.scenario : scenarioWithWorseInput(opened, compiled, worse);
       latest.set(input, { key, scenario: changed });
       const onProgress = progressOf?.(`margin of ${input.input}`);
       const options = { ...runner, ...(onProgress && { onProgress, onRunning: onProgress }) };
@@ -55,7 +56,7 @@ export async function marginsOf(
         known.set(`${key}/${sample.replication}`, sample);
       for (const [replication, run] of chosen) {
         if (run === undefined || !missing.includes(replication)) continue;
-        const scenario = onPlacement(opened, compiled, run, challenge);
+        const scenario = onPlacement(opened, compiled, run, worse);
         // A witness keeps all failures if no single one can stand for that of its run.
         const turn = Math.max(0, separateFailuresOf(scenario.model).indexOf(run.failure));
         for (const sample of await simulateRuns(scenario, [turn], objectives, options))
@@ -75,13 +76,13 @@ function onPlacement(
   opened: OpenedScenario,
   { model: { horizonUs, earlyEnd, failures, onlyFailure } }: ScenarioModel,
   { fields }: ChosenRun,
-  challenge: WorseInput,
+  worse: WorseInput,
 ): ScenarioModel {
   const { compiled } = compileWith(opened, fields, horizonUs);
   const parsed = withDerivedScenario(opened.parsed, withFields(opened.parsed.scenario, fields));
   const files = { ...opened, parsed, options: { ...opened.options, seed: compiled.model.seed } };
   const model = { ...compiled.model, earlyEnd, ...(onlyFailure && !fields.failures && { failures }) };
-  return challengedScenario(files, { ...compiled, model }, challenge);
+  return scenarioWithWorseInput(files, { ...compiled, model }, worse);
 }
 
 /** The number of a replication selects its failure and its seed. */

@@ -1,4 +1,5 @@
-/** The changes of a compiled scenario that make one input worse. Each equals an edit of the scenario file. */
+/** The changes of a compiled scenario that make one input worse (inputs/). Each equals an edit of the scenario file. */
+
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import type { ApplicationModel, RecoveryModel } from "../../cluster/applications/rules/model.js";
@@ -9,18 +10,17 @@ import type { Model } from "../../cluster/model/model.js";
 import { mean, scaled } from "../../engine/variates.js";
 import type { Liveness, Routing } from "../../topology/routing.js";
 
-function constant(value: Micros): Variate {
-  return { kind: "constant", value };
-}
-
-/** For the `responders`, a fixed time after the failure at `fromUs` is a reaction time too. */
+/**
+ * Multiplies every time of every runbook, except the delivery of nodes, which is an input of its own. `responders` are the
+ * runbooks that took part in a recovery. If one starts at a fixed time after the failure at `fromUs`, that is its reaction time.
+ */
 export function withSlowerPeople(
   model: Model,
   factor: number,
   responders: ReadonlySet<string>,
   fromUs: Micros,
 ): Model {
-  const later = ({ name, trigger }: ActorModel): ActorModel["trigger"] => {
+  const laterTrigger = ({ name, trigger }: ActorModel): ActorModel["trigger"] => {
     if ("forUs" in trigger) return { ...trigger, forUs: Math.round(factor * trigger.forUs) };
     if (trigger.kind !== "at" || !responders.has(name)) return trigger;
     return {
@@ -35,7 +35,7 @@ export function withSlowerPeople(
   });
   const actors = model.actors.map((actor) => ({
     ...actor,
-    trigger: later(actor),
+    trigger: laterTrigger(actor),
     afterUs: scaled(actor.afterUs, factor),
     steps: actor.steps.map(slower),
   }));
@@ -84,15 +84,15 @@ export function withGracePeriod({ controlPlane, ...model }: Model, us: Micros): 
 /** As in the field `detection`, the time applies to every kind of loss. */
 export function withDetection(model: Model, of: string, us: Micros): Model {
   const detectionUs = constant(us);
-  const slower = ({ crashDetectionUs: _, heartbeat, ...one }: ApplicationModel): ApplicationModel => ({
-    ...one,
+  const slower = ({ crashDetectionUs: _, heartbeat, ...store }: ApplicationModel): ApplicationModel => ({
+    ...store,
     detectionUs,
     ...(heartbeat?.reconnects && { heartbeat: { reconnects: true } }),
-    ...(one.removal && { removal: one.removal.afterElectionUs ? { afterElectionUs: detectionUs } : {} }),
-    ...(one.lock && { lock: { ...one.lock, ttlUs: us } }),
-    ...(one.shards && { stepDownUs: raised(one.stepDownUs, us) }),
+    ...(store.removal && { removal: store.removal.afterElectionUs ? { afterElectionUs: detectionUs } : {} }),
+    ...(store.lock && { lock: { ...store.lock, ttlUs: us } }),
+    ...(store.shards && { stepDownUs: raised(store.stepDownUs, us) }),
   });
-  const applications = model.applications?.map((one) => (one.name === of ? slower(one) : one));
+  const applications = model.applications?.map((store) => (store.name === of ? slower(store) : store));
   return { ...model, ...(applications && { applications }) };
 }
 
@@ -115,10 +115,10 @@ export function withLag(model: Model, of: string, us: Micros): Model {
     ...copy,
     lagUs: Math.max(copy.lagUs, us),
   });
-  const data = model.data?.map((one) => {
-    if (one.of !== of || one.source === undefined) return one;
-    const copies = one.source.copies.map((copy) => (copy.mode === "async" ? lagging(copy) : copy));
-    return { ...one, source: { ...one.source, copies } };
+  const data = model.data?.map((entry) => {
+    if (entry.of !== of || entry.source === undefined) return entry;
+    const copies = entry.source.copies.map((copy) => (copy.mode === "async" ? lagging(copy) : copy));
+    return { ...entry, source: { ...entry.source, copies } };
   });
   return withStore({ ...model, ...(data && { data }) }, of, ({ replication, acrossClusters, standby }) => ({
     replication: lagging(replication),
@@ -145,7 +145,9 @@ export function withEntryPoint(
   name: string,
   change: (entry: EntryPointModel) => EntryPointModel,
 ): Model {
-  const entryPoints = model.network.entryPoints?.map((one) => (one.name === name ? change(one) : one));
+  const entryPoints = model.network.entryPoints?.map((entry) =>
+    entry.name === name ? change(entry) : entry,
+  );
   return entryPoints ? { ...model, network: { ...model.network, entryPoints } } : model;
 }
 
@@ -167,32 +169,38 @@ export function detectingUs(entry: EntryPointModel): Micros {
   }
 }
 
-/** More checks must fail. A longer interval would shift their phase, so that a lucky value could hide a miss. */
-export function detectingIn(entry: EntryPointModel, totalUs: Micros): EntryPointModel {
-  const times = (us: Micros): Micros => Math.round((totalUs / detectingUs(entry)) * us);
-  const slower = <One extends { readonly check: HealthCheck }>(one: One): One => ({
-    ...one,
-    check: { ...one.check, failures: Math.ceil(totalUs / one.check.everyUs) },
+/**
+ * A health check keeps its interval, and more checks must fail. A longer interval would shift their phase, so that a lucky value
+ * could hide a miss. The timers of BGP and VRRP are scaled.
+ */
+export function withDetectionTime(entry: EntryPointModel, totalUs: Micros): EntryPointModel {
+  const scaledUs = (us: Micros): Micros => Math.round((totalUs / detectingUs(entry)) * us);
+  const slower = <Checked extends { readonly check: HealthCheck }>(checked: Checked): Checked => ({
+    ...checked,
+    check: { ...checked.check, failures: Math.ceil(totalUs / checked.check.everyUs) },
   });
   switch (entry.kind) {
     case "dns":
     case "loadBalancer":
       return slower(entry);
     case "cloudLoadBalancer": {
-      const services = Object.entries(entry.services).map(([name, one]) => [name, slower(one)] as const);
+      const services = Object.entries(entry.services).map(
+        ([name, service]) => [name, slower(service)] as const,
+      );
       return { ...entry, services: Object.fromEntries(services) };
     }
     case "bgp": {
-      const bfd = entry.bfd && { ...entry.bfd, intervalUs: times(entry.bfd.intervalUs) };
-      return { ...entry, holdUs: times(entry.holdUs), ...(bfd && { bfd }) };
+      const bfd = entry.bfd && { ...entry.bfd, intervalUs: scaledUs(entry.bfd.intervalUs) };
+      return { ...entry, holdUs: scaledUs(entry.holdUs), ...(bfd && { bfd }) };
     }
     case "vrrp":
-      return { ...entry, advertUs: times(entry.advertUs) };
+      return { ...entry, advertUs: scaledUs(entry.advertUs) };
     default:
       return entry;
   }
 }
 
+/** The nominal time in which the routers notice that a link has failed. */
 export function reroutingUs(routing: Routing): Micros {
   if (routing.kind === "convergence") return mean(routing.timeUs);
   const timer: Liveness = routing.bfd ?? (routing.kind === "bgp" ? routing.keepalive : routing.hello);
@@ -200,32 +208,39 @@ export function reroutingUs(routing: Routing): Micros {
 }
 
 export function withRerouting(model: Model, us: Micros): Model {
-  const { routing: own } = model.topology;
-  if (own === undefined) return model;
+  const { routing: before } = model.topology;
+  if (before === undefined) return model;
   // With a longer interval, the result would depend on when the last message happened to arrive.
   const slower = (timer: Liveness): Liveness => ({ ...timer, timeoutUs: Math.max(timer.timeoutUs, us) });
   const routing = {
-    ...own,
-    ...(own.kind === "convergence"
-      ? { timeUs: raised(own.timeUs, us) }
-      : own.bfd && { bfd: slower(own.bfd) }),
-    ...(own.kind === "bgp" && { keepalive: slower(own.keepalive) }),
-    ...(own.kind === "ospf" && { hello: slower(own.hello) }),
+    ...before,
+    ...(before.kind === "convergence"
+      ? { timeUs: raised(before.timeUs, us) }
+      : before.bfd && { bfd: slower(before.bfd) }),
+    ...(before.kind === "bgp" && { keepalive: slower(before.keepalive) }),
+    ...(before.kind === "ospf" && { hello: slower(before.hello) }),
   };
   return { ...model, topology: { ...model.topology, routing } };
 }
 
 export function withMoreTraffic(model: Model, factor: number): Model {
-  const traffic = model.traffic.map((one) => ({
-    ...one,
-    ratePerSecond: one.ratePerSecond.map((rate) => factor * rate),
+  const traffic = model.traffic.map((source) => ({
+    ...source,
+    ratePerSecond: source.ratePerSecond.map((rate) => factor * rate),
   }));
   return { ...model, traffic };
 }
 
-/** A margin promises that any time up to `us` is enough. A distribution with that mean could sample a shorter one. */
+/**
+ * Returns a time of at least `us`. A margin says that any time up to `us` meets the objective, so the result is a constant: a
+ * distribution with that mean could sample a shorter time.
+ */
 function raised(variate: Variate, us: Micros): Variate {
   return mean(variate) > us ? variate : constant(us);
+}
+
+function constant(value: Micros): Variate {
+  return { kind: "constant", value };
 }
 
 type ChangedStore = Pick<
@@ -236,8 +251,8 @@ type ChangedStore = Pick<
 
 /** Changes a store, whether its members are pods or not. */
 function withStore(model: Model, of: string, change: (store: ChangedStore) => Partial<ChangedStore>): Model {
-  const changed = <One extends ChangedStore>(one: One): One =>
-    one.name === of ? { ...one, ...change(one) } : one;
+  const changed = <Store extends ChangedStore>(store: Store): Store =>
+    store.name === of ? { ...store, ...change(store) } : store;
   return {
     ...model,
     ...(model.applications && { applications: model.applications.map(changed) }),

@@ -1,8 +1,12 @@
-/** Divides the runs that an objective covers into the smallest groups that can miss it, and judges a group. */
+/**
+ * Divides the runs that an objective covers into groups, and says whether a group meets it with a worse input.
+ *
+ * The search for a margin wants to repeat as few runs as it can, so a group is the smallest set of runs that can miss the
+ * objective. For example, a scenario has three runs for each of three zones. An objective on the worst run has nine groups of
+ * one run. An objective on the mean must hold under each failure, so it has three groups of three.
+ */
 
-import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Model } from "../../cluster/model/model.js";
 import {
   coveredRuns,
   NO_CONTEXT,
@@ -11,111 +15,87 @@ import {
 import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
 import { type FailureRuns, runsByFailure } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
-import { rowsOf, wasDownBefore } from "../../outages/recovery-time.js";
-import { trialFactsOf } from "../../outages/trial-facts.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { judge } from "../judgement/judge.js";
-import type { Reason } from "../judgement/reasons.js";
-import { overloadsIn } from "../judgement/run-reasons.js";
 import { fails } from "../label.js";
 import type { MarginReading } from "./limit.js";
+import type { MarginOutage } from "./outage.js";
+import type { MarginSample, MetricDistortion } from "./samples.js";
 
-/** What is kept of a run. */
-export interface MarginSample extends Pick<CompactRun, "policy" | "replication" | "metrics"> {
-  /** The Services whose metrics look better than they are. */
-  readonly doubts: readonly (Reason | { readonly kind: "backlog"; readonly of: string })[];
-}
-
-export function samplesOf(
-  runs: readonly CompactRun[],
-  model: Model,
-  objectives: readonly Objective[],
-): MarginSample[] {
-  const facts = trialFactsOf({ ...model, failures: [] });
-  return runs.map((run) => ({
-    policy: run.policy,
-    replication: run.replication,
-    // The metrics of the cluster show how many runs there are.
-    metrics: run.metrics.filter(
-      ({ metric, of }) =>
-        of === "cluster" || metric === "failureRto" || objectives.some((one) => one.metric === metric),
-    ),
-    doubts: [
-      ...overloadsIn([run], facts),
-      // An overload that the scenario has too must still be over when the run ends.
-      ...(facts.untimedServices ?? []).flatMap(({ of, slowSeconds }) =>
-        lastResponseSeconds(run, of) > slowSeconds ? { kind: "backlog" as const, of } : [],
-      ),
-      ...Object.keys(run.backends ?? {}).flatMap((of): Reason[] => {
-        if (wasDownBefore(run, of)) return [{ kind: "wasDown", of }];
-        return rowsOf(run, of).some((row) => recoveryIn(row, of).censored)
-          ? [{ kind: "openOutage", of }]
-          : [];
-      }),
-    ],
-  }));
-}
-
-function lastResponseSeconds({ series }: CompactRun, service: string): number {
-  return series.rows.at(-1)?.[series.columns.indexOf(service.replace("service/", "responseTime/"))] ?? 0;
-}
-
-/** With `over: worst`, each run is a group. Otherwise, the runs of each failure are. */
-export function groupsOf(
-  { under, runsFraction }: Objective,
-  runs: readonly CompactRun[],
-  context: ObjectiveContext,
-): FailureRuns<CompactRun>[] {
-  const covered = under && coveredRuns(under, context);
-  const counted = runs.filter(({ facts }) => runsFraction === 1 || !facts?.hasChosenPlacement);
-  return runsByFailure(counted, context.separateFailures)
-    .filter((group) => covered?.some(({ failure = group.failure }) => failure === group.failure) ?? true)
-    .flatMap((group) => (runsFraction === 1 ? group.runs.map((run) => ({ ...group, runs: [run] })) : group));
-}
-
+/** A group in the unchanged scenario, with which its runs with a worse input are compared. */
 export interface MarginBaseline {
   readonly objective: Objective;
+  /** The stores that are caches. */
   readonly caches: readonly string[];
   /** The Services that the objective is about. */
   readonly services: readonly string[];
   readonly samples: readonly MarginSample[];
 }
 
-/**
- * A change does not meet an objective by leaving nothing to measure, by an outage that the end of the run cuts off, or by
- * overloading users who never give up. The RTO accounts for the second by itself.
- */
-export function readingOf(before: MarginBaseline, samples: readonly MarginSample[]): MarginReading {
-  const { objective, services } = before;
-  const all = verdictsOf(before, samples);
-  const verdicts = all.filter(({ runs }) => runs > 0);
-  const isUnmeasured = verdictsOf(before, before.samples).some(
-    ({ of, runs }) => runs > 0 && !all.some((one) => one.of === of && (one.runs > 0 || one.unharmed)),
+export interface MarginGroup extends MarginBaseline {
+  readonly failure: string;
+  /** One for each run. */
+  readonly outages: readonly MarginOutage[];
+}
+
+export function groupsOf(
+  { under, runsFraction }: Objective,
+  runs: readonly CompactRun[],
+  context: ObjectiveContext,
+): FailureRuns<CompactRun>[] {
+  const boundsWorstRun = runsFraction === 1;
+  // A run on a chosen placement can be the worst, but is no random sample.
+  const counted = boundsWorstRun ? runs : runs.filter(({ facts }) => !facts?.hasChosenPlacement);
+  const covered = under && coveredRuns(under, context);
+  const byFailure = runsByFailure(counted, context.separateFailures).filter(
+    (group) => covered?.some(({ failure = group.failure }) => failure === group.failure) ?? true,
   );
-  const known = before.samples.flatMap(({ doubts }) => doubts);
-  const hasNewDoubt = samples
-    .flatMap(({ doubts }) => doubts)
-    .filter(({ kind, of }) => services.includes(of) && (kind !== "openOutage" || objective.metric !== "rto"))
-    .some(({ kind, of }) => !known.some((one) => one.kind === kind && one.of === of));
-  if (isUnmeasured || hasNewDoubt) return { holds: false, used: Infinity };
+  if (!boundsWorstRun) return byFailure;
+  return byFailure.flatMap((group) => group.runs.map((run) => ({ ...group, runs: [run] })));
+}
+
+/** `samples` are the group's runs with a worse input. They do not meet the objective by hiding the harm from its metric. */
+export function readingOf(baseline: MarginBaseline, samples: readonly MarginSample[]): MarginReading {
+  const verdicts = verdictsOf(baseline, samples);
+  if (hasLostMeasurement(baseline, verdicts) || hasNewDistortion(baseline, samples))
+    return { holds: false, used: Infinity };
+  const measured = verdicts.filter(({ runs }) => runs > 0);
   return {
-    holds: !fails(judge({ verdicts }, { objectives: [objective] })),
-    used: Math.max(0, ...verdicts.map(usedIn)),
+    holds: !fails(judge({ verdicts: measured }, { objectives: [baseline.objective] })),
+    used: Math.max(0, ...measured.map(usedFractionOfBound)),
   };
 }
 
-function verdictsOf(
-  { objective: { under: _, ...objective }, caches }: MarginBaseline,
-  samples: readonly MarginSample[],
-): Verdict[] {
+/** The group's runs are all covered by the objective, so the failures that it names no longer matter. */
+function verdictsOf({ objective, caches }: MarginBaseline, samples: readonly MarginSample[]): Verdict[] {
+  const { under: _, ...bound } = objective;
   const policies = samples.slice(0, 1).map(({ policy }) => policy);
-  return evaluateObjectives([objective], policies, summarise(policies, samples).rows, {
-    ...NO_CONTEXT,
-    caches,
-  });
+  return evaluateObjectives([bound], policies, summarise(policies, samples).rows, { ...NO_CONTEXT, caches });
 }
 
-function usedIn({ objective: { atLeast, atMost = 0 }, value, unit }: Verdict): number {
+/** Whether a subject that had a value has none with the worse input, and is not known to be unharmed either. */
+function hasLostMeasurement(baseline: MarginBaseline, verdicts: readonly Verdict[]): boolean {
+  const isStillMeasured = (subject: string): boolean =>
+    verdicts.some(({ of, runs, unharmed }) => of === subject && (runs > 0 || unharmed));
+  return verdictsOf(baseline, baseline.samples).some(({ of, runs }) => runs > 0 && !isStillMeasured(of));
+}
+
+function hasNewDistortion(baseline: MarginBaseline, samples: readonly MarginSample[]): boolean {
+  const { objective, services } = baseline;
+  const known = baseline.samples.flatMap(({ distortions }) => distortions);
+  const isNew = ({ kind, of }: MetricDistortion): boolean =>
+    !known.some((distortion) => distortion.kind === kind && distortion.of === of);
+  // The RTO accounts by itself for an outage that the end of the run cuts off.
+  const distortsObjective = ({ kind, of }: MetricDistortion): boolean =>
+    services.includes(of) && !(kind === "openOutage" && objective.metric === "rto");
+  return samples
+    .flatMap(({ distortions }) => distortions)
+    .filter(distortsObjective)
+    .some(isNew);
+}
+
+/** It is above 1 for a miss. Under a lower bound on a success rate, it is the used fraction of the error budget. */
+function usedFractionOfBound({ objective: { atLeast, atMost = 0 }, value, unit }: Verdict): number {
   if (value === null) return Infinity;
   const ratio = (part: number, whole: number): number => (part === 0 ? 0 : part / whole);
   if (atLeast === undefined) return ratio(value, atMost);

@@ -1,4 +1,5 @@
 /** Builds margins.csv: a row for each input of each met objective. */
+
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { Table, TableCell } from "../../experiments/results/columns.js";
 import type { InputValue, Margins } from "./types.js";
@@ -13,13 +14,20 @@ export function marginsCsv(result: Margins | undefined): Table[] {
   if (result === undefined) return [];
   const rows = result.objectives.flatMap(({ objective, margins, unknown }) => {
     const { metric, of, atLeast = null, atMost = null, under } = objective;
-    const cellsOf = (one: InputValue): TableCell[] => [
+    const cellsOf = (input: InputValue): TableCell[] => [
       ...[metric, of, atLeast, atMost, under ? selectorsText(under) : null],
-      ...[one.input, one.of, one.field, one.isAssumed, one.unit, one.value],
+      ...[input.input, input.of, input.field, input.isAssumed, input.unit, input.value],
     ];
     return [
-      ...margins.map((one) => [...cellsOf(one), one.holdsAt, one.missedAt, one.failure, one.used, null]),
-      ...unknown.map((one) => [...cellsOf(one), null, null, null, null, one.reason]),
+      ...margins.map((margin) => [
+        ...cellsOf(margin),
+        margin.holdsAt,
+        margin.missedAt,
+        margin.failure,
+        margin.used,
+        null,
+      ]),
+      ...unknown.map((input) => [...cellsOf(input), null, null, null, null, input.reason]),
     ];
   });
   return [{ file: MARGINS_FILE, header: HEADER, rows }];

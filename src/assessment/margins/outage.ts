@@ -1,56 +1,94 @@
-/** What one run shows about an objective: which waits took part in its harm, and how much longer they could be. */
+/** Describes the harm that one run did to an objective: how long it was, and what it waited for. The inputs' rows read this. */
 
+import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { recoveryIn } from "../../base/metrics/outage-ends.js";
+import type { CAPACITY_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import { type CompactRun, outageStartUs } from "../../base/metrics/replication.js";
-import { SECOND } from "../../base/units/time.js";
+import { sumOf } from "../../base/units/lists.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { stagesOf } from "../../outages/diagnosis/stages.js";
+import { type OutageStage, stagesOf } from "../../outages/diagnosis/stages.js";
 import { rowsOf } from "../../outages/recovery-time.js";
 
 export interface MarginOutage {
   readonly run: CompactRun;
   /** The Services that the objective is about. There are none for an objective on data. */
   readonly services: readonly string[];
+  /** Why requests to these Services failed. */
   readonly causes: readonly CauseRow[];
   /** The stages of the recoveries of these Services, or of their capacity. */
-  readonly stages: readonly { readonly stage: string; readonly durationUs: number }[];
+  readonly stages: readonly StageDuration[];
   /** For an objective on data: the seconds of writes that each store lost. */
   readonly losses: ReadonlyMap<string, number>;
-  /** The length of the outage or of the loss. */
+  /** The length of the longest recovery, or of the largest loss. */
   readonly seconds: number;
+}
+
+interface StageDuration {
+  readonly stage: string;
+  readonly durationUs: Micros;
 }
 
 /** `subjects` are those that the objective on `metric` bounds. */
 export function outageIn(run: CompactRun, metric: string, subjects: readonly string[]): MarginOutage {
   const isBounded = (of: string): boolean => subjects.includes(of) || subjects.includes("cluster");
   if ([...DATA_METRICS, "writesStranded"].includes(metric)) {
-    const lost = run.metrics.filter((one) => one.metric === "rpo" && one.value > 0 && isBounded(one.of));
+    const lost = run.metrics.filter((row) => row.metric === "rpo" && row.value > 0 && isBounded(row.of));
     const losses = new Map(lost.map(({ of, value }) => [of, value]));
     return { run, services: [], causes: [], stages: [], losses, seconds: Math.max(0, ...losses.values()) };
   }
-  const services = Object.entries(run.backends ?? {}).flatMap(([service, workloads]) =>
-    metric !== "fullCapacity" && [service, ...workloads].some(isBounded) ? service : [],
-  );
-  const causes = (run.causes ?? []).filter(({ of }) => services.includes(of));
-  const recoveries: MarginOutage["stages"][] =
-    services.length === 0 || metric === "podsPendingAtEnd"
-      ? run.failures
-          .filter(({ workload }) => isBounded(workload))
-          .map(({ capacity }) =>
-            (capacity?.spans ?? []).map(({ stage, fromUs, toUs }) => ({ stage, durationUs: toUs - fromUs })),
-          )
-      : services.flatMap((service) => recoveriesOf(run, service));
-  const lengthsUs = recoveries.map((stages) => stages.reduce((sum, { durationUs }) => sum + durationUs, 0));
-  const seconds = lengthsUs.reduce((max, us) => Math.max(max, us), 0) / SECOND;
-  return { run, services, causes, stages: recoveries.flat(), losses: new Map(), seconds };
+
+  const services = metric === "fullCapacity" ? [] : boundedServices(run, isBounded);
+  const isAboutCapacity = services.length === 0 || metric === "podsPendingAtEnd";
+  const recoveries: (readonly StageDuration[])[] = isAboutCapacity
+    ? capacityRecoveries(run, isBounded)
+    : services.flatMap((service) => serviceRecoveries(run, service));
+  const lengthsUs = recoveries.map((stages) => sumOf(stages, ({ durationUs }) => durationUs));
+  return {
+    run,
+    services,
+    causes: (run.causes ?? []).filter(({ of }) => services.includes(of)),
+    stages: recoveries.flat(),
+    losses: new Map(),
+    seconds: lengthsUs.reduce((longestUs, lengthUs) => Math.max(longestUs, lengthUs), 0) / SECOND,
+  };
 }
 
-function recoveriesOf(run: CompactRun, service: string): MarginOutage["stages"][] {
+/** An objective can name a Service, or a workload behind it. */
+function boundedServices({ backends = {} }: CompactRun, isBounded: (of: string) => boolean): string[] {
+  return Object.entries(backends)
+    .filter(([service, workloads]) => [service, ...workloads].some(isBounded))
+    .map(([service]) => service);
+}
+
+/** Returns the stages in which each workload got its pods back after each failure. */
+function capacityRecoveries({ failures }: CompactRun, isBounded: (of: string) => boolean): StageDuration[][] {
+  return failures
+    .filter(({ workload }) => isBounded(workload))
+    .map(({ capacity }) =>
+      (capacity?.spans ?? []).map(({ stage, fromUs, toUs }) => ({ stage, durationUs: toUs - fromUs })),
+    );
+}
+
+/** Returns the stages of the Service's outage after each failure. */
+function serviceRecoveries(run: CompactRun, service: string): (readonly StageDuration[])[] {
   const causes = (run.causes ?? []).filter(({ of }) => of === service);
   return rowsOf(run, service).map((row) => {
     const { rtoUs, outageAfterUs = 0 } = recoveryIn(row, service);
     const fromUs = outageStartUs({ atUs: row.atUs, outageAfterUs });
     return rtoUs === 0 ? [] : stagesOf(run, causes, [{ fromUs, untilUs: fromUs + rtoUs, ongoing: false }]);
   });
+}
+
+/** Whether the recovery spent any time in one of these stages. */
+export function hasStage(
+  { stages }: MarginOutage,
+  ...names: (OutageStage | keyof typeof CAPACITY_STAGES)[]
+): boolean {
+  return stages.some(({ stage, durationUs }) => durationUs > 0 && names.some((name) => name === stage));
+}
+
+export function hasCause({ causes }: MarginOutage, ...kinds: CauseKindName[]): boolean {
+  return causes.some(({ kind }) => kinds.includes(kind));
 }

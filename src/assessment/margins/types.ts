@@ -1,4 +1,5 @@
-/** The result of `--margins`, as plain data. */
+/** The result of `--margins`, as plain data. Its keys and values are released: `--json` and margins.csv have them. */
+
 import type { Objective } from "../../scenario/objectives.js";
 
 export type InputKind =
@@ -41,7 +42,7 @@ export interface Margin extends InputValue {
   readonly missedAt: number | null;
   /** The failure under which it was missed. */
   readonly failure: string | null;
-  /** The fraction of the limit that the scenario uses. Without a stated load: the fraction of all loads that miss. */
+  /** The fraction of the limit that the scenario uses. If it states no load, it is the fraction of all loads that miss. */
   readonly used: number;
 }
 

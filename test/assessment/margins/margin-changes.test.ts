@@ -132,7 +132,7 @@ it.each<[Partly<EntryPointModel>, number]>([
   [{ kind: "vrrp", advertUs: 10 }, 45],
 ])("the entry point %j detects a loss in 30, and in %d when it is raised to 45", (fields, raised) => {
   const entry = partly<EntryPointModel>(fields);
-  expect([entry, changes.detectingIn(entry, 45)].map(changes.detectingUs)).toEqual([30, raised]);
+  expect([entry, changes.withDetectionTime(entry, 45)].map(changes.detectingUs)).toEqual([30, raised]);
 });
 
 it.each<[string, (timeoutUs: number) => Partly<Routing>]>([

@@ -1,9 +1,10 @@
 /** Tests which inputs get a margin for a hand-made outage of 200s, which begins at 100s. */
 import { describe, expect, it } from "vitest";
-import { type MarginSample, readingOf } from "../../../src/assessment/margins/groups.js";
-import { inputsOf } from "../../../src/assessment/margins/inputs.js";
+import { readingOf } from "../../../src/assessment/margins/groups.js";
+import { inputsOf } from "../../../src/assessment/margins/inputs/table.js";
 import { findLimit } from "../../../src/assessment/margins/limit.js";
 import type { MarginOutage } from "../../../src/assessment/margins/outage.js";
+import type { MarginSample } from "../../../src/assessment/margins/samples.js";
 import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import type { Objective } from "../../../src/scenario/objectives.js";
@@ -242,7 +243,7 @@ describe("the limit", () => {
 const RTO = { metric: "rto", of: SERVICE, atMost: 60 };
 const AVAILABILITY = { metric: "availability", of: SERVICE, atLeast: 0.5 };
 
-it.each<[Objective, number, Partly<MarginSample["doubts"]>, number]>([
+it.each<[Objective, number, Partly<MarginSample["distortions"]>, number]>([
   [RTO, 90, [], 1.5],
   [
     RTO,
@@ -257,15 +258,15 @@ it.each<[Objective, number, Partly<MarginSample["doubts"]>, number]>([
   [RTO, 15, [{ kind: "backlog", of: SERVICE }], Infinity],
   [AVAILABILITY, 0.875, [], 0.25],
   [AVAILABILITY, 0.875, [{ kind: "openOutage", of: SERVICE }], Infinity],
-])("of %j, a value of %d with the doubts %j uses %d", (objective, value, doubts, used) => {
+])("of %j, a value of %d with the distortions %j uses %d", (objective, value, distortions, used) => {
   const sample = {
     policy: "default",
     replication: 0,
     metrics: [{ metric: objective.metric, of: SERVICE, value, unit: objective === RTO ? "s" : "share" }],
   };
-  const samples = [partly<MarginSample>({ ...sample, doubts: [{ kind: "overload", of: SERVICE }] })];
+  const samples = [partly<MarginSample>({ ...sample, distortions: [{ kind: "overload", of: SERVICE }] })];
   expect(
-    readingOf({ objective, caches: [], services: [SERVICE], samples }, [partly({ ...sample, doubts })]),
+    readingOf({ objective, caches: [], services: [SERVICE], samples }, [partly({ ...sample, distortions })]),
   ).toEqual({ holds: used <= 1, used });
 });
 

@@ -1,7 +1,7 @@
 /** Tests the search for margins without simulations: a function gives the RPO of each run at each lag. */
 import { describe, expect, it } from "vitest";
-import { challengedScenario } from "../../../src/assessment/margins/challenge.js";
 import { findMargins } from "../../../src/assessment/margins/search.js";
+import { scenarioWithWorseInput } from "../../../src/assessment/margins/worse-scenario.js";
 import type { CompactRun } from "../../../src/base/metrics/replication.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Model } from "../../../src/cluster/model/model.js";
@@ -34,7 +34,7 @@ describe("the margin of a lag of 10s", () => {
       { ...original, spec: partly({}) },
       async ({ value, mayLengthen }, runs) => {
         tried.push({ value, runs, mayLengthen });
-        return runs.map((run) => ({ ...runAt(value, run), doubts: [] }));
+        return runs.map((run) => ({ ...runAt(value, run), distortions: [] }));
       },
     );
     return { found, tried, margin: found[0]?.margins[0] };
@@ -113,7 +113,7 @@ describe("the length of a run with a worse input", async () => {
       ...before,
     };
     const inModel = (own: Model): Model => ({ ...own, ...after });
-    const { horizonUs, earlyEnd } = challengedScenario(
+    const { horizonUs, earlyEnd } = scenarioWithWorseInput(
       opened,
       { ...version.compiled, model },
       { input: partly({ inModel }), value: 1, mayLengthen },

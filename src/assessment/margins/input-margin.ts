@@ -1,0 +1,148 @@
+/**
+ * Finds the margin of one input under one objective.
+ *
+ * The objective must hold in every group of runs (groups.ts), but simulating every group at every value would take too long.
+ * The limit is therefore searched in one group (limit.ts): that whose outage leaves the least time to spare. The other groups
+ * are then simulated only at that limit. If one of them misses the objective there, the search continues in that group, at
+ * lower values, and the confirmation starts again.
+ *
+ * For example, the RPO may be 100 seconds, and a store's lag is 10. Six runs lose between 10 and 20 seconds of writes, so the
+ * search takes the one that loses 20. It meets the objective at a lag of 90 seconds, and misses it at 93. The other five runs
+ * meet it at 90 too, which is then the margin.
+ */
+
+import { assert, present } from "../../base/assert.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { type MarginGroup, readingOf } from "./groups.js";
+import { inputValueOf, type MarginInputRow } from "./inputs/row.js";
+import { AIM_FRACTION, findLimit, type MarginPoint, type MarginRange } from "./limit.js";
+import type { MarginSample } from "./samples.js";
+import type { Margin } from "./types.js";
+import type { WorseInput } from "./worse-scenario.js";
+
+/** The search ends at this multiple of the increase that would use the whole bound by itself. */
+const REACH_FACTOR = 2;
+/** The longest outage that the search aims at. */
+const ALLOWED_SECONDS_MAX = 3 * 86_400;
+/** The outage that it aims at if the harm so far says nothing about what the objective allows. */
+const ALLOWED_SECONDS_IF_UNKNOWN = 900;
+/** The number of groups that are confirmed first. It does not depend on the workers, because it can decide which miss is found. */
+const FIRST_BATCH_SIZE = 4;
+
+/** Returns a sample of each replication, and repeats no run that it has made. Throws `BadInput` if it cannot simulate them. */
+export type SimulateWorseInput = (
+  worse: WorseInput,
+  replications: readonly number[],
+) => Promise<MarginSample[]>;
+
+/** A group with the range in which its limit is expected. */
+type GroupWithRange = MarginGroup & Pick<MarginRange, "start" | "estimate" | "max">;
+
+/** Simulates the groups with the input at `value`. */
+type SimulateGroups = (groups: readonly MarginGroup[], value: number) => Promise<MarginSample[]>;
+
+interface MissInGroup {
+  readonly group: GroupWithRange;
+  readonly point: MarginPoint;
+}
+
+export async function marginOf(
+  input: MarginInputRow,
+  { metric }: Objective,
+  groups: readonly MarginGroup[],
+  simulate: SimulateWorseInput,
+): Promise<Margin> {
+  const mayLengthen = METRICS.Scenario.find(metric)?.onlyAfterFailure === true;
+  const simulateGroups: SimulateGroups = (simulated, value) => {
+    const replications = simulated.flatMap(({ samples }) => samples.map(({ replication }) => replication));
+    return simulate({ input, value, mayLengthen }, replications);
+  };
+
+  let ranked = tightestFirst(groups, input);
+  let searched = present(ranked[0], "an input that took part can affect a run");
+  const { max } = searched;
+  let missed: MarginPoint | undefined;
+  for (;;) {
+    const { start, estimate, failure } = searched;
+    const range = { unit: input.unit, step: input.step, start, estimate, missed, max };
+    const { holdsAt, missedAt } = await findLimit(range, (value) => pointOf(searched, value, simulateGroups));
+    assert(missed === undefined || holdsAt < missed.value, "each search lowers the limit");
+
+    // At the scenario's own value, every group is known to meet the objective.
+    const miss = holdsAt === input.value ? undefined : await findMiss(ranked, holdsAt, simulateGroups);
+    if (miss === undefined) {
+      const used = usedFraction(input, holdsAt);
+      return { ...inputValueOf(input), holdsAt, missedAt, failure: missedAt === null ? null : failure, used };
+    }
+    searched = miss.group;
+    missed = miss.point;
+    ranked = [miss.group, ...ranked.filter((group) => group !== miss.group)];
+  }
+}
+
+/** Leaves out the groups whose runs the input cannot change. */
+function tightestFirst(groups: readonly MarginGroup[], input: MarginInputRow): GroupWithRange[] {
+  const canBeAffected = ({ outages }: MarginGroup): boolean =>
+    outages.some((outage) => input.tookPart(outage) || input.canAffect?.(outage.run) !== false);
+  return groups
+    .filter(canBeAffected)
+    .map((group) => withRange(group, input))
+    .sort((a, b) => a.estimate - b.estimate || b.start.used - a.start.used);
+}
+
+/** The estimate assumes that the harm grows in proportion to the length of the outage. */
+function withRange(group: MarginGroup, input: MarginInputRow): GroupWithRange {
+  const start = { ...readingOf(group, group.samples), value: input.value };
+  const [longest] = group.outages.filter(input.tookPart).sort((a, b) => b.seconds - a.seconds);
+  // The input may still come to matter in such a group, but nothing says at which value.
+  if (longest === undefined) return { ...group, start, estimate: Number.MAX_VALUE, max: input.value };
+
+  const allowedSeconds =
+    start.used > 0 && longest.seconds > 0
+      ? Math.min(longest.seconds / start.used, ALLOWED_SECONDS_MAX)
+      : ALLOWED_SECONDS_IF_UNKNOWN;
+  // A loss of data does not depend on the phase of a timer, so there is no need to aim low.
+  const spareSeconds = (allowedSeconds - longest.seconds) * (longest.losses.size > 0 ? 1 : AIM_FRACTION);
+  const valueThatAdds = (seconds: number): number =>
+    input.estimate?.(longest, seconds) ?? input.value + seconds;
+  const max = input.max ?? valueThatAdds(REACH_FACTOR * allowedSeconds);
+  return { ...group, start, estimate: valueThatAdds(spareSeconds), max };
+}
+
+async function pointOf(
+  group: MarginGroup,
+  value: number,
+  simulateGroups: SimulateGroups,
+): Promise<MarginPoint> {
+  return { ...readingOf(group, await simulateGroups([group], value)), value };
+}
+
+/** Simulates the groups at `value` in growing batches, and returns the worst miss of the first batch that has one. */
+async function findMiss(
+  ranked: readonly GroupWithRange[],
+  value: number,
+  simulateGroups: SimulateGroups,
+): Promise<MissInGroup | undefined> {
+  for (let from = 0, to = FIRST_BATCH_SIZE; from < ranked.length; from = to, to *= 3) {
+    const batch = ranked.slice(from, to);
+    // One request for the whole batch keeps the workers busy. Each group then only reads its runs.
+    await simulateGroups(batch, value);
+    const readings = await Promise.all(
+      batch.map(async (group) => ({ group, point: await pointOf(group, value, simulateGroups) })),
+    );
+    const misses = readings.filter(({ point }) => !point.holds);
+    // The difference of two infinite values is NaN, which counts as a tie.
+    const [worst] = misses.sort((a, b) => b.point.used - a.point.used || 0);
+    if (worst !== undefined) return worst;
+  }
+  return undefined;
+}
+
+/** See {@link Margin.used}. */
+function usedFraction({ unit, value, offset = 0 }: MarginInputRow, holdsAt: number): number {
+  if (holdsAt === value) return 1;
+  const isUnstatedLoad = unit === "share" && value === 0;
+  const used = isUnstatedLoad ? 1 - holdsAt : (value + offset) / (holdsAt + offset);
+  return Number(used.toFixed(4));
+}

@@ -1,0 +1,184 @@
+/** The inputs of each store: how soon it fails over, how far its copies are behind, and its backups. */
+
+import type { CompactRun } from "../../../base/metrics/replication.js";
+import { type Micros, SECOND } from "../../../base/units/time.js";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
+import { storeRulesOf } from "../../../cluster/applications/rules/places.js";
+import { mean } from "../../../engine/variates.js";
+import { fullReference } from "../../../scenario/scalars.js";
+import { withBackup, withDetection, withLag, withSlowerFailover } from "../changes.js";
+import type { MarginOutage } from "../outage.js";
+import {
+  hasStep,
+  isDefault,
+  losesOnlyOneNode,
+  type MarginInputRow,
+  type MarginSources,
+  timeInput,
+} from "./row.js";
+
+/** For stores that run in pods. One that elects no new primary has nothing to detect. */
+export function storeDetection({ model }: MarginSources): MarginInputRow[] {
+  return (model.applications ?? [])
+    .filter(({ serves, election }) => serves !== "primary" || election !== "none")
+    .map((store) => ({
+      ...timeInput(
+        "storeDetection",
+        `${fieldOf(store)}.detection`,
+        mean(store.detectionUs),
+        (changed, timeUs) => withDetection(changed, store.name, timeUs),
+      ),
+      of: store.name,
+      isAssumed: store.hasDefaultDetection === true,
+      canAffect: (run) => !losesOnlyOneNode(model, run) || affectsMember(run, store),
+      tookPart: (outage) => isCauseOf(outage, store) || hasStrandedWrites(outage, store),
+    }));
+}
+
+function affectsMember({ failures, conditions = [] }: CompactRun, store: ApplicationModel): boolean {
+  return (
+    failures.some(({ workload, capacity }) => capacity?.lostPods && isMember(store, workload)) ||
+    conditions.some(({ of }) => isMember(store, of))
+  );
+}
+
+/** A primary that is cut off accepts writes until it notices that, or is replaced. */
+function hasStrandedWrites({ losses, run }: MarginOutage, { name }: ApplicationModel): boolean {
+  return (
+    losses.has(name) &&
+    run.metrics.some(({ metric, of, value }) => metric === "writesStranded" && of === name && value > 0)
+  );
+}
+
+/** For external stores and storage, whose detection and promotion the scenario states as one time. */
+export function storeFailover(sources: MarginSources): MarginInputRow[] {
+  return storeRulesOf(sources.model).flatMap((store): MarginInputRow | [] => {
+    const failoverUs = mean(store.detectionUs) + mean(store.promotionUs);
+    if (!store.isPlaced || failoverUs === 0) return [];
+    return {
+      ...timeInput("storeFailover", `${fieldOf(store)}.failover`, failoverUs, (model, timeUs) =>
+        withSlowerFailover(model, store.name, timeUs / failoverUs),
+      ),
+      of: store.name,
+      isAssumed: placedStoreInSpec(sources, store.name)?.failover === undefined,
+      tookPart: (outage) => isCauseOf(outage, store),
+    };
+  });
+}
+
+/** The lag of one kind of copy, and where the scenario states it. */
+interface StatedLag {
+  readonly field: string;
+  readonly lagUs: Micros;
+}
+
+const ACROSS_CLUSTERS_FIELD = "data[].acrossClusters.lag";
+
+export function replicationLag(sources: MarginSources): MarginInputRow[] {
+  const { model } = sources;
+  const ofStores = storeRulesOf(model).flatMap((store) => lagInput(sources, store.name, lagsOf(store)));
+  const ofCopies = (model.data ?? []).flatMap(({ of, source }) => {
+    const asyncCopies = source?.copies.filter(({ mode }) => mode === "async") ?? [];
+    const lags = asyncCopies.map(({ lagUs }) => ({ field: "data[].copies[].lag", lagUs }));
+    return lagInput(sources, of, lags);
+  });
+  return [...ofStores, ...ofCopies];
+}
+
+function lagsOf(store: ApplicationModel): StatedLag[] {
+  const { serves, partitions, replication, acrossClusters, isPlaced } = store;
+  const lags: StatedLag[] = [];
+  if (acrossClusters) {
+    const field = isPlaced ? `${fieldOf(store)}.standby.lag` : ACROSS_CLUSTERS_FIELD;
+    lags.push({ field, lagUs: acrossClusters.lagUs });
+  }
+  if (serves !== "quorum" && !partitions)
+    lags.push({ field: `${fieldOf(store)}.replication.lag`, lagUs: replication.lagUs });
+  return lags;
+}
+
+/** Of several lags, the one that is nearest to the store's largest loss is taken to have caused it, and gets the row. */
+function lagInput(sources: MarginSources, of: string, lags: readonly StatedLag[]): MarginInputRow[] {
+  const { model, outages } = sources;
+  const lostUs = outages.reduce((largest, { losses }) => Math.max(largest, losses.get(of) ?? 0), 0) * SECOND;
+  const [nearest] = lags.toSorted((a, b) => Math.abs(a.lagUs - lostUs) - Math.abs(b.lagUs - lostUs));
+  if (nearest === undefined) return [];
+
+  // What a restored store has lost depends on its backup.
+  const decidedLoss = ({ losses, run }: MarginOutage): boolean =>
+    losses.has(of) && !hasStep(run, "restoreData", of);
+  const store = model.applications?.find(({ name }) => name === of);
+  const decidedFailover = (outage: MarginOutage): boolean =>
+    store !== undefined && canLagPreventFailover(store) && isCauseOf(outage, store);
+  return [
+    {
+      ...timeInput("lag", nearest.field, nearest.lagUs, (changed, lagUs) => withLag(changed, of, lagUs)),
+      of,
+      isAssumed: isLagAssumed(sources, of, nearest.field),
+      tookPart: (outage) => decidedLoss(outage) || decidedFailover(outage),
+    },
+  ];
+}
+
+/** Patroni promotes no asynchronous replica that is too many bytes behind. */
+function canLagPreventFailover({ lock, writeBytes, replication }: ApplicationModel): boolean {
+  return lock !== undefined && writeBytes !== undefined && replication.confirmations === 0;
+}
+
+function isLagAssumed(sources: MarginSources, of: string, field: string): boolean {
+  if (field === ACROSS_CLUSTERS_FIELD)
+    return (
+      sources.spec.data?.find((entry) => fullReference(entry.of) === of)?.acrossClusters?.lag === undefined
+    );
+  const placed = placedStoreInSpec(sources, of);
+  if (placed === undefined) return isDefault(sources, "dataLoss", of);
+  return field.endsWith("replication.lag") && placed.replication?.lag === undefined;
+}
+
+/** The time to restore a backup lengthens an outage, and the interval between backups enlarges a loss. */
+export function backups({ model }: MarginSources): MarginInputRow[] {
+  return storeRulesOf(model).flatMap(({ name: of, recovery }): MarginInputRow[] => {
+    if (recovery?.backup === undefined) return [];
+    const wasRestored = ({ run }: MarginOutage): boolean => hasStep(run, "restoreData", of);
+    return [
+      {
+        ...timeInput("restore", "data[].backup.restore", recovery.backup.restoreUs, (changed, restoreUs) =>
+          withBackup(changed, of, { restoreUs }),
+        ),
+        of,
+        canAffect: (run) => hasStep(run, "restoreData"),
+        tookPart: (outage) => wasRestored(outage) && outage.causes.length > 0,
+      },
+      {
+        ...timeInput("backupInterval", "data[].backup.every", recovery.backup.everyUs, (changed, everyUs) =>
+          withBackup(changed, of, { everyUs }),
+        ),
+        of,
+        tookPart: (outage) => wasRestored(outage) && outage.losses.has(of),
+      },
+    ];
+  });
+}
+
+/** The list of the scenario in which the store's settings are. */
+function fieldOf({ name, isPlaced }: ApplicationModel): string {
+  if (!isPlaced) return "applications.rules[]";
+  return name.startsWith("external/") ? "external[]" : "storage[]";
+}
+
+/** Returns the scenario's entry for a store whose members are not pods. */
+function placedStoreInSpec({ spec }: MarginSources, of: string) {
+  return (
+    spec.external?.find(({ name }) => of === `external/${name}`) ??
+    spec.storage?.find((storage) => of === `storageclass/${storage.class}`)
+  );
+}
+
+function isMember({ members }: ApplicationModel, of: string): boolean {
+  return members.some(({ workload }) => workload === of);
+}
+
+function isCauseOf({ causes }: MarginOutage, store: ApplicationModel): boolean {
+  const isStorage = store.name.startsWith("storageclass/");
+  return causes.some(({ kind, object }) => isMember(store, object) || (isStorage && kind === "storageDown"));
+}

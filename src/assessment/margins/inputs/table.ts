@@ -1,0 +1,62 @@
+/**
+ * The table of the inputs that can have a margin.
+ *
+ * A scenario has hundreds of settings, and each margin costs several simulations. An input therefore gets one only if it *took
+ * part* in an outage that the objective covers: the recovery waited for it, or it decided how much data was lost. Each row
+ * (row.ts) says how to recognise that, and how to make its input worse.
+ *
+ * For example, a pod's node loses its power. The recovery has the stages `noticed` and `podsReady`, so the node's grace period
+ * and the start of pods took part. No runbook ran, so the times of people did not.
+ *
+ * To add an input, add its kind to ../types.ts, a row to a file of this folder, and its words to report/margin-text.ts.
+ */
+
+import { placeholderPath } from "../../../scenario/assumptions.js";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
+import { load } from "./load.js";
+import { entryPointTimers, rerouting } from "./network.js";
+import { people } from "./people.js";
+import { nodeDetection, nodeStart, podStart } from "./pods-and-nodes.js";
+import type { MarginInputRow, MarginSources } from "./row.js";
+import { backups, replicationLag, storeDetection, storeFailover } from "./stores.js";
+
+/** Margins that are equally tight are shown in this order. */
+const TABLE: readonly ((sources: MarginSources) => MarginInputRow[])[] = [
+  people,
+  podStart,
+  nodeStart,
+  nodeDetection,
+  storeDetection,
+  storeFailover,
+  entryPointTimers,
+  rerouting,
+  replicationLag,
+  backups,
+  load,
+];
+
+/** Returns the inputs that took part in any of the outages. */
+export function inputsOf(sources: MarginSources): MarginInputRow[] {
+  const guessedFields = guessedFieldsOf(sources.spec);
+  const isGuessed = ({ field }: MarginInputRow): boolean =>
+    guessedFields.some((guessed) => field === guessed || field.startsWith(`${guessed}[]`));
+  return TABLE.flatMap((rowsOf) => rowsOf(sources))
+    .filter((input) => sources.outages.some(input.tookPart))
+    .map((input) => (isGuessed(input) ? { ...input, isAssumed: true } : input));
+}
+
+/** Returns the fields that `spec.assumptions` declares to be guesses. A placeholder that the user has replaced is none. */
+function guessedFieldsOf(spec: ScenarioSpec): string[] {
+  return (spec.assumptions ?? []).flatMap(({ field, placeholder }) => {
+    if (field === undefined) return [];
+    if (placeholder === undefined) return field;
+    return placeholderPath(spec, field, placeholder) ? fieldOfInput(field) : [];
+  });
+}
+
+/** One input can stand for several fields, such as the times of all actors, or the parts of a DNS name's health check. */
+function fieldOfInput(field: string): string {
+  return field
+    .replace(/^(actors|workload\.load|topology\.routing)[.[].*/, "$1")
+    .replace(/\[ttl\]\.check\..*/, "[].check");
+}
