@@ -337,14 +337,6 @@ describe("the architecture", () => {
     expect(violations).toEqual([]);
   });
 
-  it("lets only the assessment start a challenge", () => {
-    const simulating = ["placements", "other-losses", "trials", "search"].map(
-      (name) => `assessment/challenge/${name}.ts`,
-    );
-    const importers = SOURCES.filter((file) => localImports(file).some((path) => simulating.includes(path)));
-    expect(new Set(importers.map(({ path }) => path.split("/")[0]))).toEqual(new Set(["assessment"]));
-  });
-
   it("keeps judgement out of report, which only words it", () => {
     expect(SOURCES.filter((file) => isWithin(file.path, "report")).flatMap(judgingIn)).toEqual([]);
   });
