@@ -53,7 +53,7 @@ const TABLE = {
   requirement: { result: "missed", always: true },
   /** A drill on the real cluster has missed an objective. Remedy the cause, and repeat the drill. */
   missedInDrill: { result: "missed", always: true },
-  /** The planned nodes passed their trials, but fail on another placement. Apply the remedy for that placement. */
+  /** The planned nodes passed their trials, but fail on a placement of a new cluster. Apply the remedy for that placement. */
   refuted: { result: "missed", ofPlan: true },
   /** No node count or design within the limits passes. Raise the limits, or require less. */
   infeasible: { result: "missed", ofPlan: true },
@@ -146,7 +146,7 @@ const TABLE = {
   isolation: { result: "warn", isHarm: true },
   /** An object is in a state that needs attention, such as a pod that stays Pending. Remedy the cause. */
   badState: { result: "warn", always: true, isHarm: true },
-  /** A condition obstructs the recovery, such as a refused step of a runbook. Remedy the cause. */
+  /** Requests still fail at the end, a runbook or a Job has stopped, or pods are stuck. Remedy the cause. */
   obstacle: { result: "warn", isHarm: true },
   /** The challenge is missing, for one of the causes below. Run the command so that it has the whole challenge. */
   unchallenged: { result: "warn", always: true },

@@ -7,8 +7,9 @@ import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { SURVIVALS } from "../../outages/survivals.js";
 import type { Note } from "../data/report.js";
 import { decidingSentence } from "../summary/deciding-step.js";
+import { simplificationsAmong } from "../summary/named-reasons.js";
 import { verdictOf } from "../summary/prose.js";
-import { reasonSentence, simplificationsAmong } from "../summary/reason-text.js";
+import { reasonSentence } from "../summary/reason-text.js";
 import type { Answer, Headline } from "../summary/types.js";
 
 export interface PlanOpening extends Pick<Answer, "verdict" | "judgement"> {
@@ -30,43 +31,65 @@ export interface PlanWording {
   readonly sentenceOf: (reason: Reason) => string | undefined;
 }
 
+/** The verdict has two sentences: the answer, and the most important of the others. */
 export function planOpening(
   judgement: Answer["judgement"],
   { placements, omission }: Pick<CapacityPlan, "placements" | "omission">,
-  { sentences: [answer = "", ...others], conditions = [], notes, sentenceOf }: PlanWording,
+  { sentences: [answer = "", ...details], conditions = [], notes, sentenceOf }: PlanWording,
 ): PlanOpening {
-  const atRisk = listText([...new Set(placements?.risks.map(({ of }) => nameText(of) || "the pods"))]);
-  const own = judgement.reasons.map(
-    (one) =>
-      sentenceOf(one) ??
-      (one.kind === "atRisk" && atRisk ? `The plan is at risk on some placements of ${atRisk}.` : undefined),
-  );
-  // Of the trials' doubts, each simplification and the first other one are named.
-  const general = judgement.reasons.filter((_, index) => own[index] === undefined);
-  const named = [...simplificationsAmong(general), general.find(({ kind }) => kind !== "simplification")];
-  const texts = judgement.reasons.map(
-    (one, index) => own[index] ?? (named.includes(one) ? reasonSentence(one) : ""),
-  );
-  const doubts = [...new Set(texts)].filter((text) => text !== "");
-  // The reason that decides the label comes before the rest of the answer.
-  const deciding = doubts.slice(0, texts[0] ? 1 : 0);
-  const [first] = judgement.reasons;
-  const step = first && own[0] === undefined && !fails(judgement) ? stepFor(first) : undefined;
+  const planSentenceOf = (reason: Reason): string | undefined =>
+    sentenceOf(reason) ?? (reason.kind === "atRisk" ? riskSentence(placements) : undefined);
+  const worded = wordedReasons(judgement.reasons, planSentenceOf);
+  const reasonTexts = [...new Set(worded.map(({ text }) => text))].filter((text) => text !== "");
+
+  // The reason that decides the label comes before the rest of the answer. A plan's own sentence includes the next step.
+  const [deciding] = worded;
+  const decidingTexts = deciding?.text ? [deciding.text] : [];
+  const step = deciding?.isGeneral && !fails(judgement) ? stepFor(deciding.reason) : undefined;
+  const leading = [...decidingTexts, ...(step ? [step] : []), ...conditions, ...details];
   const [second, ...remarks] = [
-    ...[...deciding, ...(step ? [step] : []), ...conditions, ...others].map((text): Note => ({ text })),
-    ...doubts.slice(deciding.length).map((text): Note => ({ text, health: "degraded" })),
+    ...leading.map((text): Note => ({ text })),
+    ...reasonTexts.slice(decidingTexts.length).map((text): Note => ({ text, health: "degraded" })),
   ];
+
   const label = labelOf(judgement, omission);
   const verdict = { ...verdictOf(label.status, second ? [answer, second.text] : [answer]), ...label };
-  return { verdict, judgement, remarks, notes, warnings: [...doubts, ...conditions, ...notes] };
+  return { verdict, judgement, remarks, notes, warnings: [...reasonTexts, ...conditions, ...notes] };
 }
 
+interface WordedReason {
+  readonly reason: Reason;
+  /** It is "" if the reason is not named. */
+  readonly text: string;
+  /** True if the plan has no sentence of its own for the reason. */
+  readonly isGeneral: boolean;
+}
+
+/** Of the reasons without a sentence of the plan's own, each simplification and the first other one are named. */
+function wordedReasons(
+  reasons: readonly Reason[],
+  planSentenceOf: PlanWording["sentenceOf"],
+): WordedReason[] {
+  const planTexts = new Map(reasons.map((reason) => [reason, planSentenceOf(reason)]));
+  const general = reasons.filter((reason) => planTexts.get(reason) === undefined);
+  const named = [...simplificationsAmong(general), general.find(({ kind }) => kind !== "simplification")];
+  return reasons.map((reason) => {
+    const planText = planTexts.get(reason);
+    if (planText !== undefined) return { reason, text: planText, isGeneral: false };
+    return { reason, text: named.includes(reason) ? reasonSentence(reason) : "", isGeneral: true };
+  });
+}
+
+function riskSentence(placements: CapacityPlan["placements"]): string | undefined {
+  const names = new Set(placements?.risks.map(({ of }) => nameText(of) || "the pods"));
+  return names.size === 0 ? undefined : `The plan is at risk on some placements of ${listText([...names])}.`;
+}
+
+/** A plan gets its failures from `--survive`, and not from `spec.failures`. */
 function stepFor(reason: Reason): string | undefined {
-  const classes =
-    reason.kind === "noSuchFailure"
-      ? reason.failures?.filter((one) => SURVIVALS.some((loss) => loss === one))
-      : [];
-  return classes?.length ? `Decide it: Add ${classes.join(" ")} to --survive.` : decidingSentence(reason);
+  const selectors = reason.kind === "noSuchFailure" ? (reason.failures ?? []) : [];
+  const losses = selectors.filter((selector) => SURVIVALS.some((loss) => loss === selector));
+  return losses.length > 0 ? `Decide it: Add ${losses.join(" ")} to --survive.` : decidingSentence(reason);
 }
 
 /** What follows the verdict. */

@@ -36,7 +36,7 @@ function poolsSentence(
   { kind, of }: Reason,
   { report, terms, placements, omission }: MultiPoolPlan,
 ): string | undefined {
-  const { byMonth, unfinished = "search", uncounted = [], blockedDrains: [blocked, ...others] = [] } = report;
+  const { byMonth, unfinished = "search", uncounted = [], blockedDrains = [] } = report;
   const { setAside = [], outagesAsToday = [] } = byMonth ?? report;
   const condition = conditionText(placements);
   switch (kind) {
@@ -65,30 +65,39 @@ function poolsSentence(
     case "unpriced":
       return `The choice and the costs are not reliable, because there is no price for ${listText(unpricedGroups(report.pools))}; set the pool's price.`;
     case "blockedDrain": {
-      const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
+      const [blocked, ...further] = blockedDrains;
+      const more = further.length === 0 ? "" : ` (plan.json lists ${further.length} more)`;
       return `However, kubectl drain would never finish on some nodes, whatever their number: ${blocked}${more}; relax the budget.`;
     }
-    default: {
-      // This also states the doubts that the trials have about such an outage.
-      const outage =
-        kind === "simplification" || kind === "doubt"
-          ? undefined
-          : outagesAsToday.find((one) => one.of === of);
-      if (outage === undefined) return undefined;
-      const same = outagesAsToday.filter(({ lost }) => lost === outage.lost);
-      const when = outage.lost === undefined ? "" : ` when ${lossText(outage.lost, terms)} fails`;
-      return `As on today's nodes, ${outagesText(same)}${when}; a run of planned.yaml shows why.`;
-    }
+    case "simplification":
+    case "doubt":
+      return undefined;
+    default:
+      // This also stands for the other reasons that the trials have about the subject of such an outage.
+      return outageAsTodayText(of, outagesAsToday, terms);
   }
 }
 
+type OutagesAsToday = NonNullable<MultiPoolPlan["report"]["outagesAsToday"]>;
+
+function outageAsTodayText(subject: string, outages: OutagesAsToday, terms: Terms): string | undefined {
+  const outage = outages.find(({ of }) => of === subject);
+  if (outage === undefined) return undefined;
+  const underSameLoss = outages.filter(({ lost }) => lost === outage.lost);
+  const when = outage.lost === undefined ? "" : ` when ${lossText(outage.lost, terms)} fails`;
+  return `As on today's nodes, ${outagesText(underSameLoss)}${when}; a run of planned.yaml shows why.`;
+}
+
 function lateText(plan: MonthlyPlan): string {
-  const short = plan.months.filter(({ missing }) => missing !== undefined);
-  const names = short.map(({ month }) => monthName(plan, month));
-  const isUnbroken = short.length > 2 && short.every(({ month }, index) => month - index === short[0]?.month);
-  const when = isUnbroken ? `From ${names[0]} to ${names.at(-1)}` : `In ${listText(names)}`;
-  const most = Math.max(...short.map(({ missing = {} }) => sum(Object.values(missing))));
-  return `${when}, ${short.length > 1 && most > 1 ? "up to " : ""}${counted(most, "node is", "nodes are")} missing, because of the lead time; shorten it, or add a rented pool.`;
+  const shortMonths = plan.months.filter(({ missing }) => missing !== undefined);
+  const names = shortMonths.map(({ month }) => monthName(plan, month));
+  const areConsecutive =
+    shortMonths.length > 2 &&
+    shortMonths.every(({ month }, index) => month - index === shortMonths[0]?.month);
+  const when = areConsecutive ? `From ${names[0]} to ${names.at(-1)}` : `In ${listText(names)}`;
+  const missingMax = Math.max(...shortMonths.map(({ missing = {} }) => sum(Object.values(missing))));
+  const upTo = shortMonths.length > 1 && missingMax > 1 ? "up to " : "";
+  return `${when}, ${upTo}${counted(missingMax, "node is", "nodes are")} missing, because of the lead time; shorten it, or add a rented pool.`;
 }
 
 /** For example `the objective for RTO of shop/web (at most 2m under any zone)`. */

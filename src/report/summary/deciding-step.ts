@@ -1,4 +1,7 @@
-/** Names the edit or the command that turns a WARN, or an undecided objective, into a PASS or a FAIL. */
+/**
+ * Names the edit or the command that turns a WARN, or an undecided objective, into a PASS or a FAIL. Kinds of reasons that
+ * differ in their rank can share a step.
+ */
 
 import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
 import { SIMPLIFICATIONS } from "../../assessment/simplifications/table.js";
@@ -13,11 +16,6 @@ import type { FactSources } from "./facts/fact.js";
 export function decidingStep(reason: Reason, sources?: FactSources): string | undefined {
   const { input, results, recovery } = sources ?? {};
   const name = nameText(reason.of);
-  const hasStandard = input?.trialFacts?.failures?.some(({ isUnlisted }) => isUnlisted) === true;
-  const inject = (what: string): string =>
-    hasStandard
-      ? `--each-failure does not inject ${what}; add it to spec.failures, and run without that flag.`
-      : `Add ${what} to spec.failures, or run with --each-failure.`;
   switch (reason.kind) {
     case "runTooShort":
     case "openOutage":
@@ -30,9 +28,9 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
       return "Give the failures separateRuns: true.";
     case "noFailure":
     case "noSuchFailure":
-      return inject("such a failure");
+      return injectingStep("such a failure", sources);
     case "untriedRequirement":
-      return inject(`the loss of ${selectorsText(reason.failures, input?.terms)}`);
+      return injectingStep(`the loss of ${selectorsText(reason.failures, input?.terms)}`, sources);
     case "unmeasured":
       return `Add a failure or traffic that affects ${name}, or remove the objective.`;
     case "didNotOccur":
@@ -44,15 +42,8 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
         ? "Inject the failure later, after a longer warmUp."
         : `Make ${name} work without any failure first.`;
     case "doubt":
-    case "simplification": {
-      const { remedy } = SIMPLIFICATIONS[reason.name as SimplificationName] ?? {};
-      const accept = `add an entry with accepts: ${reason.name} to spec.assumptions`;
-      const stated = remedy?.field === reason.field && `In spec.${remedy.field}, ${remedy.text}.`;
-      if (reason.kind === "simplification") return stated || `If that holds for your system, ${accept}.`;
-      return stated
-        ? `${stated} To rule it out, ${accept}.`
-        : `If that is not true of your system, ${accept}.`;
-    }
+    case "simplification":
+      return assumptionStep(reason);
     case "untriedPlacement":
       return `Require the spread of ${name}, with topologySpreadConstraints and DoNotSchedule.`;
     case "unchallenged":
@@ -81,6 +72,25 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
     default:
       return undefined;
   }
+}
+
+function injectingStep(failure: string, sources: FactSources | undefined): string {
+  const failures = sources?.input.trialFacts?.failures ?? [];
+  const ranEachFailure = failures.some(({ isUnlisted }) => isUnlisted);
+  return ranEachFailure
+    ? `--each-failure does not inject ${failure}; add it to spec.failures, and run without that flag.`
+    : `Add ${failure} to spec.failures, or run with --each-failure.`;
+}
+
+/** The user can state the fact, if the scenario has a field for it, or accept the assumption. */
+function assumptionStep(reason: Reason<"doubt" | "simplification">): string {
+  const { remedy } = SIMPLIFICATIONS[reason.name as SimplificationName] ?? {};
+  const accept = `add an entry with accepts: ${reason.name} to spec.assumptions`;
+  const stateFact = remedy?.field === reason.field ? `In spec.${remedy.field}, ${remedy.text}.` : undefined;
+  if (reason.kind === "simplification") return stateFact ?? `If that holds for your system, ${accept}.`;
+  return stateFact === undefined
+    ? `If that is not true of your system, ${accept}.`
+    : `${stateFact} To rule it out, ${accept}.`;
 }
 
 /** For harm without a known remedy. */

@@ -1,100 +1,42 @@
-/** Puts the reasons of a judgement into words, for every command. */
+/**
+ * Has one sentence for each kind of reason, which every command can use. An answer that knows more replaces it: a plan in
+ * ../plan/reason-text.ts, and a scenario in scenario-verdict.ts.
+ */
 
-import type { Judgement } from "../../assessment/judgement/judge.js";
-import { isOfPlan, REASONS, type Reason, type ReasonKind } from "../../assessment/judgement/reasons.js";
-import { fails, statusOf } from "../../assessment/label.js";
+import { isOfPlan, type Reason } from "../../assessment/judgement/reasons.js";
 import { unreachable } from "../../base/assert.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { secondsText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, nameText, subjectText } from "../../base/words.js";
 import { doubtClause } from "../doubt-text.js";
 import { harmText } from "../phrases/harms.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { riskClause } from "../risk-text.js";
 import { stateText } from "../states.js";
-import { uncoveredSentence } from "../uncovered-text.js";
 import { whenText } from "./objective-text.js";
 import { withPolicy } from "./prose.js";
-
-/** The answers have sentences of their own for these. */
-export const SELF_EXPLAINED: readonly ReasonKind[] = [
-  "runError",
-  "noRun",
-  "doubtfulChoice",
-  "unmodelled",
-  "missedInDrill",
-];
-
-/** For a comparison: why its label is WARN, and on which simplifications the result of the chosen candidate rests. */
-export function doubtSentences(judgement: Judgement, chosen: readonly string[]): string[] {
-  const own = judgement.reasons.filter((one) => isOfAny(one, chosen));
-  const unchallenged = own.filter(({ kind }) => kind === "unchallenged").slice(0, 1);
-  const doubts = new Set([...firstDoubt(judgement, chosen), ...unchallenged, ...simplificationsAmong(own)]);
-  const uncovered = judgement.uncovered?.find((one) => isOfAny(one, chosen));
-  return [...Array.from(doubts, reasonSentence), ...(uncovered ? [uncoveredSentence(uncovered)] : [])];
-}
-
-/** A doubt about the chosen candidate matters most, and matters even if another candidate fails. */
-export function firstDoubt(judgement: Judgement, chosen: readonly string[]): Reason[] {
-  const all = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
-  const own = all.find((one) => isOfAny(one, chosen));
-  if (own !== undefined) return fails(REASONS[own.kind]) ? [] : [own];
-  return statusOf(judgement) === "warn" ? all.slice(0, 1) : [];
-}
-
-export function isOfAny({ candidate }: Reason, candidates: readonly string[]): boolean {
-  return candidate === undefined || candidates.includes(candidate);
-}
-
-const STORE_SETTINGS_MAX = 3;
-
-/**
- * Returns the first reason of each simplification, unless a doubt that decides says more about it. The settings of stores
- * are unrelated, so several are named.
- */
-export function simplificationsAmong(reasons: readonly Reason[]): Reason[] {
-  const deciding = reasons.flatMap((one) => (one.kind === "doubt" ? one.name : []));
-  const all = reasons
-    .filter((one) => one.kind === "simplification")
-    .filter(({ name }) => !deciding.some((one) => one === name));
-  return [...groupedBy(all, ({ name }) => name)].flatMap(([name, same]) =>
-    [...groupedBy(same, ({ text }) => text).values()]
-      .flatMap((alike) => alike.slice(0, 1))
-      .slice(0, name === "storeSetting" ? STORE_SETTINGS_MAX : 1),
-  );
-}
 
 export function reasonSentence(reason: Reason): string {
   const sentence = `${clauseOf(reason)}.`;
   return reason.candidate === undefined ? sentence : withPolicy(reason.candidate, sentence);
 }
 
+/** The cases are in the order of the reasons' ranks. */
 function clauseOf(reason: Reason): string {
   if (isOfPlan(reason)) return "The plan is not confirmed";
-  const [name, when] = [nameText(reason.of), whenText(reason)];
-  const objective =
-    "metric" in reason ? `The ${METRIC_NAMES[reason.metric] ?? reason.metric} objective of ${name}` : "";
+  const name = nameText(reason.of);
+  const when = whenText(reason);
   switch (reason.kind) {
     case "objective":
-      return `${objective} is missed${when}`;
+      return `${objectiveText(reason)} is missed${when}`;
     case "requirement":
       return `A requirement is missed${when}: ${harmText(reason.harm)}`;
-    case "lateHarm":
-      return `A random failure came too late in its run to be judged (${harmText(reason.harm)})`;
-    case "earlyRepair":
-      return `The repair came too soon to show whether the pods of ${name} are replaced${when}`;
-    case "untriedRequirement":
-      return reason.about === "capacity"
-        ? `The required capacity was not tested by the loss of ${selectorsText(reason.failures)}`
-        : `The recovery from ${selectorsText(reason.failures)} is required, but no such failure occurred`;
+    case "missedInDrill":
+      return "A drill has missed an objective";
     case "runTooShort":
-      if (reason.about === "objective") return `${objective} is not decided${when}`;
-      return reason.about === "data"
-        ? `The RPO of ${name} is not decided${when}, because a runbook can still restore or promote it`
-        : `The run is too short to decide a requirement${when} (${harmText(reason.harm)}); raise the horizon`;
+      return runTooShortClause(reason);
     case "sharedRuns":
-      return `${objective} is not decided${when}`;
+      return `${objectiveText(reason)} is not decided${when}`;
     case "runError":
     case "noRun":
       return "Some runs did not finish";
@@ -110,32 +52,34 @@ function clauseOf(reason: Reason): string {
       return reason.failures
         ? `The objective for ${selectorsText(reason.failures)} was not tested, because no such failure occurred`
         : "An objective names a failure that did not occur";
+    case "untriedRequirement":
+      return reason.about === "capacity"
+        ? `The required capacity was not tested by the loss of ${selectorsText(reason.failures)}`
+        : `The recovery from ${selectorsText(reason.failures)} is required, but no such failure occurred`;
+    case "lateHarm":
+      return `A random failure came too late in its run to be judged (${harmText(reason.harm)})`;
+    case "earlyRepair":
+      return `The repair came too soon to show whether the pods of ${name} are replaced${when}`;
     case "unappliedObjectives":
       return "The scenario's objectives are not applied";
+    case "unmeasured":
+      return `${objectiveText(reason)} was not tested`;
     case "unobservedStage":
       return "A stage of the drill was not observed";
-    case "missedInDrill":
-      return "A drill has missed an objective";
-    case "differsFromDrill":
-      return "The model differs from the drill";
-    case "unmeasured":
-      return `${objective} was not tested`;
     case "openOutage":
       return `The run ended before ${name} had recovered${when}`;
-    case "simplification":
-      return `The result${when} assumes that ${reason.text} (${reason.field})`;
-    case "doubt":
-      return doubtClause(reason);
+    case "differsFromDrill":
+      return "The model differs from the drill";
     case "atRisk":
       return capitalised(riskClause(reason.placement));
+    case "doubt":
+      return doubtClause(reason);
+    case "simplification":
+      return `The result${when} assumes that ${reason.text} (${reason.field})`;
+    case "missedRuns":
+      return `${objectiveText(reason)} is missed in some runs${when}`;
     case "untriedPlacement":
       return `${name} can have a worse placement than was simulated${when}; require its spread`;
-    case "unchallenged":
-      return reason.cause !== "skippedVariant"
-        ? "The search for a worse placement did not finish"
-        : `The placements were not challenged; add --variant ${reason.variant} to look for a worse one`;
-    case "missedRuns":
-      return `${objective} is missed in some runs${when}`;
     case "pendingRunbook":
       return `The run ended before runbook "${reason.of}" could finish${when}`;
     case "overload":
@@ -159,6 +103,10 @@ function clauseOf(reason: Reason): string {
     case "badState":
     case "obstacle":
       return `${subjectText(reason.of)} ${stateText(reason.condition)}${when}`;
+    case "unchallenged":
+      return reason.cause === "skippedVariant"
+        ? `The placements were not challenged; add --variant ${reason.variant} to look for a worse one`
+        : "The search for a worse placement did not finish";
     case "doubtfulChoice":
       return "The choice is in doubt";
     case "unmodelled":
@@ -166,4 +114,22 @@ function clauseOf(reason: Reason): string {
     default:
       return unreachable(reason);
   }
+}
+
+function runTooShortClause(reason: Reason<"runTooShort">): string {
+  const when = whenText(reason);
+  switch (reason.about) {
+    case "objective":
+      return `${objectiveText(reason)} is not decided${when}`;
+    case "data":
+      return `The RPO of ${nameText(reason.of)} is not decided${when}, because a runbook can still restore or promote it`;
+    case "requirement":
+      return `The run is too short to decide a requirement${when} (${harmText(reason.harm)}); raise the horizon`;
+    default:
+      return unreachable(reason);
+  }
+}
+
+function objectiveText({ metric, of }: Pick<Reason<"objective">, "metric" | "of">): string {
+  return `The ${METRIC_NAMES[metric] ?? metric} objective of ${nameText(of)}`;
 }

@@ -25,10 +25,11 @@ import type { ComparisonAnswer } from "./comparison.js";
 import type { Topic } from "./explanation.js";
 import type { FactSources } from "./facts/fact.js";
 import type { RankedFact } from "./facts/table.js";
+import { concernsAny, firstWarning, SELF_EXPLAINED, simplificationsAmong } from "./named-reasons.js";
 import { untestedSentence, whenText } from "./objective-text.js";
 import { statedObjectives } from "./objectives.js";
 import { mainCauses, verdictOf, withPolicy } from "./prose.js";
-import { firstDoubt, isOfAny, reasonSentence, SELF_EXPLAINED, simplificationsAmong } from "./reason-text.js";
+import { reasonSentence } from "./reason-text.js";
 import type { ObjectiveResult, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
 
@@ -93,13 +94,13 @@ export function scenarioVerdict(
   const reason = withLongestOutage(reasons, only?.recovery);
   const why = reason ? explain(reason) : [];
   const assumed = simplificationsAmong(
-    judgement.reasons.filter((one) => isOfAny(one, choice?.chosen ?? [])),
+    judgement.reasons.filter((one) => concernsAny(one, choice?.chosen ?? [])),
   ).flatMap(explain);
   // A simplification must not hide what the runs themselves showed.
   const observed = reasons
     .filter((one) => one.kind !== "simplification" && !isRepetition(one, reasons))
     .slice(0, 1);
-  const doubts = only ? observed : firstDoubt(judgement, choice?.chosen ?? []);
+  const doubts = only ? observed : firstWarning(judgement, choice?.chosen ?? []);
   const warnings = status === "warn" ? [...assumed, ...doubts.flatMap(explain)] : [];
   const uncovered = uncoveredStatements(judgement, policies[0], choice?.chosen);
   const ordered = (...first: readonly Statement[]): ScenarioVerdict => {
@@ -189,7 +190,7 @@ function uncoveredStatements(
   const listed = sources?.input.trialFacts?.failures?.flatMap(({ name, isUnlisted }) =>
     isUnlisted ? [] : name,
   );
-  const reason = uncovered.find((one) => listed?.includes(one.failure ?? "") && isOfAny(one, chosen));
+  const reason = uncovered.find((one) => listed?.includes(one.failure ?? "") && concernsAny(one, chosen));
   return reason ? [{ text: uncoveredSentence(reason) }] : [];
 }
 

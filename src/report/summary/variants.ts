@@ -23,9 +23,10 @@ import {
   unfairSentence,
 } from "./choice-text.js";
 import { layoutSentences } from "./layouts.js";
+import { warningSentences } from "./named-reasons.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, rankingSentences } from "./ranking-text.js";
-import { doubtSentences, reasonSentence } from "./reason-text.js";
+import { reasonSentence } from "./reason-text.js";
 import { lessSafeSentence, tuningSentences } from "./tuning.js";
 import type { Answer } from "./types.js";
 
@@ -80,7 +81,7 @@ export function studyAnswer(
   // That another variant fails must not hide the reasons against the chosen one.
   const explained = (fails(judgement) && judgements.get(chosen[0] ?? "")) || judgement;
   const misses = [explained, judgement].find(fails)?.reasons.slice(0, judgements.size > 0 ? 1 : 0) ?? [];
-  const reasons = [...misses.map(reasonSentence), ...doubtSentences(explained, chosen)];
+  const reasons = [...misses.map(reasonSentence), ...warningSentences(explained, chosen)];
   const verdict = verdictOf(statusOf(judgement), [...meeting, ...all].toSpliced(1, 0, ...reasons));
   return { verdict, judgement, question, rankings, choice: { chosen, passes } };
 }
@@ -189,7 +190,7 @@ export function layoutsAnswer(
   const sentences = layoutSentences(ranking).toSpliced(
     1,
     0,
-    ...doubtSentences({ ...judgement, reasons }, choice.chosen),
+    ...warningSentences({ ...judgement, reasons }, choice.chosen),
   );
   const verdict = verdictOf(statusOf(judgement), sentences.toSpliced(2, 0, ...caveats));
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;

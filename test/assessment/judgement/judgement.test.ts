@@ -7,7 +7,7 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
 import { summarise } from "../../../src/experiments/statistics/summary.js";
 import type { TrialFacts } from "../../../src/outages/trial-facts.js";
-import { doubtSentences } from "../../../src/report/summary/reason-text.js";
+import { warningSentences } from "../../../src/report/summary/named-reasons.js";
 import { summaryOf } from "../../../src/report/summary/summary.js";
 import type { Objective } from "../../../src/scenario/objectives.js";
 import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "../../report/hand-made-runs.js";
@@ -154,7 +154,7 @@ describe("the judgement", () => {
     const reasons = ["first", "best"].map(
       (candidate): Reason => ({ kind: "lastingOutage", of: WEB.of, candidate }),
     );
-    expect(doubtSentences({ result, reasons }, ["best"])).toEqual([
+    expect(warningSentences({ result, reasons }, ["best"])).toEqual([
       expect.stringMatching(/^With best, shop\/web /),
     ]);
   });
