@@ -27,6 +27,8 @@ const MERGED_KINDS = {
   openRequirement: { kind: "runTooShort", about: "requirement" },
   untriedRecovery: { kind: "untriedRequirement", about: "recovery" },
   untriedCapacity: { kind: "untriedRequirement", about: "capacity" },
+  lastingOutage: { kind: "lastingOutage", about: "requests" },
+  noQuorum: { kind: "lastingOutage", about: "quorum" },
 } as const;
 
 type MergedKinds = typeof MERGED_KINDS;
@@ -59,6 +61,14 @@ export function releasedKindOf(reason: Reason): ReleasedReasonKind {
   return present(released, "every part of a merged kind has a released name");
 }
 
+export function currentKindOf(released: ReleasedReasonKind): ReasonKind {
+  return isMerged(released) ? MERGED_KINDS[released].kind : released;
+}
+
+function isMerged(released: ReleasedReasonKind): released is keyof MergedKinds {
+  return Object.hasOwn(MERGED_KINDS, released);
+}
+
 function releasedReason(reason: Reason): ReleasedReason {
   if (reason.kind === "unchallenged") {
     const { cause: _, ...released } = reason;
@@ -77,10 +87,9 @@ function currentReason(released: ReleasedReason): Reason {
       ? { kind, of, cause: "stopped", ...rest }
       : { kind, of, cause: "skippedVariant", variant, ...rest };
   }
-  if (!Object.hasOwn(MERGED_KINDS, released.kind)) return released as Reason;
-  // `ranked` finds duplicates by their JSON, so the keys must be in the order of a reason that was just made.
   const { kind, ...details } = released;
-  return { ...MERGED_KINDS[kind as keyof MergedKinds], ...details } as Reason;
+  // `ranked` finds duplicates by their JSON, so the keys must be in the order of a reason that was just made.
+  return (isMerged(kind) ? { ...MERGED_KINDS[kind], ...details } : released) as Reason;
 }
 
 function releasedOmission({ kind: _kind, of: _of, cause, ...details }: Reason<"unchallenged">) {

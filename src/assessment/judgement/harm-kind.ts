@@ -23,7 +23,6 @@ export function harmKindOf(reason: Reason): DiagnosedHarm | undefined {
     case "wasDown":
     case "lastingOutage":
     case "uncoveredOutage":
-    case "noQuorum":
       return "requests";
     case "obstacle":
       return reason.condition === "unanswered" || reason.condition === "stepRefused" ? "requests" : "state";

@@ -25,7 +25,15 @@ import type { RecoveryCourse } from "../../outages/types.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { isCovered } from "./coverage.js";
 import type { JudgedHarm } from "./harms.js";
-import { type JudgedResult, REASONS, RESULTS, type Reason, type ReasonKind, ranked } from "./reasons.js";
+import {
+  type FullReasonKind,
+  fullKindOf,
+  type JudgedResult,
+  REASONS,
+  RESULTS,
+  type Reason,
+  ranked,
+} from "./reasons.js";
 import { mustRecover, unmetRequirements } from "./required-recovery.js";
 import { type Requirements, requiresAnything } from "./requirements.js";
 
@@ -80,7 +88,7 @@ export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost
 const RECOVERY_METRICS: readonly string[] = ["rto", "podsPendingAtEnd"];
 
 /** These are reported even under a failure that nothing covers. The worst comes first. */
-const GRAVE_KINDS: readonly ReasonKind[] = ["dataLoss", "lastingOutage", "noQuorum"];
+const GRAVE_KINDS: readonly FullReasonKind[] = ["dataLoss", "lastingOutage/requests", "lastingOutage/quorum"];
 
 export function judge(outcome: PolicyOutcome, requirements: Requirements): Judgement {
   const hasRequirements = requiresAnything(requirements);
@@ -171,7 +179,7 @@ export function isAbout(
 }
 
 function graveAmong(reasons: readonly Reason[]): Pick<Judgement, "uncovered"> {
-  const uncovered = GRAVE_KINDS.flatMap((kind) => reasons.filter((reason) => reason.kind === kind));
+  const uncovered = GRAVE_KINDS.flatMap((kind) => reasons.filter((reason) => fullKindOf(reason) === kind));
   return uncovered.length > 0 ? { uncovered } : {};
 }
 

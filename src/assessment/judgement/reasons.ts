@@ -45,7 +45,11 @@ export interface ReasonRule {
   readonly about?: readonly string[];
 }
 
-/** An earlier row outranks a later one. Each comment says what the kind means, and then what the user does next. */
+/**
+ * An earlier row outranks a later one. Each comment says what the kind means, and then what the user does next. Kinds with
+ * the same result and step, such as `lateFailure` and `openOutage`, stay apart if others rank between them, because the rank
+ * chooses the headline.
+ */
 const TABLE = {
   /** An objective is missed. Remedy the cause, or relax the bound. */
   objective: { result: "missed", always: true },
@@ -130,10 +134,8 @@ const TABLE = {
   pendingRunbook: { result: "warn" },
   /** Slow responses count as successful only because the traffic has no timeout. Set a timeout. */
   overload: { result: "warn", always: true, isHarm: true },
-  /** A Service does not recover until the repair. Remedy the cause. */
-  lastingOutage: { result: "warn", isHarm: true },
-  /** etcd or a store accepts no writes until the repair. Remedy the cause. */
-  noQuorum: { result: "warn", isHarm: true },
+  /** A Service, or the quorum of etcd or of a store, does not recover until the repair. Remedy the cause. */
+  lastingOutage: { result: "warn", isHarm: true, about: ["requests", "quorum"] },
   /** A store loses acknowledged writes, and no objective bounds that. Add an RPO objective, or mark it as a cache. */
   dataLoss: { result: "warn", always: true, isHarm: true },
   /** A Service has an outage that no objective bounds. Add an objective. */
@@ -157,6 +159,12 @@ const TABLE = {
 } as const satisfies Record<string, ReasonRule>;
 
 export type ReasonKind = keyof typeof TABLE;
+
+export type FullReasonKind = {
+  [Kind in ReasonKind]: (typeof TABLE)[Kind] extends { about: readonly (infer About extends string)[] }
+    ? `${Kind}/${About}`
+    : Kind;
+}[ReasonKind];
 
 export type PlanReasonKind = {
   [Kind in ReasonKind]: (typeof TABLE)[Kind] extends { ofPlan: true } ? Kind : never;
@@ -189,6 +197,7 @@ interface ReasonDetails {
   simplification: Reliance;
   missedRuns: { readonly metric: string };
   overload: { readonly seconds: number };
+  lastingOutage: { readonly about: "requests" | "quorum" };
   /** `secondsAnyway` is its length, if no failure caused it. */
   uncoveredOutage: { readonly workloads: readonly string[]; readonly secondsAnyway?: number };
   /** Shards of version 0.5.0 have `measuredBy` instead of `isMinor`. */
@@ -248,8 +257,8 @@ export function ranked(reasons: readonly Reason[]): Reason[] {
 }
 
 /** The kind together with what it is about, such as `runTooShort/data`. Code that groups alike reasons uses this. */
-export function fullKindOf(reason: Reason): string {
-  return "about" in reason ? `${reason.kind}/${reason.about}` : reason.kind;
+export function fullKindOf(reason: Reason): FullReasonKind {
+  return "about" in reason ? (`${reason.kind}/${reason.about}` as FullReasonKind) : reason.kind;
 }
 
 const RANKED_NAMES = Object.entries(REASONS).flatMap(

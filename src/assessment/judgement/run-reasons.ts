@@ -64,12 +64,12 @@ export function rowReasons(row: MeasuredRow): Reason[] {
   const reasons: Reason[] = store === null ? [] : storeReasons({ ...row, store });
   if (wasDown) reasons.push({ kind: "wasDown", of });
   if (rto?.course === "unknown") reasons.push({ kind: "openOutage", of });
-  if (rto?.course === "untilRepair") reasons.push({ kind: "lastingOutage", of });
+  if (rto?.course === "untilRepair") reasons.push({ kind: "lastingOutage", about: "requests", of });
   return reasons;
 }
 
 export function quorumReasons(runs: readonly OutageRun[]): Reason[] {
-  return runs.some(endsWithoutQuorum) ? [{ kind: "noQuorum", of: "etcd" }] : [];
+  return runs.some(endsWithoutQuorum) ? [{ kind: "lastingOutage", about: "quorum", of: "etcd" }] : [];
 }
 
 /** A planned switchover or a restore can lose writes without any failure. */
@@ -137,7 +137,11 @@ function storeReasons(outcome: StoreOutcome): Reason[] {
 
 function unrecoveredQuorum({ of, lostFor }: QuorumOutcome): Reason[] {
   if (!lostFor.censored) return [];
-  return [{ kind: lostFor.course === "unknown" ? "openOutage" : "noQuorum", of }];
+  return [
+    lostFor.course === "unknown"
+      ? { kind: "openOutage", of }
+      : { kind: "lastingOutage", about: "quorum", of },
+  ];
 }
 
 /**

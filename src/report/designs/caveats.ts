@@ -30,7 +30,7 @@ import {
 } from "./words.js";
 
 /** {@link uncoveredTexts} states the reasons of these kinds in more detail. */
-const UNCOVERED_KINDS: readonly ReasonKind[] = ["lastingOutage", "noQuorum", "dataLoss", "uncoveredOutage"];
+const UNCOVERED_KINDS: readonly ReasonKind[] = ["lastingOutage", "dataLoss", "uncoveredOutage"];
 
 /** See `PlanWording.sentenceOf`. */
 export function designReasonSentence({ kind }: Reason, plan: DesignPlan | ChosenDesign): string | undefined {

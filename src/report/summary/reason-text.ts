@@ -85,8 +85,7 @@ function clauseOf(reason: Reason): string {
     case "overload":
       return `${name} was overloaded${when}: responses took up to ${secondsText(reason.seconds)}, and count as successful only because its traffic has no timeout`;
     case "lastingOutage":
-      return `${name} does not recover${when || " until the repair"}`;
-    case "noQuorum":
+      if (reason.about === "requests") return `${name} does not recover${when || " until the repair"}`;
       return `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"} until the repair${when}`;
     case "dataLoss":
       return `${name} loses acknowledged writes${when}, and no RPO objective covers that`;

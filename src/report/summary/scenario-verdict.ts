@@ -7,6 +7,7 @@ import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
 import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
 import { statusOf, type VerdictStatus } from "../../assessment/label.js";
+import { releasedKindOf } from "../../assessment/released-reasons.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
@@ -272,13 +273,13 @@ function metSentence(
 
 /** A fact that explains the reason has more detail than the reason's own sentence. */
 function reasonStatements(reason: Reason, policies: readonly PolicyFacts[]): Statement[] {
-  const { kind, candidate, failure } = reason;
+  const { candidate, failure } = reason;
   const { facts = [], underFailures } =
     policies.find(({ results }) => results.policy === (candidate ?? results.policy)) ?? {};
   // The sentences about the requests describe the most harmed Service, and not why the label is WARN.
   const fact = facts.find(
     (one) =>
-      one.reason === kind &&
+      one.reason === releasedKindOf(reason) &&
       (!("condition" in reason) || (one.condition ?? reason.condition) === reason.condition) &&
       !(underFailures && (one.kind === "requests" || (one.failure ?? failure) !== failure)),
   );

@@ -175,7 +175,7 @@ const REQUIREMENTS = {
 } as const;
 
 /** The table and the sentences about the best layout say these, so they are repeated only as the reason for a WARN. */
-const SHOWN_FOR_LAYOUTS: readonly ReasonKind[] = ["noSuchFailure", "lastingOutage", "noQuorum", "dataLoss"];
+const SHOWN_FOR_LAYOUTS: readonly ReasonKind[] = ["noSuchFailure", "lastingOutage", "dataLoss"];
 
 export function layoutsAnswer(
   view: LayoutsView,

@@ -152,7 +152,7 @@ describe("the judgement", () => {
     "missed",
   ] as const)("names the doubt about the chosen candidate under the result %s", (result) => {
     const reasons = ["first", "best"].map(
-      (candidate): Reason => ({ kind: "lastingOutage", of: WEB.of, candidate }),
+      (candidate): Reason => ({ kind: "lastingOutage", about: "requests", of: WEB.of, candidate }),
     );
     expect(warningSentences({ result, reasons }, ["best"])).toEqual([
       expect.stringMatching(/^With best, shop\/web /),

@@ -1,6 +1,6 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
 
-import type { ReasonKind } from "../../../assessment/judgement/reasons.js";
+import type { ReleasedReasonKind } from "../../../assessment/released-reasons.js";
 import type { ScenarioResults } from "../../../assessment/scenario-results.js";
 import type { ConditionName } from "../../../base/metrics/conditions.js";
 import { secondsText } from "../../../base/units/duration-text.js";
@@ -39,8 +39,8 @@ export interface Fact {
   readonly isFinding?: boolean;
   /** Set if it says that the results include the start of the empty cluster. */
   readonly isColdStart?: boolean;
-  /** The kind of reason against a PASS that its sentences explain. */
-  readonly reason?: ReasonKind | undefined;
+  /** The kind of reason against a PASS that its sentences explain. The JSON output has it. */
+  readonly reason?: ReleasedReasonKind | undefined;
   /** Set if the sentences describe a condition of the run. */
   readonly condition?: ConditionName;
   readonly number?: FactNumber | undefined;

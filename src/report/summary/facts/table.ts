@@ -1,6 +1,7 @@
 /** Ranks everything that can be said about the runs of a policy. Every output takes the first few facts. */
 
 import { REASONS } from "../../../assessment/judgement/reasons.js";
+import { currentKindOf } from "../../../assessment/released-reasons.js";
 import { capacityFacts, placementFacts } from "./capacity.js";
 import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
 import { dataFacts } from "./data.js";
@@ -103,5 +104,8 @@ export function rankedFacts(sources: FactSources): RankedFact[] {
 function flagsOf(fact: Fact): Pick<RankedFact, "warns" | "warnsAlways"> {
   if (!("reason" in fact)) return {};
   const { reason } = fact;
-  return { warns: reason !== undefined, ...(reason && REASONS[reason].always && { warnsAlways: true }) };
+  return {
+    warns: reason !== undefined,
+    ...(reason && REASONS[currentKindOf(reason)].always && { warnsAlways: true }),
+  };
 }
