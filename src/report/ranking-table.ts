@@ -83,9 +83,9 @@ export function rankingTable(
   const isLog = isJobMetric(first.metric) && policies.some(({ worstUser }) => first.isExact || worstUser);
   const isMain = ({ metric, of }: Ranking): boolean => isLog && of === "cluster" && metric in LOG_TITLES;
   const meanColumn = (kind: RankingColumn["kind"], ranking: Ranking): RankingColumn => {
-    const { metric, label, of } = ranking;
+    const { metric, of } = ranking;
     const isPending = policyTable !== undefined && metric === PENDING_METRIC && of === "cluster";
-    const title = (isMain(ranking) && LOG_TITLES[metric]) || metricTitle(label, of);
+    const title = (isMain(ranking) && LOG_TITLES[metric]) || metricTitle(ranking);
     const stars = kind === "deciding" ? [] : starNotes(ranking);
     const cell = (row: RankedRow): string =>
       stars.length > 0 ? withMark(meanCell(row, ranking), row) : meanCell(row, ranking);

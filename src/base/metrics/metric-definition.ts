@@ -80,6 +80,8 @@ export interface MetricDefinition {
   readonly label: string;
   /** The parts of a label such as `Replicas (lowest)`, which a sentence puts in another order. */
   readonly statistic?: { readonly name: string; readonly of: string };
+  /** Set if a title starts with the resource in place of the label: `allocation` gives `CPU allocation (mean)`. */
+  readonly afterResource?: string;
   /** Full sentences for the manual, which can be understood without reading any other entry. */
   readonly description: string;
   /** Which direction is an improvement. "neither" means that the metric only describes the run. */

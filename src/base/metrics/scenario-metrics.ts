@@ -340,6 +340,7 @@ const WHOLE_RUN_METRICS = {
     unit: "share",
     subjects: ["resource"],
     ...statistic("mean", "Requested"),
+    afterResource: "allocation",
     description:
       "The requests of all bound pods as a fraction of the nodes' allocatable amount of the resource, averaged over time.",
     better: "neither",
@@ -349,6 +350,7 @@ const WHOLE_RUN_METRICS = {
     unit: "share",
     subjects: ["resource"],
     ...statistic("peak", "Requested"),
+    afterResource: "allocation",
     description:
       "The highest fraction of the nodes' allocatable amount of the resource that bound pods requested at one time.",
     better: "neither",
@@ -357,6 +359,7 @@ const WHOLE_RUN_METRICS = {
     unit: "share",
     subjects: ["resource"],
     label: "Requested at the end",
+    afterResource: "allocation at the end",
     description:
       "The fraction of the nodes' allocatable amount of the resource that bound pods request when the run ends.",
     better: "neither",

@@ -99,7 +99,11 @@ function spreadOf({ metric, unit, rows }: Ranking): number {
 
 function axisOf({ ranking: { metric, label, of, unit } }: RankingSource): TradeOffAxis {
   const better = betterOf(metric);
-  return { title: metricTitle(label, of), unit, hint: better === "neither" ? "" : `${better} is better` };
+  return {
+    title: metricTitle({ metric, of, label }),
+    unit,
+    hint: better === "neither" ? "" : `${better} is better`,
+  };
 }
 
 function conclusionOf(x: Ranking, y: Ranking): string {

@@ -212,12 +212,12 @@ function sourceOf(input: ScenarioResults, ranking: Ranking): RankingSource {
   };
 }
 
-function rankingText({ label, of, unit, rows }: Ranking): string {
+function rankingText({ metric, label, of, unit, rows }: Ranking): string {
   const values = rows.map(
     ({ name, mean, untilRepair, runs }) =>
       `${name} ${mean !== null ? closeAmountText(mean, unit) : untilRepair ? untilRepairText(untilRepair, runs) : "has no mean"}`,
   );
-  return `${metricTitle(label, of)}, mean of the runs: ${values.join("; ")}.`;
+  return `${metricTitle({ metric, of, label })}, mean of the runs: ${values.join("; ")}.`;
 }
 
 function methodOf({ input, runs, command }: RunReportInput, constant: readonly Ranking[]): Note[] {
@@ -225,7 +225,8 @@ function methodOf({ input, runs, command }: RunReportInput, constant: readonly R
   const missing = policies.length * replications - runs.length;
   const version = kubernetesVersion === undefined ? "" : `, as in Kubernetes ${kubernetesVersion}`;
   const titles = constant.map(
-    ({ label, of, unit, rows }) => `${metricTitle(label, of)} (${closeAmountText(rows[0]?.mean ?? 0, unit)})`,
+    ({ metric, label, of, unit, rows }) =>
+      `${metricTitle({ metric, of, label })} (${closeAmountText(rows[0]?.mean ?? 0, unit)})`,
   );
   return [
     {

@@ -60,7 +60,7 @@ export function differenceOf(
     const sides = { before: estimate(before), after: estimate(after) };
     const difference = ranked.find(({ name }) => name === after)?.difference ?? null;
     return {
-      label: metricTitle(label, of),
+      label: metricTitle({ metric, of, label }),
       unit,
       ...sides,
       difference,

@@ -51,5 +51,5 @@ export class EtcdResults {
 
 /** For example `Write outage`, or `Time to write after crash`. */
 export function etcdMetricTitle({ metric, of }: MetricRef): string {
-  return metricTitle(METRICS.EtcdStudy.find(metric)?.label ?? metric, of);
+  return metricTitle({ metric, of, label: METRICS.EtcdStudy.find(metric)?.label ?? metric });
 }

@@ -87,7 +87,11 @@ export function byObjective<Verdict extends ObjectiveMeasurement>(
 
 /** For example `Success rate of web`. A wildcard is left out, because the cells name their subjects. */
 export function objectiveSubject({ metric, of }: MetricRef, metrics: MetricTable = METRICS.Scenario): string {
-  return metricTitle(metrics.find(metric)?.label ?? metric, of === "*" ? "cluster" : of);
+  return metricTitle({
+    metric,
+    of: of === "*" ? "cluster" : of,
+    label: metrics.find(metric)?.label ?? metric,
+  });
 }
 
 /** The value that was compared with the bound, with enough digits to tell them apart. */

@@ -26,7 +26,7 @@ const TIES_MAX = 2;
 
 /** `rowTitle` says what is ranked, such as "policy". Of many candidates, the best ones and the baseline are shown. */
 export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource, rowTitle: string): AnyChart {
-  const { label, of, unit, rows } = ranking;
+  const { unit, rows } = ranking;
   const shown = rows.filter(({ isBaseline }, rank) => rank < ROWS_MAX || isBaseline);
   const isRated = betterOf(ranking.metric) !== "neither";
   const runs = Math.max(...rows.map((row) => row.runs));
@@ -49,7 +49,7 @@ export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource,
   ];
   return {
     type: "ranked",
-    title: metricTitle(label, of),
+    title: metricTitle(ranking),
     note: notes.join(" "),
     unit,
     rowTitle,
@@ -109,7 +109,7 @@ function bestNumber({ ranking, rowOf, failing = [], unitNote }: RankingSource): 
   const owner = equal.length === ranking.rows.length ? `the same for all ${equal.length}` : `with ${names}`;
   return [
     {
-      label: metricTitle(ranking.label, ranking.of),
+      label: metricTitle(ranking),
       value,
       notes: [
         ...(ranking.rows.length > 1 ? [owner] : []),

@@ -128,9 +128,9 @@ function objectiveTable(input: ScenarioResults): ResultTable {
     .sort((a, b) => WORST_FIRST.indexOf(a.health) - WORST_FIRST.indexOf(b.health))
     .map(({ verdict, health }) => {
       const { policy, of, failure, objective, runs, missedRuns } = verdict;
-      const { label = objective.metric, unit = "" } = METRICS.Scenario.find(objective.metric) ?? {};
+      const { unit = "" } = METRICS.Scenario.find(objective.metric) ?? {};
       return [
-        titleUnder(metricTitle(label, of), failure),
+        titleUnder(metricTitle({ metric: objective.metric, of }), failure),
         ...(hasPolicies ? [policy] : []),
         { text: objectiveResultText(verdict), health },
         boundText(objective, unit),
@@ -268,7 +268,7 @@ function clusterTable({ declaredMetrics = [] }: ScenarioResults, results: Policy
       const [metric, spread] = [METRICS.Scenario.find(name.metric), results.spread(name)];
       if (metric === undefined || spread === null) return [];
       const worst = metric.better === "neither" ? NO_VALUE : runValueText(spread.worst, metric.unit);
-      const label = metricTitle(metric.label, name.of);
+      const label = metricTitle({ metric: metric.name, of: name.of });
       return [[label, runValueText(spread.median, metric.unit), ...(hasRuns ? [worst] : [])]];
     }),
   };

@@ -47,7 +47,7 @@ export function tornadoChart({ head, summary }: StudyDetails, ranking: Ranking):
   return [
     {
       type: "tornado",
-      title: `Effect on ${lowerCased(metricTitle(ranking.label, ranking.of))}`,
+      title: `Effect on ${lowerCased(metricTitle(ranking))}`,
       note: "One change at a time from the first variant, the largest effect first. Lines are 95 % intervals.",
       unit: ranking.unit,
       groups: groups.sort((a, b) => b.swing - a.swing).map(({ name, bars }) => ({ name, bars })),
@@ -78,7 +78,7 @@ export function responseCharts(details: StudyDetails, { ranking, limit }: Rankin
     return [
       {
         type: "response",
-        title: `${metricTitle(ranking.label, ranking.of)} by ${name}`,
+        title: `${metricTitle(ranking)} by ${name}`,
         note: `Means with 95 % intervals; small dots are runs.${axes.length > 1 ? " The other parameters have their first value." : ""}`,
         unit: ranking.unit,
         xTitle: name,
@@ -111,7 +111,7 @@ export function interactionChart(details: StudyDetails, ranking: Ranking): AnyCh
   return [
     {
       type: "heatMap",
-      title: `${metricTitle(ranking.label, ranking.of)} by ${rowAxis.name} and ${columnAxis.name}`,
+      title: `${metricTitle(ranking)} by ${rowAxis.name} and ${columnAxis.name}`,
       note: notes.join(" "),
       rowTitle: rowAxis.name,
       states: { down: "not reached in some runs" },

@@ -3,7 +3,7 @@
 import type { SeriesTable } from "../../base/metrics/replication.js";
 import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
 import { nameText } from "../../base/words.js";
-import { metricTitle } from "../summary/spread.js";
+import { resourceTitle } from "../summary/spread.js";
 import type { Series } from "./timeline-types.js";
 
 export type ColumnTitle = Pick<Series, "id" | "label" | "subject" | "service" | "unit">;
@@ -24,7 +24,8 @@ const KINDS: Readonly<Record<string, { label: string; unit?: string; isOfService
   nodesReady: { label: "Ready nodes" },
   nodes: { label: "Nodes in pool" },
   [COST_COLUMN]: { label: "Cost per hour" },
-  utilisation: { label: "Requested", unit: "share" },
+  // This label follows the name of the resource.
+  utilisation: { label: "allocation", unit: "share" },
 };
 
 /** The most columns of one kind that a page offers. */
@@ -34,8 +35,8 @@ export function columnTitle(id: string): ColumnTitle {
   const [{ kind }, name] = [parseSubject(id), qualifiedName(id)];
   const { label = kind, unit = "", isOfService } = KINDS[kind] ?? {};
   if (kind === "utilisation") {
-    const title = metricTitle(label, `resource/${name}`).replace(/^memory/, "Memory");
-    return { id, label: title, subject: /^(?:cpu|memory)$/.test(name) ? "" : name, unit };
+    const resource = resourceTitle(`resource/${name}`).replace(/^memory/, "Memory");
+    return { id, label: `${resource} ${label}`, subject: /^(?:cpu|memory)$/.test(name) ? "" : name, unit };
   }
   // The name of a `replicas/` column starts with the workload's kind.
   const subject = name === "" ? "" : nameText(kind === "replicas" ? name : id);

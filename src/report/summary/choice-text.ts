@@ -237,10 +237,10 @@ export function nearestSentence(
 }
 
 function gainText(best: RankedRow, rival: RankedRow, ranking: Ranking): string {
-  const { unit, label, of } = ranking;
+  const { unit } = ranking;
   const [own, other] = [meanText(best, ranking), meanText(rival, ranking)];
   const isCount = COUNT_UNITS.includes(unit) && !isSkew(ranking);
-  const noun = isCount ? lowerCased(metricTitle(label, of)) : phraseOf(ranking);
+  const noun = isCount ? lowerCased(metricTitle(ranking)) : phraseOf(ranking);
   const change = (best.mean ?? 0) / (rival.mean ?? 0) - 1;
   // A relative difference does not help for fractions, or if the values are far apart.
   if (unit === "share" || !(Math.abs(change) < 0.9))

@@ -57,7 +57,7 @@ export function objectiveCells({
   reached: string;
 } {
   const { metric, of, under } = worst.objective;
-  const title = metricTitle(SHORT_LABELS[metric] ?? METRICS.Scenario.find(metric)?.label ?? metric, of);
+  const title = metricTitle({ metric, of, label: SHORT_LABELS[metric] });
   const value = awaitsRunbook ? "unknown" : valueText(worst, needsRepair);
   return {
     label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms, true)}` : ""}`,
@@ -74,7 +74,7 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
   const title =
     short === undefined && metric
       ? metricPhrase(metric, worst.of)
-      : metricTitle(short ?? objective.metric, worst.of);
+      : metricTitle({ metric: objective.metric, of: worst.of, label: short });
   if (verdicts.isUnharmed)
     return `The objective on the ${title} is met, because no failure ${objective.metric === "rto" ? "interrupted" : "affected"} it.`;
   if (verdicts.awaitsRunbook)

@@ -25,7 +25,7 @@ export function lacksMean({ mean, runs }: RankedRow): boolean {
 /** `noun` is what is ranked, in the plural. The first sentence stands alone, and any other qualifies it. */
 function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[] {
   const { rows, unit } = ranking;
-  const title = metricTitle(ranking.label, ranking.of);
+  const title = metricTitle(ranking);
   const measured = rows.filter(({ mean }) => mean !== null);
   const [best] = measured;
   const unfinished = unfinishedText(ranking);
@@ -91,7 +91,7 @@ export function phraseOf(ranking: Ranking): string {
   const metric = METRICS.Scenario.find(ranking.metric);
   return metric !== undefined && ranking.metric in WAIT_CLAUSES
     ? metricPhrase(metric, ranking.of)
-    : lowerCased(metricTitle(ranking.label, ranking.of));
+    : lowerCased(metricTitle(ranking));
 }
 
 /** A censored candidate is last in the table, but it is known to be worse only if its lower bound is. */

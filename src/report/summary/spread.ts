@@ -134,28 +134,59 @@ export function runValueText({ value, censored }: Spread["median"], unit: string
   return `${censored ? "> " : ""}${amountText(value, unit)}`;
 }
 
+/** The `label` defaults to that of a Scenario's metric in the metric table, and else to the metric's name. */
+interface TitledMetric extends MetricRef {
+  readonly label?: string | undefined;
+}
+
 /** For example `Success rate`, or `Recovery time (RTO) of shop/web`. */
-export function metricTitle(label: string, of: string): string {
-  const parts = metricTitleParts(label, of);
-  return parts.subject === undefined ? parts.label : `${parts.label} of ${parts.subject}`;
+export function metricTitle(titled: TitledMetric): string {
+  return joined(metricTitleParts(titled));
 }
 
 /** Names a metric after "the", such as `lowest number of replicas of web`. */
-export function metricPhrase({ label, statistic, unit }: Metric, of: string): string {
-  const title = lowerCased(metricTitle(statistic?.of ?? label, of));
-  return [statistic?.name, COUNT_UNITS.includes(unit) && "number of", title].filter(Boolean).join(" ");
+export function metricPhrase(metric: Metric, of: string): string {
+  const { label, statistic, unit } = metric;
+  const title = resourceLabel(metric, of) ?? joined(titleParts(statistic?.of ?? label, of));
+  return [statistic?.name, COUNT_UNITS.includes(unit) && "number of", lowerCased(title)]
+    .filter(Boolean)
+    .join(" ");
 }
 
-/** A resource or an event becomes part of the label. */
-export function metricTitleParts(label: string, of: string): { label: string; subject?: string } {
+interface TitleParts {
+  readonly label: string;
+  readonly subject?: string;
+}
+
+/** An event, and the resource of a metric with `afterResource`, become part of the label. */
+export function metricTitleParts({ metric, of, label }: TitledMetric): TitleParts {
+  const definition = METRICS.Scenario.find(metric);
+  const ofResource = definition && resourceLabel(definition, of);
+  if (ofResource === undefined) return titleParts(label ?? definition?.label ?? metric, of);
+  return { label: definition?.statistic ? `${ofResource} (${definition.statistic.name})` : ofResource };
+}
+
+function titleParts(label: string, of: string): TitleParts {
   const { kind, name } = parseSubject(of);
-  if (kind === "resource") {
-    const resource = nameText(of).replace(/^.*\//, "");
-    const title = /^gpu/.test(resource) ? "GPU" : resource === "cpu" ? "CPU" : resource;
-    return { label: label.replace("Requested", `${title} allocation`) };
-  }
   if (kind === "event") return { label: `${label} after ${nameText(of)}` };
-  return name === "" ? { label } : { label, subject: nameText(of) };
+  return name === "" || kind === "resource" ? { label } : { label, subject: nameText(of) };
+}
+
+function joined({ label, subject }: TitleParts): string {
+  return subject === undefined ? label : `${label} of ${subject}`;
+}
+
+/** For example `CPU allocation`, without the statistic. It is undefined unless the metric's title starts with its resource. */
+function resourceLabel({ afterResource }: Metric, of: string): string | undefined {
+  if (afterResource === undefined || parseSubject(of).kind !== "resource") return undefined;
+  return `${resourceTitle(of)} ${afterResource}`;
+}
+
+/** Returns `CPU` for `resource/cpu`, and `GPU` for `resource/nvidia.com/gpu`. */
+export function resourceTitle(of: string): string {
+  const resource = nameText(of).replace(/^.*\//, "");
+  if (resource.startsWith("gpu")) return "GPU";
+  return resource === "cpu" ? "CPU" : resource;
 }
 
 /** The units of metrics that count things. */

@@ -76,6 +76,6 @@ export function worstRunBy(name: MetricRef, policies: readonly PolicyResults[]):
   if (worst === undefined || (metric.better === "lower" && worst.value === 0 && !worst.censored))
     return undefined;
   if (metric.better === "higher" && metric.unit === "share" && worst.value === 1) return undefined;
-  const text = `${lowerCased(metricTitle(metric.label, name.of))}: ${runValueText(worst, metric.unit)}`;
+  const text = `${lowerCased(metricTitle({ metric: metric.name, of: name.of }))}: ${runValueText(worst, metric.unit)}`;
   return { policy: worst.policy, replication: worst.replication, text, stages: [] };
 }

@@ -6,7 +6,6 @@
 import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
 import { withProgram } from "../../base/command-line.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { lossesText } from "../plan/words.js";
@@ -86,7 +85,7 @@ function simulatedText(
 
 function objectivesText(objectives: readonly ObjectiveResult[], { terms }: Summary): string {
   const texts = objectives.map(({ metric, of, bound, objective: { under } }) => {
-    const title = lowerCased(metricTitle(METRICS.Scenario.find(metric)?.label ?? metric, of));
+    const title = lowerCased(metricTitle({ metric, of }));
     return `${title} ${bound}${under ? ` for ${selectorsText(under, terms)}` : ""}`;
   });
   return texts.length === 0

@@ -176,7 +176,14 @@ function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, seve
   if (definition === undefined || spread === null) return [];
   const { label, unit, better } = definition;
   const objective = verdict ? { bound: boundText(verdict.objective, unit), met: verdict.met } : null;
-  const metric: KeyNumber = { metric: name, of, label: metricTitle(label, of), unit, ...spread, objective };
+  const metric: KeyNumber = {
+    metric: name,
+    of,
+    label: metricTitle({ metric: name, of }),
+    unit,
+    ...spread,
+    objective,
+  };
   const { median, runs } = spread;
   // A metric that only describes a run has no worst value.
   const value =
@@ -242,10 +249,10 @@ function titleOf(
 ): Pick<FactNumber, "label" | "subject"> {
   if (metric === "cost")
     return {
-      label: metricTitle(label, of),
+      label: metricTitle({ metric, of }),
       subject: `price × node-hours in ${measuredText(input)}`,
     };
-  return metricTitleParts(metric === "availability" ? `${label} overall` : label, of);
+  return metricTitleParts({ metric, of, label: metric === "availability" ? `${label} overall` : label });
 }
 
 function withHealth(number: FactNumber, { metric, worst }: KeyNumber): FactNumber {
