@@ -17,6 +17,7 @@ import { changeText } from "../../remedies/fixes/change-set.js";
 import { designReport } from "../../report/data/designs.js";
 import type { ReportData } from "../../report/data/report.js";
 import { claimText, designAnswer } from "../../report/designs/answer.js";
+import { designChangeText } from "../../report/designs/changes.js";
 import { stricterOf } from "../../report/designs/improvement.js";
 import { designRow, designsCsv } from "../../report/designs/table.js";
 import { monthly, objectiveText } from "../../report/designs/words.js";
@@ -97,7 +98,7 @@ export function designJson(plan: DesignPlan): string {
     answer: withFormerNames({ verdict, judgement }, WITH_JUDGEMENT),
     warnings,
     chosen: best ? designRow(best, plan) : null,
-    changes,
+    changes: changes.map(designChangeText),
   };
   const capacity = { fraction: goal.capacity, other: other ?? null };
   return JSON.stringify(

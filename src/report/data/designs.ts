@@ -3,7 +3,7 @@
 import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { VERSION } from "../../base/version.js";
-import { capitalised, listText, nameText } from "../../base/words.js";
+import { listText, nameText } from "../../base/words.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
 import { isIntact } from "../../capacity/designs/trial.js";
@@ -12,6 +12,7 @@ import { currencyPrefix } from "../../kube/machines/currencies.js";
 import { caveatsOf } from "../../remedies/fixes/change-set.js";
 import { addedLatencyText, slowestService } from "../added-latency.js";
 import { designAnswer } from "../designs/answer.js";
+import { designChangeSentence } from "../designs/changes.js";
 import { failureColumns, recoveryIn, resultText, shownDesigns, writeLatencyOf } from "../designs/table.js";
 import { designName, differenceText, moneyText, monthly } from "../designs/words.js";
 import { sketchOf } from "../layout-sketch.js";
@@ -53,7 +54,7 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
     },
     {
       title: "Changes from today",
-      notes: notes(changes.map((text) => `${/^[a-z]+:/.test(text) ? text : capitalised(text)}.`)),
+      notes: notes(changes.map(designChangeSentence)),
     },
     { title: "Why the others fail", notes: notes(reasons.map(({ text }) => text)) },
   ].filter((block) => block.notes.length > 0);

@@ -16,7 +16,7 @@ import { conditionText } from "../plan/risks.js";
 import { omissionSentence } from "../summary/omissions.js";
 import { assumptionsOf } from "./assumptions.js";
 import { designReasonSentence, notesOf, unsearchedTexts } from "./caveats.js";
-import { changesFromToday, storeTexts } from "./changes.js";
+import { changesFromToday, type DesignChange, storeTexts } from "./changes.js";
 import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.js";
 import { designTable, shownDesigns, writeLatencyOf } from "./table.js";
 import {
@@ -40,7 +40,7 @@ export interface DesignAnswer extends PlanOpening {
   readonly tradeOffs: TextTable | undefined;
   readonly alternatives: readonly string[];
   readonly fixes: readonly string[];
-  readonly changes: readonly string[];
+  readonly changes: readonly DesignChange[];
   /** How the designs were decided. */
   readonly method: string;
   readonly assumptions: readonly string[];

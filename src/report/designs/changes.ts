@@ -3,7 +3,7 @@
 import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { sortTexts } from "../../base/units/lists.js";
-import { countText, listText, nameText } from "../../base/words.js";
+import { capitalised, countText, listText, nameText } from "../../base/words.js";
 import { type Design, hasOneCluster, isBuiltLater } from "../../capacity/designs/design.js";
 import { liftedRules } from "../../capacity/designs/lifted-rules.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
@@ -17,12 +17,18 @@ import { currentCounts } from "../../capacity/pools.js";
 import type { Model } from "../../cluster/model/model.js";
 import { sketchOf } from "../layout-sketch.js";
 
+export interface DesignChange {
+  /** What changes, such as `etcd` or the names of stores. A change without it is a clause. */
+  readonly topic?: string;
+  readonly text: string;
+}
+
 /** `model` is that of the design. */
 export function changesFromToday(
   { design, nodes, trials }: RatedDesign,
   model: Model,
   plan: DesignPlan,
-): string[] {
+): DesignChange[] {
   if (design.layout === "today" || nodes === undefined) return [];
   const { basis } = plan;
   const now = currentCounts(basis.opened.parsed.scenario);
@@ -39,8 +45,8 @@ export function changesFromToday(
     ? "; the RTO here includes the wait for them, and that of seatrial run does not"
     : "";
   const [today, planned] = [sketchOf(basis.model), sketchOf(model)];
-  const changed = (what: string, textOf: (sketch: LayoutSketch) => string): string[] =>
-    textOf(today) === textOf(planned) ? [] : [`${what}: ${textOf(today)} -> ${textOf(planned)}`];
+  const changed = (topic: string, textOf: (sketch: LayoutSketch) => string): DesignChange[] =>
+    textOf(today) === textOf(planned) ? [] : [{ topic, text: `${textOf(today)} -> ${textOf(planned)}` }];
   const runbooks = model.actors.filter(({ trigger }) => trigger.kind === "outage").map(({ name }) => name);
   const hadRunbooks = basis.model.actors.some(({ trigger }) => trigger.kind === "outage");
   const fenced = [...new Set(runbooksOf(design, basis, plan.goal).flatMap(fencedForGood))]
@@ -51,42 +57,64 @@ export function changesFromToday(
   const hasDns = ({ network }: Model): boolean =>
     network.entryPoints?.some(({ kind }) => kind === "dns") === true;
   return [
-    ...design.stores.flatMap((choice) => liftedRuleTexts(choice, design, plan)),
+    ...design.stores.flatMap((choice) => liftedRuleChanges(choice, design, plan)),
     ...changed("clusters", ({ clusters = [] }) =>
       clusters.length > 1 ? clusters.map(({ centres }) => centres.join("+")).join(", ") : "one",
     ),
     ...changed("etcd", (one) => etcdOf(one, one === planned && isBuiltLater(design))),
     ...(basis.model.controlPlane.hosts?.some(({ node }) => node >= 0)
-      ? ["the control plane moves from the nodes to machines of its own"]
+      ? [{ text: "the control plane moves from the nodes to machines of its own" }]
       : []),
-    ...(pools.length > 0 ? [`nodes: ${pools.join(", ")}`] : []),
+    ...(pools.length > 0 ? [{ topic: "nodes", text: pools.join(", ") }] : []),
     ...(added.length > 0
       ? [
-          `${isBuiltLater(design) ? "a cluster" : "nodes"} to get once ${basis.homeSite} is lost, not in the price: ${added.join(", ")}${wait}`,
+          {
+            topic: `${isBuiltLater(design) ? "a cluster" : "nodes"} to get once ${basis.homeSite} is lost, not in the price`,
+            text: `${added.join(", ")}${wait}`,
+          },
         ]
       : []),
     ...(hasDns(model) && !hasDns(basis.model)
-      ? ["a global DNS name with health checks, and an entry in each centre"]
+      ? [{ text: "a global DNS name with health checks, and an entry in each centre" }]
       : []),
     ...(runbooks.length > 0
-      ? [`${hadRunbooks ? "new runbooks in place of yours" : "runbooks"}: ${runbooks.join(", ")}${wayBack}`]
+      ? [
+          {
+            topic: hadRunbooks ? "new runbooks in place of yours" : "runbooks",
+            text: `${runbooks.join(", ")}${wayBack}`,
+          },
+        ]
       : []),
-    ...(runbooks.length === 0 && hadRunbooks ? ["no runbook is needed"] : []),
-    ...storeTexts(
+    ...(runbooks.length === 0 && hadRunbooks ? [{ text: "no runbook is needed" }] : []),
+    ...storeChanges(
       { ...design, stores: design.stores.filter((choice) => !isAsToday(choice, design, plan)) },
       plan,
     ),
   ];
 }
 
+/** The form for the terminal and plan.json, such as `etcd: 3 -> 2+2+1`. */
+export function designChangeText({ topic, text }: DesignChange): string {
+  return topic === undefined ? text : `${topic}: ${text}`;
+}
+
+/** The form for a page. A topic of a single word is a label, and stays in lower case. */
+export function designChangeSentence(change: DesignChange): string {
+  const isLabel = /^[a-z]+$/.test(change.topic ?? "");
+  const text = designChangeText(change);
+  return `${isLabel ? text : capitalised(text)}.`;
+}
+
 /** A rule may have a reason that the scenario does not show, so these come before the changes that a screen can leave out. */
-function liftedRuleTexts(choice: StoreChoice, design: Design, { basis }: DesignPlan): string[] {
+function liftedRuleChanges(choice: StoreChoice, design: Design, { basis }: DesignPlan): DesignChange[] {
   const { forbidden, sharesDomain } = liftedRules(choice, design, basis);
   const rules = [
     ...(forbidden.length > 0 ? [`the node affinity that keeps it out of ${listText(forbidden)}`] : []),
     ...(sharesDomain ? ["the anti-affinity that keeps its replicas in different zones or regions"] : []),
   ];
-  return rules.length === 0 ? [] : [`${parseSubject(choice.store.of).name}: remove ${rules.join(", and ")}`];
+  return rules.length === 0
+    ? []
+    : [{ topic: parseSubject(choice.store.of).name, text: `remove ${rules.join(", and ")}` }];
 }
 
 /** The centre of each replica of each store in today's design. */
@@ -117,6 +145,10 @@ function etcdOf({ clusters = [], sites }: LayoutSketch, isFirstOnly: boolean): s
 
 /** Stores with the same arrangement share a text, such as `kafka and redis: 3 replicas over a+b+far`. Those that `other` arranges alike are left out. */
 export function storeTexts(design: Design, plan: DesignPlan, other?: Design): string[] {
+  return storeChanges(design, plan, other).map(designChangeText);
+}
+
+function storeChanges(design: Design, plan: DesignPlan, other?: Design): DesignChange[] {
   const unchanged = other?.stores.map((choice) => storeText(choice, other, plan)) ?? [];
   const texts = design.stores
     .map((choice) => storeText(choice, design, plan))
@@ -125,7 +157,7 @@ export function storeTexts(design: Design, plan: DesignPlan, other?: Design): st
     const names = design.stores.flatMap(({ store }, index) =>
       texts[index] === text ? parseSubject(store.of).name : [],
     );
-    return text === "" ? [] : `${listText(names)}: ${text}`;
+    return text === "" ? [] : { topic: listText(names), text };
   });
 }
 

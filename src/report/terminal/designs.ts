@@ -5,6 +5,7 @@ import { fittedTableLines, type TextTable, tableLines } from "../../base/text-ta
 import { countText } from "../../base/words.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { chosenOpening, designAnswer } from "../designs/answer.js";
+import { designChangeText } from "../designs/changes.js";
 import { designTable } from "../designs/table.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { assumptionLines, noteSection, openingSections, paragraphLines, WIDTH } from "./plan.js";
@@ -28,7 +29,7 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
   const { table, reasons, tradeOffs, alternatives, fixes, changes, method, assumptions } = answer;
   const changeLines = (count: number): string[] => [
     `Changes from today${count < changes.length ? ` (${changes.length - count} more in the report)` : ""}:`,
-    ...changes.slice(0, count).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  ")),
+    ...changes.slice(0, count).flatMap((change) => wrapped(`- ${designChangeText(change)}`, WIDTH, "  ")),
   ];
   const confirmation = plan.planned && [
     { text: isRefuted(plan) ? "Test it, once it is fixed:" : "Confirm it:", command: plan.planned.command },
