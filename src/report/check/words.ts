@@ -199,6 +199,8 @@ export interface Fact {
 export function factsOf(finding: Finding & Partial<ReviewedFinding>, listMax: number): Fact[] {
   const { why, subject, affected, figures, condition, otherTrials, baseline, fix, noFix } = finding;
   const others = affected.filter((service) => service !== subject).map(nameText);
+  // No key says which Services `why` names, and none can be added: the report page and the library's `formatCheck` call
+  // this with findings in their released form. The search depends only on the names, and not on the wording around them.
   const named = new Set(why.split(/[.,]?(?: |$)/));
   const facts: readonly (readonly [string, string | false | undefined])[] = [
     ["Worse", baseline?.state === "worse" && `${capitalised(baseline.change)}.`],
