@@ -13,6 +13,7 @@ import { present } from "../base/assert.js";
 import { WITH_ASSUMPTIONS } from "../base/released-assumptions.js";
 import { WITH_UNMODELLED } from "../base/released-problems.js";
 import { Conversion } from "../base/translation.js";
+import { WITH_IMPROVEMENTS, WITH_QUESTIONS } from "../remedies/released-questions.js";
 import {
   missingChallenge,
   type Reason,
@@ -112,6 +113,8 @@ export const SCENARIO_RESULTS = { ...WITH_OMISSION, ...WITH_UNMODELLED, ...WITH_
 /** An answer, a comparison with a drill, and the result of a node count. */
 export const WITH_JUDGEMENT = { judgement: { reasons: REASON, uncovered: REASON } } as const;
 
+export const SCENARIO_ANSWER = { ...WITH_JUDGEMENT, ...WITH_IMPROVEMENTS } as const;
+
 /** The outcome of a policy, which a study stores in the column `outcomeJson`, and the parts of a plan. */
 export const WITH_REASONS = { doubts: REASON } as const;
 
@@ -120,6 +123,8 @@ export const PLAN_REPORT = {
   ...WITH_REASONS,
   byMonth: WITH_REASONS,
   monthsByRequests: WITH_REASONS,
+  excess: { leftOut: WITH_QUESTIONS },
+  withChanges: { changes: WITH_QUESTIONS },
 } as const;
 
 /** What the journal of the search for designs stores. */
@@ -128,6 +133,7 @@ export const DESIGN_TRIAL = { judged: WITH_REASONS } as const;
 /** What a shard of a scenario or of a comparison of layouts stores besides its runs. */
 export const SHARD_SETUP = {
   ...WITH_OMISSION,
+  ...WITH_IMPROVEMENTS,
   scenario: { ...WITH_UNMODELLED, ...WITH_ASSUMPTIONS },
   layouts: WITH_UNMODELLED,
   assessed: WITH_OMISSION,

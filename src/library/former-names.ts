@@ -4,6 +4,7 @@ import {
   DESIGN_TRIAL,
   PLAN_REPORT,
   REASON,
+  SCENARIO_ANSWER,
   SCENARIO_RESULTS,
   WITH_JUDGEMENT,
   WITH_OMISSION,
@@ -13,6 +14,7 @@ import { RECORDED_KINDS } from "../base/failures/failure-kinds.js";
 import { WITH_ASSUMPTIONS } from "../base/released-assumptions.js";
 import { WITH_UNMODELLED } from "../base/released-problems.js";
 import { RECORDED_ACTIONS } from "../etcd/standalone/model.js";
+import { WITH_QUESTIONS } from "../remedies/released-questions.js";
 
 const ETCD = { tickPhase: { synchronized: "together", random: "drawn" } } as const;
 const CONTROL_PLANE = {
@@ -85,7 +87,7 @@ export const EXECUTION = {
   details: {
     ...WITH_MODEL,
     result: { ...RESULT, ...WITH_ETCD_STUDY },
-    answer: WITH_JUDGEMENT,
+    answer: SCENARIO_ANSWER,
     report: { ...SCENARIO_RESULTS, planned: SCENARIO_RESULTS },
     view: { layouts: { cells: { result: SCENARIO_RESULTS } } },
   },
@@ -102,7 +104,7 @@ export const DESIGN_PLAN = {
   tradeOffs: { looser: WITH_DESIGN, stricter: WITH_DESIGN },
   conflict: { relaxed: WITH_DESIGN, metBy: DESIGN },
   otherCapacity: { best: DESIGN },
-  improvement: { base: DESIGN, reached: WITH_DESIGN },
+  improvement: { base: DESIGN, changes: WITH_QUESTIONS, reached: WITH_DESIGN },
 } as const;
 
 const WITH_PREDICTION = { prediction: { results: SCENARIO_RESULTS } } as const;

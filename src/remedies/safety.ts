@@ -17,6 +17,8 @@ export interface Question {
   readonly detail?: string | undefined;
   /** What in the manifests suggests that the change would break the application, lose its data or override a deliberate setting. */
   readonly objection?: string | undefined;
+  /** True if the detail states the objection too. The released forms lack this key (released-questions.ts). */
+  readonly isObjectionInDetail?: boolean;
 }
 
 export type Safety = "safe" | "uncertain" | "unsafe";
@@ -45,7 +47,7 @@ export function safetyOf(questions: readonly Question[]): Safety {
 
 /** Returns a question whose only detail is a sign in the manifests. `isAgainst` says whether that sign speaks against the change. */
 export function questionFor(text: string, sign: string, isAgainst: boolean): Question {
-  return { text, detail: sign, ...(isAgainst && { objection: sign }) };
+  return { text, detail: sign, ...(isAgainst && { objection: sign, isObjectionInDetail: true }) };
 }
 
 /** Returns the question with its detail, in full sentences. */

@@ -9,13 +9,9 @@ export function shortQuestion({ text, objection }: Question): string {
   return objection === undefined ? text : `${text} ${objection}`;
 }
 
-/**
- * The same with its detail. In the released form of a question, the detail may quote the objection, and no key says so. The
- * two are therefore compared, which does not depend on their wording.
- */
-export function fullQuestion({ text, detail = "", objection = "" }: Question): string {
-  const isObjectionQuoted = detail.includes(objection);
-  return [text, isObjectionQuoted ? "" : objection, detail].filter(Boolean).join(" ");
+/** The question with its objection and its detail. The objection is stated only once. */
+export function fullQuestion({ text, detail, objection, isObjectionInDetail }: Question): string {
+  return [text, isObjectionInDetail ? "" : objection, detail].filter(Boolean).join(" ");
 }
 
 /** Each depth adds to the one before it. With `all`, the questions have their details. */

@@ -1,7 +1,7 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
 
 import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
-import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
+import { SCENARIO_ANSWER, WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import { withFormerNames } from "../../base/translation.js";
@@ -94,7 +94,7 @@ export function jsonDocument({
         ...header,
         ...times,
         complete,
-        answer: withFormerNames(details.answer, WITH_JUDGEMENT),
+        answer: withFormerNames(details.answer, SCENARIO_ANSWER),
         objectives: verdicts,
         summary: summary.map(withoutRuns),
         comparison,

@@ -58,6 +58,7 @@ export function questionAboutSecondPod(target: FixTarget): Question | undefined 
       ...secondPodQuestion(target),
       detail: `${first.text} ${DECLARE_INTERCHANGEABLE}`,
       objection: signAgainstSecondPod(target),
+      isObjectionInDetail: first.isAgainst,
     }
   );
 }
@@ -175,7 +176,7 @@ export function questionAboutPort(target: FixTarget, served: ServedPort): Questi
     objection,
   });
   if (evidence === "none") return ask("If so, declare that port in the container's ports.");
-  if (objection !== undefined) return ask(objection);
+  if (objection !== undefined) return { ...ask(objection), isObjectionInDetail: true };
   const others = servedPorts(target).filter((one) => one.index === index && one.port !== port);
   return served.isForMetrics || others.some(isForRequests)
     ? ask("The manifests do not show that it is the port of the application's requests.")

@@ -138,7 +138,8 @@ export const surgeFirst: Remedy = (target) => {
   const singleton = replicas === 1 ? questionAboutSecondPod(target)?.objection : undefined;
   if (strategy.type === "Recreate") {
     const sign = "Its strategy Recreate suggests that they must not.";
-    const question = questionAboutSurge(target, sign, sign);
+    const asked = questionAboutSurge(target, sign, sign);
+    const question = asked && { ...asked, isObjectionInDetail: true };
     return withStrategy(target, "strategy Recreate -> RollingUpdate", { type: "RollingUpdate" }, question);
   }
   if (resolveIntOrPercent(strategy.maxSurge, replicas, "up") === 0)

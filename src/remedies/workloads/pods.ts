@@ -112,6 +112,7 @@ export const shorterTolerations: Remedy = (target) => {
   ];
   const isChosenDelay = (one: (typeof written)[number]): boolean =>
     isDelay(one) && one.tolerationSeconds !== DEFAULT_TOLERATION_SECONDS;
+  const staysLonger = current > DEFAULT_TOLERATION_SECONDS;
   const asksToStay = "Their own toleration asks to stay longer.";
   const overlap = questionAboutOverlap(target);
   const isAdvice = holdsData(target);
@@ -122,7 +123,8 @@ export const shorterTolerations: Remedy = (target) => {
       ? {
           text: `May the pods of ${target.name} leave a lost node after ${TOLERATION_SECONDS}s?`,
           detail: asksToStay,
-          objection: current > DEFAULT_TOLERATION_SECONDS ? asksToStay : overlap?.objection,
+          objection: staysLonger ? asksToStay : overlap?.objection,
+          isObjectionInDetail: staysLonger,
         }
       : overlap,
     isAdvice,
