@@ -38,6 +38,8 @@ import { causeText } from "./phrases/roots.js";
 
 export interface DescribedCondition extends ConditionGroup {
   readonly sentence: string;
+  /** False if the first word has its capital only because it starts the sentence. */
+  readonly startsWithName: boolean;
 }
 
 /** Returns the sentences for a policy's runs, the most severe first. */
@@ -73,7 +75,8 @@ export function describedConditions(runs: readonly ConditionRun[]): DescribedCon
         : []),
     ];
     const note = notes.length === 0 ? "" : ` (${notes.join("; ")})`;
-    return text === "" ? [] : { ...group, sentence: `${inCluster(cluster, text)}${note}.` };
+    const startsWithName = cluster === undefined && capitalised(text) === text;
+    return text === "" ? [] : { ...group, sentence: `${inCluster(cluster, text)}${note}.`, startsWithName };
   });
 }
 

@@ -8,7 +8,7 @@ import { summarise } from "../../src/experiments/statistics/summary.js";
 import { compareReportOf } from "../../src/report/data/compare.js";
 import { jobMatrix } from "../../src/report/data/compare-jobs.js";
 import { tradeOffChart } from "../../src/report/data/compare-trade-off.js";
-import { withPolicy } from "../../src/report/summary/prose.js";
+import { factWithPolicy, withPolicy } from "../../src/report/summary/prose.js";
 import { rankingSentences } from "../../src/report/summary/ranking-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { twoClusters } from "../cluster/cluster-set/support.js";
@@ -179,8 +179,15 @@ describe("the sentences of a ranking", () => {
   });
 
   it("keep the capital letter of a Kubernetes kind after the name of a policy", () => {
-    expect(withPolicy("a", "The rollout did not finish.")).toBe("With a, the rollout did not finish.");
-    expect(withPolicy("a", "Deployment web lost a pod.")).toBe("With a, Deployment web lost a pod.");
+    expect(factWithPolicy("a", "The rollout did not finish.")).toBe("With a, the rollout did not finish.");
+    expect(factWithPolicy("a", "Deployment web lost a pod.")).toBe("With a, Deployment web lost a pod.");
+  });
+
+  it("keep the capital letter of a name that is also an ordinary word", () => {
+    expect(withPolicy("a", { text: "A was down.", startsWithName: true })).toBe("With a, A was down.");
+    expect(withPolicy("a", { text: "A pod was lost.", startsWithName: false })).toBe(
+      "With a, a pod was lost.",
+    );
   });
 });
 

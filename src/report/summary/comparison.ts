@@ -27,7 +27,7 @@ import { isolationRules } from "./facts/isolation.js";
 import { jobCounts, requeueSentences } from "./facts/jobs.js";
 import type { RankedFact } from "./facts/table.js";
 import { harmHeadline } from "./headline.js";
-import { statedSentences, withPolicy } from "./prose.js";
+import { factWithPolicy, type Sentence, statedSentences, withPolicy } from "./prose.js";
 import { phraseOf, rankingSentences, unfinishedText, waitedText } from "./ranking-text.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst } from "./services.js";
 import type { ServiceRow } from "./types.js";
@@ -105,7 +105,7 @@ export function comparisonAnswer(
     ...basis,
   ];
   const facts = baseline.facts.filter(
-    ({ sentences: [first = ""] }) => !sentences.includes(withPolicy(baseline.results.policy, first)),
+    ({ sentences: [first = ""] }) => !sentences.includes(factWithPolicy(baseline.results.policy, first)),
   );
   return {
     sentences,
@@ -174,7 +174,7 @@ function worsePolicy(
   if (worst === undefined) return undefined;
   const { results, service } = worst;
   return {
-    text: withPolicy(results.policy, harmHeadline(results, service).text),
+    text: withPolicy(results.policy, harmHeadline(results, service)),
     isChosen: chosen.includes(results.policy),
   };
 }
@@ -214,21 +214,26 @@ function isolationSentences(policies: readonly PolicyHarm[]): string[] {
 
 /** Describes the first policy under which Jobs failed, and says whether the others avoid that. */
 function failedJobSentences(policies: readonly FactSources[]): string[] {
-  const texts = policies
+  const outcomes = policies
     .filter(({ results }) => results.runs.length > 0)
     .map((policy) => {
-      const [text = ""] = (policy.underFailures ?? [policy]).flatMap(({ input: { failure }, results }) =>
+      const [sentence] = (policy.underFailures ?? [policy]).flatMap(({ input: { failure }, results }) =>
         describedConditions(results.runs)
           .filter(({ row }) => isJobFailure(row))
-          .map(({ sentence }) => (failure === undefined ? sentence : `Under ${failure}: ${sentence}`)),
+          .map(
+            ({ sentence: text, startsWithName }): Sentence =>
+              failure === undefined
+                ? { text, startsWithName }
+                : { text: `Under ${failure}: ${text}`, startsWithName: false },
+          ),
       );
-      return { policy: policy.results.policy, text };
+      return { policy: policy.results.policy, sentence };
     });
-  const first = texts.find(({ text }) => text !== "");
-  if (first === undefined) return [];
-  const spared = texts.filter(({ text }) => text === "").map(({ policy }) => policy);
+  const first = outcomes.find(({ sentence }) => sentence !== undefined);
+  if (first?.sentence === undefined) return [];
+  const spared = outcomes.filter(({ sentence }) => sentence === undefined).map(({ policy }) => policy);
   return [
-    withPolicy(first.policy, first.text),
+    withPolicy(first.policy, first.sentence),
     ...(spared.length === 0 ? [] : [`No Job failed with ${listText(spared)}.`]),
   ];
 }

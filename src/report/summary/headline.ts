@@ -23,12 +23,12 @@ import {
   incidentsOf,
   type StepIncident,
 } from "../incidents.js";
+import type { Sentence } from "./prose.js";
 import { isUnrecovered, type RunHarm, rowOfService, runHarms, slowestFailure } from "./services.js";
 import type { PolicyResults } from "./spread.js";
 import type { ServiceRow } from "./types.js";
 
-export interface HarmHeadline {
-  readonly text: string;
+export interface HarmHeadline extends Sentence {
   /** The lowest success rate that the sentence accounts for. */
   readonly lowestSuccess: number;
   /** False if the sentence only counts failed requests, because injected failures explain few or none of them. */
@@ -43,26 +43,46 @@ export function harmHeadline(results: PolicyResults, service: ServiceRow, follow
   const outages = runHarms(results, service.of).flatMap((harm) => outageOf(results, service, harm) ?? []);
   const worst = outages.find(({ replication }) => replication === service.recovery?.worst.replication);
   if (worst === undefined || (!isUnrecovered(service) && isMostlyUnrelated(results, service)))
-    return { text: `${lostRequestsClause(results, service)}.`, lowestSuccess: 0, isAboutFailure: false };
+    return {
+      text: `${lostRequestsClause(results, service)}.`,
+      startsWithName: true,
+      lowestSuccess: 0,
+      isAboutFailure: false,
+    };
   const { name } = service;
   if (isUnrecovered(service)) {
     const same = outages.filter(({ censored }) => censored);
     if (same.some(({ replication }) => results.needsRepair(service.of, replication))) {
       const harm = followsRto ? `Requests to ${name} kept failing` : `${name} did not recover by itself`;
       const text = `${harm} after ${failureText(results, same).text}`;
-      return { text: `${text}${runsText(same, results)}.`, lowestSuccess: 0, isAboutFailure: true };
+      return {
+        text: `${text}${runsText(same, results)}.`,
+        startsWithName: !followsRto,
+        lowestSuccess: 0,
+        isAboutFailure: true,
+      };
     }
     const time = amountText(Math.min(...same.map(({ value }) => value)), "s");
     const state = same.every(({ stayedDown }) => stayedDown) ? "was still down at" : "had not recovered by";
     const since = same.some(({ isLater }) => isLater) ? "into an outage that began after" : "after";
     const text = `${name} ${state} the end of the run, ${time} ${since} ${failureText(results, same).text}`;
-    return { text: `${text}${runsText(same, results)}.`, lowestSuccess: 0, isAboutFailure: true };
+    return {
+      text: `${text}${runsText(same, results)}.`,
+      startsWithName: true,
+      lowestSuccess: 0,
+      isAboutFailure: true,
+    };
   }
   if (worst.stayedDown) {
     const same = outages.filter(({ stayedDown }) => stayedDown);
     const upTo = same.every((one) => timeText(one) === timeText(worst)) ? "" : "up to ";
     const text = `${name} was down for ${upTo}${timeText(worst)} ${whenText(results, same)}`;
-    return { text: `${text}${runsText(same, results)}.`, lowestSuccess: 0, isAboutFailure: true };
+    return {
+      text: `${text}${runsText(same, results)}.`,
+      startsWithName: true,
+      lowestSuccess: 0,
+      isAboutFailure: true,
+    };
   }
   const areAlike = outages.every((one) => partialClause(name, one) === partialClause(name, worst));
   const when = whenText(results, areAlike ? outages : [worst]);
@@ -74,7 +94,7 @@ export function harmHeadline(results: PolicyResults, service: ServiceRow, follow
   const peak = Math.min(...outages.map((one) => (isDown(one.lowestSuccess) ? 1 : one.lowestSuccess)));
   const lowestSuccess = Math.min(peak, isSimilar && !areAlike ? lowest : worst.lowestSuccess);
   const text = `${capitalised(partialClause(name, { ...worst, lowestSuccess }))} ${when}${runs}.`;
-  return { text, lowestSuccess, isAboutFailure: true };
+  return { text, startsWithName: false, lowestSuccess, isAboutFailure: true };
 }
 
 function partialClause(service: string, outage: Outage): string {

@@ -36,17 +36,29 @@ export function verdictOf(status: VerdictStatus, sentences: readonly string[]): 
   return { status, headline, detail: others.join(" "), text: sentences.join(" "), sentences };
 }
 
+/** A sentence that can also follow an introduction, such as "With BestFit, ". */
+export interface Sentence {
+  readonly text: string;
+  /** True if the first word is a name or a Kubernetes kind, whose case must not change. */
+  readonly startsWithName: boolean;
+}
+
+/** Says which policy a sentence is about. Returns "" for an empty one. */
+export function withPolicy(policy: string, { text, startsWithName }: Sentence): string {
+  if (text === "") return "";
+  return `With ${policy}, ${startsWithName ? text : text.slice(0, 1).toLowerCase() + text.slice(1)}`;
+}
+
 /**
- * The ordinary words with which the sentences about a policy can start. Any other first word is a name, and keeps its capital.
- * A new sentence that starts with another ordinary word needs an entry here. The facts and the `baseline` of a summary are
- * released as finished sentences, without a key that says how they start.
+ * The first words of facts that are put in lower case after a policy. Every other word keeps its capital, even an ordinary
+ * one such as "Restoring" or "New". The producers of the facts therefore cannot replace this list without changing the output.
  */
 const FIRST_WORDS =
   /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure|Under|Containers|Pods|Overloaded|Two|After|In|If) /;
 
-/** Says which policy a text is about. Returns "" for "". */
-export function withPolicy(policy: string, text: string): string {
-  return text === "" ? "" : `With ${policy}, ${text.replace(FIRST_WORDS, (word) => word.toLowerCase())}`;
+/** Like {@link withPolicy}, for the text of a fact, or for the `baseline` of a summary, which joins those of several. */
+export function factWithPolicy(policy: string, text: string): string {
+  return withPolicy(policy, { text, startsWithName: !FIRST_WORDS.test(text) });
 }
 
 const CAUSES_MAX = 3;
@@ -142,7 +154,7 @@ export function tableRemarks({ facts, opening }: Summary): string[] {
 export function proseOf(summary: Summary): { paragraphs: string[]; items: string[] } {
   const { verdict, baseline, policy } = summary;
   const { incident, findings } = unstated(summary);
-  const paragraphs = [verdict.text, withPolicy(policy, baseline), incident, assumptionsText(summary)];
+  const paragraphs = [verdict.text, factWithPolicy(policy, baseline), incident, assumptionsText(summary)];
   const causes = mainCauses(summary.causes).map((cause) =>
     `${percentText(cause.share)} of the failed requests${underText(cause)}: ${causeText(cause)} ${cause.remedy}`.trimEnd(),
   );

@@ -14,15 +14,18 @@ import { METRIC_NAMES } from "../recovery-text.js";
 import { riskClause } from "../risk-text.js";
 import { stateText } from "../states.js";
 import { whenText } from "./objective-text.js";
-import { withPolicy } from "./prose.js";
+import { type Sentence, withPolicy } from "./prose.js";
 
 export function reasonSentence(reason: Reason): string {
-  const sentence = `${clauseOf(reason)}.`;
-  return reason.candidate === undefined ? sentence : withPolicy(reason.candidate, sentence);
+  const clause = clauseOf(reason);
+  const { text, startsWithName } =
+    typeof clause === "string" ? { text: clause, startsWithName: false } : clause;
+  const sentence = { text: `${text}.`, startsWithName };
+  return reason.candidate === undefined ? sentence.text : withPolicy(reason.candidate, sentence);
 }
 
-/** The cases are in the order of the reasons' ranks. */
-function clauseOf(reason: Reason): string {
+/** A plain string starts with an ordinary word. The cases are in the order of the reasons' ranks. */
+function clauseOf(reason: Reason): string | Sentence {
   if (isOfPlan(reason)) return "The plan is not confirmed";
   const name = nameText(reason.of);
   const when = whenText(reason);
@@ -43,7 +46,7 @@ function clauseOf(reason: Reason): string {
     case "noFailure":
       return "No failure occurred, so no recovery was tested";
     case "wasDown":
-      return `${name} was already down, so its recovery was not tested${when}`;
+      return nameFirst(`${name} was already down, so its recovery was not tested${when}`);
     case "didNotOccur":
       return `Failure ${reason.of} did not occur or found no target`;
     case "lateFailure":
@@ -79,29 +82,36 @@ function clauseOf(reason: Reason): string {
     case "missedRuns":
       return `${objectiveText(reason)} is missed in some runs${when}`;
     case "untriedPlacement":
-      return `${name} can have a worse placement than was simulated${when}; require its spread`;
+      return nameFirst(`${name} can have a worse placement than was simulated${when}; require its spread`);
     case "pendingRunbook":
       return `The run ended before runbook "${reason.of}" could finish${when}`;
     case "overload":
-      return `${name} was overloaded${when}: responses took up to ${secondsText(reason.seconds)}, and count as successful only because its traffic has no timeout`;
+      return nameFirst(
+        `${name} was overloaded${when}: responses took up to ${secondsText(reason.seconds)}, and count as successful only because its traffic has no timeout`,
+      );
     case "lastingOutage":
-      if (reason.about === "requests") return `${name} does not recover${when || " until the repair"}`;
-      return `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"} until the repair${when}`;
+      if (reason.about === "requests")
+        return nameFirst(`${name} does not recover${when || " until the repair"}`);
+      return nameFirst(
+        `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"} until the repair${when}`,
+      );
     case "dataLoss":
-      return `${name} loses acknowledged writes${when}, and no RPO objective covers that`;
+      return nameFirst(`${name} loses acknowledged writes${when}, and no RPO objective covers that`);
     case "uncoveredOutage":
       return reason.secondsAnyway === undefined
         ? `No objective covers the outage of ${name}${when}`
-        : `${name} is down for ${secondsText(reason.secondsAnyway)} even without a failure, which no objective covers`;
+        : nameFirst(
+            `${name} is down for ${secondsText(reason.secondsAnyway)} even without a failure, which no objective covers`,
+          );
     case "noRunningPod":
-      return `${subjectText(reason.of)} is left without a running pod${when}`;
+      return nameFirst(`${subjectText(reason.of)} is left without a running pod${when}`);
     case "untestedStore":
       return `The runs do not show whether ${name} loses writes${when}`;
     case "isolation":
       return `The required isolation rule ${name} is broken${when}`;
     case "badState":
     case "obstacle":
-      return `${subjectText(reason.of)} ${stateText(reason.condition)}${when}`;
+      return nameFirst(`${subjectText(reason.of)} ${stateText(reason.condition)}${when}`);
     case "unchallenged":
       return reason.cause === "skippedVariant"
         ? `The placements were not challenged; add --variant ${reason.variant} to look for a worse one`
@@ -113,6 +123,10 @@ function clauseOf(reason: Reason): string {
     default:
       return unreachable(reason);
   }
+}
+
+function nameFirst(text: string): Sentence {
+  return { text, startsWithName: true };
 }
 
 function runTooShortClause(reason: Reason<"runTooShort">): string {

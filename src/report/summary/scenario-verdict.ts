@@ -29,7 +29,7 @@ import type { RankedFact } from "./facts/table.js";
 import { concernsAny, firstWarning, SELF_EXPLAINED, simplificationsAmong } from "./named-reasons.js";
 import { untestedSentence, whenText } from "./objective-text.js";
 import { statedObjectives } from "./objectives.js";
-import { mainCauses, verdictOf, withPolicy } from "./prose.js";
+import { factWithPolicy, mainCauses, verdictOf } from "./prose.js";
 import { reasonSentence } from "./reason-text.js";
 import type { ObjectiveResult, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
@@ -288,7 +288,7 @@ function reasonStatements(reason: Reason, policies: readonly PolicyFacts[]): Sta
     const { failure: _, ...unnamed } = reason;
     return [{ text: reasonSentence(underFailures ? reason : unnamed) }];
   }
-  return (candidate === undefined ? [first, ...others] : [withPolicy(candidate, first)]).map((text) => ({
+  return (candidate === undefined ? [first, ...others] : [factWithPolicy(candidate, first)]).map((text) => ({
     text,
     fact,
   }));

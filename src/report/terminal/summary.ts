@@ -18,12 +18,12 @@ import { fixesLoss } from "../risk-text.js";
 import {
   assumptionsText,
   causeText,
+  factWithPolicy,
   mainCauses,
   STATUS_LABELS,
   settingText,
   underText,
   unstated,
-  withPolicy,
 } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
 import type { Headline, Summary } from "../summary/types.js";
@@ -75,7 +75,7 @@ export function detailSections(summary: Summary, layout: ScreenLayout): Line[][]
       ...spareLines(summary, line),
     ],
     linesOf(marginSection(margins, line, true)),
-    prose([withPolicy(policy, baseline)]),
+    prose([factWithPolicy(policy, baseline)]),
     linesOf(recoverySection(table, summary, width, true)),
     prose([
       uncoveredText(table, summary.terms),
