@@ -50,7 +50,7 @@ export interface Problem {
   readonly severity: Severity;
 }
 
-/** A message that stops a command: a problem in a file, or a finished line about a flag or the command as a whole. */
+/** An error or a warning: a problem in a file, or a finished line about a flag or the command as a whole. */
 export type InputMessage = Problem | string;
 
 /**

@@ -1,10 +1,11 @@
 /** Lets a plan choose among machine types, by adding an empty pool of each type next to each pool that it sizes. */
 import { namePattern } from "../base/name-pattern.js";
+import type { InputMessage } from "../base/problem.js";
 import { closestOf } from "../base/spelling.js";
 import { formatQuantity, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
-import { BadInput, type Warn } from "../experiments/input/bad-input.js";
+import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { readPriceFile } from "../experiments/input/price-file.js";
+import { pricesAndWarnings } from "../experiments/input/price-file.js";
 import { allocatableOf } from "../kube/machines/allocatable.js";
 import { type MachineType, machineType, machineTypes } from "../kube/machines/catalogue.js";
 import { CURRENCY, CURRENCY_EXPECTED, commonCurrency } from "../kube/machines/currencies.js";
@@ -24,18 +25,22 @@ import { type PlanPool, poolsOf } from "./pools.js";
 const TYPES_MAX = 60;
 
 /** The warnings about the scenario's own price file come from its compilation, and are not repeated. */
-export function pricesOf(opened: OpenedScenario<PlanOptions>, warn: Warn): PriceList | undefined {
+export function pricesOf(opened: OpenedScenario<PlanOptions>): {
+  readonly prices: PriceList | undefined;
+  readonly warnings: readonly InputMessage[];
+} {
   const path = priceFileOf(opened);
-  if (path === undefined) return undefined;
-  const prices = readPriceFile(path, opened.options.prices === undefined ? () => {} : warn);
+  if (path === undefined) return { prices: undefined, warnings: [] };
+  const { prices, warnings: ofFile } = pricesAndWarnings(path);
+  const warnings: InputMessage[] = opened.options.prices === undefined ? [] : [...ofFile];
   const { scenario } = opened.parsed;
   const owners = [scenario.spec.topology, ...poolsOf(scenario).map(({ pool }) => pool)];
   const [unused] = prices.commitmentColumns ?? [];
   if (unused !== undefined && owners.every((one) => one?.procurement?.commitment?.column === undefined))
-    warn(
+    warnings.push(
       `warning: the price file's column "${unused}" is not used; for a plan by month, set spec.topology.procurement.commitment: { column: "${unused}" }`,
     );
-  return prices;
+  return { prices, warnings };
 }
 
 export function priceFileOf({ options, parsed }: OpenedScenario<PlanOptions>): string | undefined {

@@ -6,7 +6,7 @@
 
 import { qualifiedName } from "../base/metrics/subject.js";
 import { planAssumptionRecords } from "../base/released-assumptions.js";
-import { BadInput } from "../experiments/input/bad-input.js";
+import { BadInput, formatMessage } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { deliverSignals } from "../experiments/runner/pool.js";
 import { managedBy } from "../kube/rules/workload-kinds.js";
@@ -66,7 +66,7 @@ export async function planMultiPool(
   const supply = projection?.months === undefined ? [] : supplyPools(setup, projection, warn);
   folder.claim(name, opened.read);
   const simulator = openSimulator(setup, folder, execution);
-  for (const line of setup.warnings) warn(line);
+  for (const warning of setup.warnings) warn(formatMessage(warning));
   const isStopped = (): boolean => isAborted(execution);
   const proceed = async (soFar?: CountSearchResult): Promise<boolean> => {
     const best = soFar?.counts && {

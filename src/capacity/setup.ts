@@ -1,12 +1,12 @@
 /** Prepares a multi-pool plan: its pools and prices, its workloads, and the models for placement and simulation. */
 
 import type { Assumption } from "../base/assumption.js";
+import type { InputMessage } from "../base/problem.js";
 import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model, PolicyModel } from "../cluster/model/model.js";
 import { modelForPolicy } from "../cluster/under-policy.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { formatProblem } from "../kube/read/problems.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Counts } from "../placement/pools/counts.js";
@@ -46,7 +46,7 @@ export interface PlanSetup {
   readonly resized: (change: SizingOptions) => PlanCluster;
   /** What will need capacity, but is not counted. */
   readonly uncounted: readonly string[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly InputMessage[];
 }
 
 /** What a plan for one design need not survive. */
@@ -62,8 +62,7 @@ export async function setUpPlan(
   { exemptLosses = [], standbys = [] }: Exemptions = {},
 ): Promise<PlanSetup> {
   const { options } = given;
-  const priceWarnings: string[] = [];
-  const prices = pricesOf(given, (line) => priceWarnings.push(line));
+  const { prices, warnings: priceWarnings } = pricesOf(given);
   const own = { scenario: given.parsed.scenario, pools: searchPools(given, options, prices) };
   const { scenario, pools } =
     options.types === undefined ? own : withCandidates(own.scenario, own.pools, options.types, prices);
@@ -162,7 +161,7 @@ export async function setUpPlan(
       return cluster.with({ objects: other.applyTo(model).objects }).inHardOrder();
     },
     uncounted: [...new Set(clustersOf(sized).flatMap((one) => uncountedOf(given, one.model, one.name)))],
-    warnings: [...base.warnings.map(formatProblem), ...priceWarnings],
+    warnings: [...base.warnings, ...priceWarnings],
   };
 }
 

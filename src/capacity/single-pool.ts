@@ -17,7 +17,7 @@ import type { Replication } from "../base/metrics/replication.js";
 import { assumptionPhrases } from "../base/released-assumptions.js";
 import { VERSION } from "../base/version.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
-import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
+import { BadInput, formatMessage, stopOnErrors } from "../experiments/input/bad-input.js";
 import {
   checkPool,
   type OpenedScenario,
@@ -150,7 +150,8 @@ export async function planSinglePool(
   // Validate the scenario at the minimum pool size first. If it names a node that exists only in a larger
   // pool, the error is then reported before any run starts.
   await compileWithFailures(opened, [{ pool, count: min }]);
-  const prices = pricesOf(opened, (line) => execution.onWarning?.(line));
+  const { prices, warnings: priceWarnings } = pricesOf(opened);
+  for (const warning of priceWarnings) execution.onWarning?.(formatMessage(warning));
   const pools = searchPools(opened, range, prices);
   const priced = {
     pools,

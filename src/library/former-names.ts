@@ -11,9 +11,12 @@ import {
   WITH_REASONS,
 } from "../assessment/released-reasons.js";
 import { RECORDED_KINDS } from "../base/failures/failure-kinds.js";
+import type { InputMessage } from "../base/problem.js";
 import { WITH_ASSUMPTIONS } from "../base/released-assumptions.js";
 import { WITH_UNMODELLED } from "../base/released-problems.js";
+import { Conversion } from "../base/translation.js";
 import { RECORDED_ACTIONS } from "../etcd/standalone/model.js";
+import { formatMessage } from "../experiments/input/bad-input.js";
 import { WITH_QUESTIONS } from "../remedies/released-questions.js";
 
 const ETCD = { tickPhase: { synchronized: "together", random: "drawn" } } as const;
@@ -97,7 +100,14 @@ export const CAPACITY_PLAN = { ...WITH_OMISSION, report: PLAN_REPORT, results: W
 
 const DESIGN = { trials: DESIGN_TRIAL } as const;
 const WITH_DESIGN = { assessment: DESIGN } as const;
-export const CHOSEN_DESIGN = { ...WITH_OMISSION, ...WITH_REASONS, designs: DESIGN, best: DESIGN } as const;
+const BASIS = { warnings: new Conversion(formatMessage, (line: string): InputMessage => line) } as const;
+export const CHOSEN_DESIGN = {
+  ...WITH_OMISSION,
+  ...WITH_REASONS,
+  basis: BASIS,
+  designs: DESIGN,
+  best: DESIGN,
+} as const;
 export const DESIGN_PLAN = {
   ...CHOSEN_DESIGN,
   shown: WITH_DESIGN,

@@ -2,6 +2,7 @@
 
 import { present } from "../../base/assert.js";
 import { type Assumption, unconditional } from "../../base/assumption.js";
+import type { InputMessage } from "../../base/problem.js";
 import { assumptionPhrases } from "../../base/released-assumptions.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -9,7 +10,7 @@ import { mean } from "../../engine/variates.js";
 import { stopOnErrors } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { PriceList } from "../../kube/machines/prices.js";
-import { formatProblem, Problems } from "../../kube/read/problems.js";
+import { Problems } from "../../kube/read/problems.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { ownPriceOf } from "../../scenario/procurement.js";
 import { fullReference } from "../../scenario/scalars.js";
@@ -50,15 +51,14 @@ export interface DesignBasis {
   readonly hasEtcd: boolean;
   readonly stores: readonly DesignStore[];
   readonly times: Times;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly InputMessage[];
 }
 
 export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<DesignBasis> {
   const { compiled, warnings } = await compileAndValidate(given);
   const { model } = compiled;
   const [problems, place] = [new Problems(), { document: given.parsed.document, at: ["spec"] }];
-  const priceWarnings: string[] = [];
-  const list = pricesOf(given, (line) => priceWarnings.push(line));
+  const { prices: list, warnings: priceWarnings } = pricesOf(given);
   const opened = withPrices(given, place, problems, list);
   const { scenario } = opened.parsed;
   const { spec } = scenario;
@@ -99,7 +99,7 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Desig
     hasEtcd: controlPlane.etcd.members.length > 0,
     stores,
     times: timesOf(spec),
-    warnings: [...warnings.map(formatProblem), ...priceWarnings],
+    warnings: [...warnings, ...priceWarnings],
   };
 }
 

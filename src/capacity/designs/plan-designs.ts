@@ -4,7 +4,7 @@ import type { Reason } from "../../assessment/judgement/reasons.js";
 import { reasonsAgainstDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.js";
 import { present } from "../../base/assert.js";
 import type { Model } from "../../cluster/model/model.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
+import { BadInput, formatMessage } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
@@ -121,7 +121,7 @@ export async function findDesign(
       basis.opened,
       (await compileAndValidate(basis.opened)).compiled,
     );
-    for (const line of basis.warnings) execution.onWarning?.(line);
+    for (const warning of basis.warnings) execution.onWarning?.(formatMessage(warning));
     for (const { text } of peaks) execution.onWarning?.(`warning: ${text}`);
     const runner = new TrialRunner(basis, execution, folder.path, journal);
     const proceed = async (): Promise<true> => {

@@ -13,7 +13,7 @@ export class BadInput extends Error {
   readonly #messages: readonly InputMessage[];
 
   constructor(messages: readonly InputMessage[], command?: string) {
-    const lines = messages.map((message) => (typeof message === "string" ? message : formatProblem(message)));
+    const lines = messages.map(formatMessage);
     super(lines.join("\n"));
     this.lines = lines;
     this.command = command;
@@ -24,6 +24,10 @@ export class BadInput extends Error {
   get problems(): readonly (Problem | undefined)[] {
     return this.#messages.map((message) => (typeof message === "string" ? undefined : message));
   }
+}
+
+export function formatMessage(message: InputMessage): string {
+  return typeof message === "string" ? message : formatProblem(message);
 }
 
 /** Throws {@link BadInput} with all problems, warnings included, if at least one is an error. */
