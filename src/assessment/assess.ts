@@ -1,5 +1,5 @@
 /**
- * The way from a scenario to its label: run it, challenge what the runs have met, and judge both together.
+ * The way from a scenario to its label: run it, try to break the objectives that the runs have met, and judge both together.
  *
  * A scenario's own runs show only a few placements of its pods, in a cluster that has just been built, with every guess in
  * its favour. A PASS must not rest on that luck. A command therefore names a scenario and a depth (depth.ts), and this
@@ -9,6 +9,9 @@
  * 1. The own runs (own-runs.ts) have the replicas in different centres, and recover in 50 seconds.
  * 2. The challenge (challenge/) finds that an upgrade can leave both in one centre. A run on that placement takes six minutes.
  * 3. The judgement (assessment.ts) has no missed objective, but the reason `atRisk`. The label (label.ts) is WARN.
+ *
+ * A placement that takes a history, such as that upgrade, only warns. One that a new cluster can get counts like a run of the
+ * scenario itself, and can give a FAIL.
  *
  * The challenge depends only on the files, and is plain data. A shard, which has only some of the runs, stores it, and
  * `seatrial merge` makes the same {@link Assessment} from the runs of all shards without simulating anything.

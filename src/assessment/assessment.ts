@@ -6,8 +6,8 @@
  *
  *   ownRuns -> allRuns -> verdicts -> results -> outcomes -> judgement
  *
- * For example, the worst of ten own runs recovers in 50 seconds, and a run on a placement that the challenge chose in six
- * minutes. The verdict on "the worst run recovers within a minute" is then a miss. That on "the mean is below a minute" is
+ * For example, the worst of ten own runs recovers in 50 seconds, and the challenge finds a placement of a new cluster that
+ * takes six minutes. The verdict on "the worst run recovers within a minute" is then a miss. That on "the mean is below a minute" is
  * not, because a chosen run is no random sample.
  */
 
@@ -121,7 +121,7 @@ export class Assessment<
     return this.#judgement;
   }
 
-  /** A plan sizes for generated objectives like for any other. No number of nodes changes what a drill has missed. */
+  /** Unlike `judgeResults`, this treats generated objectives like the user's, and ignores the miss of a drill, which no nodes cure. */
   #judgeNodes(): Judgement {
     const { compiled, objectives } = this.scenario;
     const requirements = requirementsOf(objectives, factsOf(this.results));

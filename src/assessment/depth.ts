@@ -2,7 +2,7 @@
  * How far an assessment goes, and what it is for.
  *
  * A full assessment of one scenario can take hundreds of simulations, and a search has hundreds of candidates. A search
- * therefore asks for the least depth that can discard a candidate, and for the full depth only for its answer. A miss that
+ * therefore asks for the least depth that can discard a candidate, and for the full depth only for those that may be its answer. A miss that
  * a lower depth finds is real, but finding none proves nothing.
  *
  * For example, a plan simulates 4, 6 and 5 nodes at the depth `runs`, and 4 nodes leave a pod Pending. It then assesses

@@ -11,7 +11,8 @@
 
 import type { Judgement } from "./judgement/judge.js";
 import { fails } from "./label.js";
-import { isRefuted, type PlanChallenge } from "./plan/judge.js";
+import type { PlanChallenge } from "./plan/refutation.js";
+import { isRefuted } from "./plan/refutation.js";
 
 export interface ExperimentEnd {
   /** It is undefined if nothing was judged, as in a shard that only stores its runs. */

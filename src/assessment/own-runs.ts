@@ -31,7 +31,7 @@ export interface RunnableScenario<Run> extends Version {
   readonly policy?: string;
   /** The runs that the caller has. They are not simulated again. */
   readonly outcomes?: readonly RunOutcome<Run>[];
-  /** Without it, `outcomes` are all the runs. With it, the scenario must have one policy. */
+  /** What to simulate, for a scenario with one policy. If it is absent, nothing is simulated, and `outcomes` are all the runs. */
   readonly runs?: RunsToSimulate<Run>;
 }
 
@@ -42,8 +42,8 @@ export interface RunsToSimulate<Run>
   /** The numbers of the runs to judge. The default is all that the scenario has. */
   readonly replications?: readonly number[];
   /**
-   * Runs are added while an objective is undecided, and the half-width of its confidence interval is more than this
-   * fraction of the interval's midpoint.
+   * The precision of `--until`. Runs are added while an objective is undecided, and the half-width of its confidence interval
+   * is more than this fraction of the interval's midpoint.
    */
   readonly until?: number | undefined;
   /** Returns the command that repeats a run which has ended in an error. */
@@ -105,7 +105,7 @@ function givenRuns<Run extends CompactRun>({
   policy: name,
   outcomes = [],
 }: RunnableScenario<Run>): OwnRunResults<Run> {
-  const policyIndex = all.policies.findIndex((policy) => policy.name === (name ?? policy.name));
+  const policyIndex = all.policies.findIndex((policy) => name === undefined || policy.name === name);
   const compiled = { ...all, policies: [present(all.policies[policyIndex], "a scenario has the policy")] };
   const ofPolicy = outcomes
     .filter((outcome) => outcome.policyIndex === policyIndex)

@@ -1,6 +1,7 @@
 /** Writes the `planned.yaml` of a plan for several pools, and challenges its placements. */
 
 import { placementOf, type RiskPlacement } from "../assessment/challenge/risks.js";
+import { isRefuted } from "../assessment/plan/refutation.js";
 import { present } from "../base/assert.js";
 import type { Model } from "../cluster/model/model.js";
 import { challengeContextIn, monthlyRisks } from "./months/month-risks.js";
@@ -62,7 +63,7 @@ export async function withRisks(
       ...plan,
       report: { ...plan.report, ...(riskToday && { riskToday }) },
       placements,
-      isFeasible: placements?.inNewCluster !== "missed",
+      isFeasible: !isRefuted({ placements }),
     };
   } catch (error) {
     if (!(error instanceof PlanStopped && isAborted(context.execution))) throw error;

@@ -1,5 +1,6 @@
 /** The entry point of capacity planning. It chooses between the single-pool and the multi-pool search. */
 
+import { omissionOfPlan } from "../assessment/challenge/left-out.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
@@ -16,7 +17,6 @@ import {
   ALL_POOLS_OPTIONS,
   flagOf,
   isAborted,
-  omissionIn,
   type PlanHooks,
   type PlanOptions,
   PlanStopped,
@@ -101,7 +101,7 @@ async function planIn(
   const opened = pooled ? await withTimeToStart(pooled) : given;
   const withVersion = (plan: SinglePoolPlan | MultiPoolPlan): CapacityPlan => ({
     ...plan,
-    omission: omissionIn(options) ?? plan.omission,
+    omission: omissionOfPlan(options) ?? plan.omission,
     kubernetesVersion: versionOf(opened.parsed.scenario.spec, options),
   });
   const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() =>

@@ -1,6 +1,6 @@
 /** The options of `planCapacity`, and the callbacks through which it reports progress. */
 
-import { missingChallenge, type Reason } from "../assessment/judgement/reasons.js";
+import type { Reason } from "../assessment/judgement/reasons.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
@@ -138,11 +138,6 @@ export interface PlanResult<Kind, Report> {
   /** What other placements on the planned nodes show. It is undefined if no loss was simulated. */
   readonly placements?: PlanRisks | undefined;
   readonly omission?: Reason<"unchallenged"> | undefined;
-}
-
-export function omissionIn({ simulate, challenge }: PlanOptions): Reason<"unchallenged"> | undefined {
-  if (simulate === false) return missingChallenge({ cause: "unsimulated" });
-  return challenge === false ? missingChallenge({ cause: "declined" }) : undefined;
 }
 
 export interface BestSoFar {

@@ -1,12 +1,10 @@
-/** Challenges a plan for several pools. As in assessment/plan/excuses.ts, it may keep a weakness of today that nodes do not cure. */
+/** Challenges a plan for several pools. assessment/plan/refutation.ts decides what the risks mean for it. */
 
-import type { Risk, SubjectMiss } from "../assessment/challenge/risks.js";
+import type { Risk } from "../assessment/challenge/risks.js";
 import { ampleCounts } from "../assessment/plan/excuses.js";
-import { decidingMisses } from "../assessment/plan/judge.js";
-import { qualifiedName } from "../base/metrics/subject.js";
+import { concludeForPools } from "../assessment/plan/refutation.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { Counts } from "../placement/pools/counts.js";
-import { objectiveKey } from "../scenario/objectives.js";
 import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.js";
 import {
   type ChallengeContext,
@@ -46,34 +44,17 @@ export async function challengePools(
     plannedPools({ ...promise, resize }, { counts: nodes, excused }, context.folder.path);
   const found = await challengePlanned(await fileOf(counts), context);
   if (found === undefined) return undefined;
-  const isSetAside = ({ objective, of }: SubjectMiss): boolean =>
-    objective !== undefined &&
-    setAside.some(
-      (one) => objectiveKey(one.objective) === objectiveKey(objective) && !one.metBy.includes(of),
-    );
-  const missedIn = (risk: Risk): string[] => missKeys([risk], (miss) => !isSetAside(miss));
-  if (found.risks.flatMap(missedIn).length === 0) return { ...found, inNewCluster: "met" };
-
-  const curedOn = async (nodes: Counts, resize = promise.resize): Promise<readonly Risk[]> => {
+  const risksOn = async (nodes: Counts, resize = promise.resize): Promise<readonly Risk[] | undefined> => {
     try {
-      const others = missKeys(await refutingRisks(await fileOf(nodes, resize), context));
-      return found.risks.filter((risk) => missedIn(risk).some((key) => !others.includes(key)));
+      return await refutingRisks(await fileOf(nodes, resize), context);
     } catch (error) {
-      if (error instanceof BadInput) return found.risks;
+      if (error instanceof BadInput) return undefined;
       throw error;
     }
   };
-  const needMoreNodes = (await curedOn(ampleCounts(task, counts))).map(({ of }) => qualifiedName(of));
-  if (needMoreNodes.length > 0) return { ...found, needMoreNodes };
-  const fresh = await curedOn(task.now, sizingOf(model.objects, policy.profiles, {}).applyTo);
-  return { ...found, inNewCluster: fresh.length === 0 ? "missedAsToday" : "missed" };
-}
-
-/** The failure is no part of a key, because the placement decides which loss does the harm. */
-function missKeys(risks: readonly Risk[], isWanted: (miss: SubjectMiss) => boolean = () => true): string[] {
-  return risks.flatMap((risk) =>
-    decidingMisses(risk)
-      .filter(isWanted)
-      .map(({ of, objective }) => (objective ? `${of} ${objectiveKey(objective)}` : risk.of)),
-  );
+  const conclusion = await concludeForPools(found.risks, setAside, {
+    ample: () => risksOn(ampleCounts(task, counts)),
+    today: () => risksOn(task.now, sizingOf(model.objects, policy.profiles, {}).applyTo),
+  });
+  return { ...found, ...conclusion };
 }

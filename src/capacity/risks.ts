@@ -5,7 +5,8 @@ import { challengeAlone } from "../assessment/assess.js";
 import type { Risk } from "../assessment/challenge/risks.js";
 import { type WitnessBases, witnessOf } from "../assessment/challenge/witness-scenario.js";
 import type { ChallengeDepth } from "../assessment/depth.js";
-import { decidingMisses, type PlanChallenge } from "../assessment/plan/judge.js";
+import type { PlanChallenge } from "../assessment/plan/refutation.js";
+import { decidingMisses, resultInNewCluster } from "../assessment/plan/refutation.js";
 import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
@@ -18,8 +19,6 @@ import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
 import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 
 export interface PlanRisks extends PlanChallenge {
-  /** The workloads whose misses twice the nodes do not have. Only a plan of several pools sets it. */
-  readonly needMoreNodes?: readonly string[];
   readonly bases: WitnessBases;
 }
 
@@ -62,7 +61,7 @@ export async function challengePlanned(
   const found: PlanRisks = {
     ...findings,
     risks: findings.risks.map((risk) => withEditsIn(given, opened, risk)),
-    inNewCluster: findings.risks.flatMap(decidingMisses).length > 0 ? "missed" : "met",
+    inNewCluster: resultInNewCluster(findings.risks),
     bases,
   };
   folder.challenged.set(key, found);

@@ -12,6 +12,7 @@ import { missingChallenge, type Reason } from "../assessment/judgement/reasons.j
 import { fails } from "../assessment/label.js";
 import { unmetHarms } from "../assessment/plan/loss.js";
 import { distinctWarnings } from "../assessment/plan/reasons.js";
+import { isRefuted } from "../assessment/plan/refutation.js";
 import { present } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { assumptionPhrases } from "../base/released-assumptions.js";
@@ -190,7 +191,7 @@ export async function planSinglePool(
     planned: enough ? await fileOf(enough) : undefined,
     placements,
     omission: enough && lacksFixedTimes(base) ? missingChallenge({ cause: "randomTimes" }) : undefined,
-    isFeasible: enough !== null && placements?.inNewCluster !== "missed",
+    isFeasible: enough !== null && !isRefuted({ placements }),
     folder,
     report: {
       name,

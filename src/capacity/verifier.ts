@@ -6,11 +6,10 @@
  */
 
 import type { Reason } from "../assessment/judgement/reasons.js";
-import { untriedRecoveries } from "../assessment/judgement/required-recovery.js";
 import { confirmCounts, type JudgedCase } from "../assessment/plan/confirm.js";
 import { ampleCounts, HarmExcuses } from "../assessment/plan/excuses.js";
 import type { SetAside } from "../assessment/plan/loss.js";
-import { distinctWarnings, reasonsOfTrials } from "../assessment/plan/reasons.js";
+import { reasonsAgainstCounts } from "../assessment/plan/reasons.js";
 import type { LossCase, TriedNodes } from "../assessment/plan/trials.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
@@ -214,16 +213,7 @@ export class Verifier {
   }
 
   #warnings(passed: readonly LossFindings[]): Pick<Verification, "doubts"> {
-    const required = this.#required?.recoverFrom;
-    const { survive } = this.#planner.cluster;
-    const recovery = passed[0]?.recovery;
-    const recoverFrom = required && distinct([...required, ...survive]);
-    const outcomes = passed.flatMap((findings) => findings.outcomes);
-    const warnings = distinctWarnings([
-      ...reasonsOfTrials(outcomes, recovery && { ...recovery, recoverFrom }),
-      // The topology can lack a kind of place that the plan must survive, such as racks.
-      ...untriedRecoveries(outcomes, survive),
-    ]);
+    const warnings = reasonsAgainstCounts(passed, this.#required, this.#planner.cluster.survive);
     return warnings.length > 0 ? { doubts: warnings } : {};
   }
 

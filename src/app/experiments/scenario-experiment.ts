@@ -3,8 +3,8 @@
  * for a single variant of a Study.
  */
 
+import { omissionOfScenario } from "../../assessment/challenge/left-out.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
-import { isWitness } from "../../assessment/challenge/witness-scenario.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
 import {
   assessPolicies,
@@ -13,7 +13,6 @@ import {
 } from "../../assessment/choice/policies/assess-policies.js";
 import type { Purpose } from "../../assessment/depth.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
-import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
 import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
 import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { withRepairWaits } from "../../base/metrics/repair-waits.js";
@@ -24,7 +23,6 @@ import type { Experiment } from "../../experiments/execution/kind.js";
 import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
 import { untilSettled } from "../../experiments/execution/until-settled.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { openScenario, repeatOptions } from "../../experiments/input/open-scenario.js";
 import { openVariant } from "../../experiments/input/open-study.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
@@ -87,7 +85,7 @@ export async function openScenarioExperiment(
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
   if (options.margins === true) checkFollowUp("--margins", file, scenario, options, { objectives });
   if (survive !== undefined) checkSurvive(file, scenario, options);
-  const omission = omissionOf(opened, options);
+  const omission = omissionOfScenario(opened.parsed.scenario, options);
   const { onlyFailure } = compiled.model;
   const areStandard = onlyFailure?.isStandard ?? options.eachFailure === true;
   const isAssessed =
@@ -223,16 +221,6 @@ export async function openScenarioExperiment(
 
 function summarySoFar(setup: Setup, outcomes: readonly RunOutcome<RenderedRun>[]): Summary {
   return summaryOf(reportOf(setup, ownResult(setup, outcomes)).report, () => "");
-}
-
-function omissionOf(
-  { parsed }: OpenedScenario,
-  options: ExperimentInputOptions,
-): Reason<"unchallenged"> | undefined {
-  if (options.challenge === false) return missingChallenge({ cause: "declined" });
-  if (options.replication !== undefined) return missingChallenge({ cause: "oneReplication" });
-  const asksForMore = options.eachFailure === true || options.survive !== undefined;
-  return isWitness(parsed.scenario) && !asksForMore ? missingChallenge({ cause: "witness" }) : undefined;
 }
 
 /** Every run is recorded, because which runs the report plays back is known only when all have ended. */

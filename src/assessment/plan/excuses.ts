@@ -2,12 +2,22 @@
  * Decides which harms a plan may have.
  *
  * No number of nodes keeps a single replica with a zonal volume serving while its zone is lost. A plan may therefore have an
- * outage that today's nodes have too, and it may miss an objective that today's nodes miss if more nodes do not meet it
- * either. It must keep everything else. Both questions are answered by simulating those other nodes.
+ * outage that today's nodes have too. It may miss an objective that today's nodes miss, if ample nodes miss it as well. Both
+ * questions are answered by simulating those other nodes. If today's nodes cannot even start all pods, they are no baseline,
+ * and only the ample nodes are asked.
  *
- * Which loss does the harm can depend on where a single pod or a primary happens to run. For example, `db` is down after the
- * loss of centre a today, and after that of centre b on the planned nodes. The harm has only moved to another loss of the
- * same scope, so it is excused. If the planned nodes had it under both losses, it would be new.
+ * Which loss does the harm can depend on where a single pod or a primary happens to run. A harm therefore counts as today's if
+ * any of these holds:
+ * 1. Today's nodes have it under the same loss.
+ * 2. Today's nodes have this outage under another loss of the same scope, and no other seed can be afforded to tell more.
+ * 3. Today's nodes have it under at least as many losses of that scope as the planned nodes.
+ * 4. Today's nodes have it under the same loss with another seed. Those are tried only if today's nodes have it under another
+ *    loss, or if the planned nodes needed another seed to show it.
+ * 5. Today's nodes have this outage under another loss, and ample nodes under more losses than today's. The planned counts are
+ *    then not what has spread it.
+ *
+ * For example, `db` is down after the loss of centre a today, and after that of centre b on the planned nodes. The harm has
+ * only moved, so rule 3 excuses it.
  */
 
 import type { Counts } from "../../placement/pools/counts.js";
@@ -36,7 +46,7 @@ export class HarmExcuses {
   async accepts(harm: ExcusableHarm, planned: LossCase, otherSeeds: number): Promise<boolean> {
     if (this.#wasAccepted(harm, planned)) return true;
     const today = { counts: this.#today.now, seed: 0, isToday: true };
-    // What does not even start today has no outage in a loss, so today's runs cannot show that it survives one.
+    // A pod that is Pending today cannot be harmed by a loss, so today's runs would look better than they are.
     const isTodayUnknown = planned.loss !== undefined && (await this.#hasPendingPods(today));
     if (!isTodayUnknown && !(await this.#isAsToday(harm, planned, today, otherSeeds))) return false;
     const mustBeIncurable = isTodayUnknown || harm.kind === "objective";
@@ -64,17 +74,20 @@ export class HarmExcuses {
     otherSeeds: number,
   ): Promise<boolean> {
     const { loss } = planned;
+    // Rule 1.
     if (await this.#occursUnder(harm, today, loss)) return true;
     const lossCountToday = await this.#countLossesWith(harm, today, loss);
-    if (lossCountToday === 0 && planned.seed === 0) return false;
-    // Without other seeds, an outage under more losses cannot be told from an unlucky placement of single pods.
-    const isMovedOutage = lossCountToday > 0 && harm.kind !== "objective";
+    const hasMoved = lossCountToday > 0;
+    if (!hasMoved && planned.seed === 0) return false;
+    const isMovedOutage = hasMoved && harm.kind !== "objective";
+    // Rule 2.
     if (isMovedOutage && otherSeeds === 0) return true;
-    if (lossCountToday > 0 && (await this.#countLossesWith(harm, planned, loss)) <= lossCountToday)
-      return true;
+    // Rule 3.
+    if (hasMoved && (await this.#countLossesWith(harm, planned, loss)) <= lossCountToday) return true;
+    // Rule 4.
     for (let seed = 1; seed <= otherSeeds; seed++)
       if (await this.#occursUnder(harm, { ...today, seed }, loss)) return true;
-    // If ample nodes also have it under more losses than today's, the planned counts are not its cause.
+    // Rule 5.
     const ample = { counts: ampleCounts(this.#today, planned.counts), seed: 0 };
     return isMovedOutage && (await this.#countLossesWith(harm, ample, loss)) > lossCountToday;
   }

@@ -2,7 +2,7 @@
  * Decides the result of a plan, whether it is for one pool, for several or for a design.
  *
  * Finding node counts is not yet a PASS. A plan passes only if its nodes have passed their trials (confirm.ts), the challenge
- * has found no placement that fails on them, and nothing was left out or excused on the way. `capacity` collects that
+ * has not refuted them (refutation.ts), and nothing was left out or excused on the way. `capacity` collects that
  * evidence, and this module turns it into ranked reasons, of which the first decides.
  *
  * For example, six nodes survive the loss of every centre, but `db` is down in one of those losses, as it is today. The only
@@ -10,18 +10,12 @@
  * replicas of `web` into one centre, the reason `refuted` comes first, and the plan is a FAIL.
  */
 
-import { type PlacementFindings, placementOf, type Risk, type SubjectMiss } from "../challenge/risks.js";
+import { placementOf } from "../challenge/risks.js";
 import { withTriedDoubts } from "../doubts/findings.js";
 import type { Judgement } from "../judgement/judge.js";
 import { REASONS, type Reason, ranked } from "../judgement/reasons.js";
-
-export interface PlanChallenge extends PlacementFindings {
-  /**
-   * Whether the plan keeps its promise on the placements of a new cluster. With `missedAsToday`, it does not, but neither
-   * do today's nodes, and more nodes do not help.
-   */
-  readonly inNewCluster: "met" | "missed" | "missedAsToday";
-}
+import type { PlanChallenge } from "./refutation.js";
+import { isRefuted } from "./refutation.js";
 
 export interface PlanEvidence {
   /** `interrupted` has not shown that no nodes are enough. */
@@ -64,20 +58,6 @@ export function judgePlanEvidence({ search, challenge, ofTrials, gaps }: PlanEvi
   ]);
   const [first] = reasons;
   return { result: first ? REASONS[first.kind].result : "met", reasons };
-}
-
-/** Whether a placement makes the plan fail, although it has passed its trials. */
-export function isRefuted({ placements }: { readonly placements?: PlanChallenge | undefined }): boolean {
-  return placements?.inNewCluster === "missed";
-}
-
-/**
- * Returns the misses of a risk that refute a plan, which are those for which `run --each-failure` fails. A placement that
- * takes a history is only a risk, and one placement does not decide an objective on the mean.
- */
-export function decidingMisses({ history, misses }: Risk): SubjectMiss[] {
-  const inNewCluster = misses.filter(({ needsHistory }) => history === "new" && !needsHistory);
-  return inNewCluster.filter(({ objective }) => !objective || objective.runsFraction === 1);
 }
 
 function searchReasons(search: PlanEvidence["search"], challenge: PlanChallenge | undefined): Reason[] {

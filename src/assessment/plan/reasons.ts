@@ -10,12 +10,34 @@ import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { NO_CONTEXT } from "../../experiments/runner/objective-context.js";
 import { untestedVerdicts } from "../../experiments/runner/objectives.js";
+import type { Survival } from "../../outages/survivals.js";
 import type { RequiredRecovery } from "../../outages/trial-facts.js";
 import { objectiveKey } from "../../scenario/objectives.js";
+import type { RequirementsInput } from "../../scenario/schema/requirements.js";
 import type { PolicyOutcome } from "../judgement/judge.js";
 import { judgeOutcomes } from "../judgement/outcomes.js";
 import { fullKindOf, REASONS, type Reason, ranked } from "../judgement/reasons.js";
+import { untriedRecoveries } from "../judgement/required-recovery.js";
 import { fails } from "../label.js";
+import type { JudgedLoss } from "./loss.js";
+
+/** `passed` are the cases that have confirmed some node counts, and `required` is what the user's file requires. */
+export function reasonsAgainstCounts(
+  passed: readonly JudgedLoss[],
+  required: RequirementsInput | undefined,
+  survive: readonly Survival[],
+): Reason[] {
+  const outcomes = passed.flatMap((loss) => loss.outcomes);
+  const recovery = passed[0]?.recovery;
+  // A trial requires a recovery from whatever it loses. The whole plan requires one from the file's failures and its own losses.
+  const listed = required?.recoverFrom;
+  const recoverFrom = listed && [...listed, ...survive.filter((loss) => !listed.includes(loss))];
+  return distinctWarnings([
+    ...reasonsOfTrials(outcomes, recovery && { ...recovery, recoverFrom }),
+    // The topology can lack a kind of place that the plan must survive, such as racks.
+    ...untriedRecoveries(outcomes, survive),
+  ]);
+}
 
 export function reasonsOfTrials(
   outcomes: readonly PolicyOutcome[],

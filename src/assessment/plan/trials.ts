@@ -16,7 +16,7 @@ export interface TriedNodes {
 
 export interface TrialLoss extends Pick<NamedLoss, "name" | "scope"> {
   readonly failure: FailureModel;
-  /** The number of runs that it gets. */
+  /** The number of runs that this loss gets. */
   readonly rounds: number;
   /** The number of losses that are tried with the same nodes. */
   readonly among?: number;

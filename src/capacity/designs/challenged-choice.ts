@@ -2,7 +2,7 @@
 
 import type { Risk } from "../../assessment/challenge/risks.js";
 import { choose } from "../../assessment/choice/choose.js";
-import { decidingMisses } from "../../assessment/plan/judge.js";
+import { decidingMisses } from "../../assessment/plan/refutation.js";
 import { present } from "../../base/assert.js";
 import type { PlanRisks } from "../risks.js";
 import type { Design } from "./design.js";

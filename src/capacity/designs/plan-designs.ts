@@ -1,5 +1,6 @@
 /** The entry point of `seatrial plan --layouts`, which finds the cheapest design that meets a scenario's objectives. */
 
+import { omissionOfPlan } from "../../assessment/challenge/left-out.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { reasonsAgainstDesign, unmetHarmsOf } from "../../assessment/plan/design-trial.js";
 import { present } from "../../base/assert.js";
@@ -15,14 +16,7 @@ import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
 import { peakAssumptions } from "../peak-traffic.js";
 import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.js";
-import {
-  flagOf,
-  omissionIn,
-  type PlanHooks,
-  type PlanOptions,
-  PlanStopped,
-  SEARCH_OPTIONS,
-} from "../plan-options.js";
+import { flagOf, type PlanHooks, type PlanOptions, PlanStopped, SEARCH_OPTIONS } from "../plan-options.js";
 import { challengePlanned, type PlanRisks, refutingRisks } from "../risks.js";
 import { atPeakTraffic } from "../variant.js";
 import { basisOf, type DesignBasis } from "./basis.js";
@@ -173,7 +167,7 @@ async function planFor(
     objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
   );
   const doubts = best ? reasonsAgainstDesign(best.trials, goal.objectives) : [];
-  const omission = omissionIn(basis.opened.options);
+  const omission = omissionOfPlan(basis.opened.options);
   planFolder.enter("tradeOffs");
   if (best) onChosen?.({ basis, goal, designs: all, untested, doubts, best, placements, omission });
   onPhase?.(best ? "Pricing other objectives" : "Searching for objectives that conflict");

@@ -2,7 +2,7 @@
 
 import { least } from "d3-array";
 import { asCandidate, joinedFindings } from "../../assessment/choice/candidates.js";
-import { decidingMisses } from "../../assessment/plan/judge.js";
+import { decidingMisses } from "../../assessment/plan/refutation.js";
 import { present } from "../../base/assert.js";
 import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
 import { groupedBy } from "../../base/units/lists.js";

@@ -1,6 +1,6 @@
 /** The table that compares designs, and `designs.csv`, which has all of them. */
 
-import { isRefuted } from "../../assessment/plan/judge.js";
+import { isRefuted } from "../../assessment/plan/refutation.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { TextTable } from "../../base/text-table.js";

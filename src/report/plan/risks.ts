@@ -1,7 +1,7 @@
 /** What a plan says about the placements that its nodes can get. */
 
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
-import { decidingMisses } from "../../assessment/plan/judge.js";
+import { decidingMisses } from "../../assessment/plan/refutation.js";
 import { listText, nameText } from "../../base/words.js";
 import type { PlanRisks } from "../../capacity/risks.js";
 

@@ -1,6 +1,6 @@
 /** The terminal output of `seatrial plan --layouts`. */
 
-import { isRefuted } from "../../assessment/plan/judge.js";
+import { isRefuted } from "../../assessment/plan/refutation.js";
 import { fittedTableLines, type TextTable, tableLines } from "../../base/text-table.js";
 import { countText } from "../../base/words.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
