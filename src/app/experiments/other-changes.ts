@@ -2,6 +2,7 @@
 
 import { effectsBetween } from "../../assessment/fixes/effects.js";
 import type { Flaw } from "../../assessment/fixes/flaws.js";
+import { textsOf } from "../../assessment/fixes/improvement.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixSearchResult } from "../../assessment/fixes/search.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
@@ -9,7 +10,7 @@ import type { VersionResults } from "../../assessment/version-results.js";
 import { present } from "../../base/assert.js";
 import type { BlockedOperation } from "../../base/operations.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { type ChangeSet, changeText } from "../../remedies/fixes/change-set.js";
+import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import type { Improvement, Improvements, UnhelpfulChange } from "../../remedies/improvements/types.js";
 
 /** Each is compared under the failures under which it was simulated. */
@@ -65,10 +66,6 @@ export function rejectedChanges(
     return blocks && helps && isFirstStep && changes.length > 0 ? { changes, blocks } : [];
   });
   return [...new Map(rejected.map((entry) => [entry.changes.join(), entry])).values()];
-}
-
-export function textsOf(candidate: ChangeSet): string[] {
-  return candidate.shown().map(changeText);
 }
 
 function blockedIn({ evidence }: FixTrial): BlockedOperation[] {

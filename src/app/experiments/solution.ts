@@ -1,12 +1,12 @@
 /** Describes the changes with which a search for a PASS has ended, by the summary that `seatrial run` would give with them. */
 
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
-import { reasonsWithOtherSeeds } from "../../assessment/fixes/other-seeds.js";
-import { isMiss } from "../../assessment/fixes/scenario-flaws.js";
+import { verdictOfFix } from "../../assessment/fixes/recommendation.js";
+import { threatensObjective } from "../../assessment/fixes/scenario-flaws.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
-import { missingChallenge, type Reason } from "../../assessment/judgement/reasons.js";
-import { fixLabelOf, labelOf } from "../../assessment/label.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
+import { fails } from "../../assessment/label.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { VersionResults } from "../../assessment/version-results.js";
 import { present } from "../../base/assert.js";
@@ -51,34 +51,33 @@ export function unsafeAlternativeOf(
 }
 
 function outcomeOf(
-  { candidate, evidence }: FixTrial<ScenarioEvidence>,
+  trial: FixTrial<ScenarioEvidence>,
   trials: readonly FixTrial[],
 ): Pick<Solution, "label" | "meetsObjectives" | "isConfirmed" | "reached" | "remaining"> & {
   advice: string | undefined;
 } {
-  const after = present(evidence.results, "a solution was simulated");
+  const after = present(trial.evidence.results, "a solution was simulated");
   const { judgement, opening, explanation, objectives } = summaryOf(
     withoutFixesOfRisks(after.whole),
     () => "",
   );
-  const isDeclined = candidate.files.opened.options.challenge === false;
-  const omission = isDeclined ? missingChallenge({ cause: "declined" }) : evidence.challenge?.omission;
-  const label = labelOf(judgement, omission);
-  const { status } = label;
-  const [unlucky] = reasonsWithOtherSeeds(trials.filter((trial) => trial.candidate.key === candidate.key));
-  const isConfirmed = unlucky === undefined || !isMiss(unlucky);
+  const { label, meetsObjectives, isConfirmed, passesWithOwnSeed, reasonWithOtherSeed } = verdictOfFix(
+    trial,
+    judgement,
+    trials,
+  );
   // A WARN needs both its sentences, because the first can have the condition of the second.
-  const said = status === "fail" ? [opening.sentences[0], explanation.cause[0]] : opening.sentences;
+  const said = fails(judgement) ? [opening.sentences[0], explanation.cause[0]] : opening.sentences;
   const left = [...said, explanation.decides].filter((text) => text !== undefined);
   return {
-    label: fixLabelOf(label, unlucky !== undefined),
-    meetsObjectives: !judgement.reasons.some(isMiss) && isConfirmed,
+    label,
+    meetsObjectives,
     isConfirmed,
     reached: objectives.map(({ objective, label, reached }) => ({ objective, label, value: reached })),
-    advice: status === "pass" || explanation.decides !== undefined ? undefined : explanation.remedy,
+    advice: passesWithOwnSeed || explanation.decides !== undefined ? undefined : explanation.remedy,
     remaining: [
-      ...(unlucky && (!isConfirmed || status === "pass") ? [otherSeedText(unlucky)] : []),
-      ...(status === "pass" ? [] : left),
+      ...(reasonWithOtherSeed ? [otherSeedText(reasonWithOtherSeed)] : []),
+      ...(passesWithOwnSeed ? [] : left),
     ],
   };
 }
@@ -92,7 +91,7 @@ function withoutFixesOfRisks(results: ScenarioResults): ScenarioResults {
 }
 
 function otherSeedText(reason: Reason): string {
-  const outcome = isMiss(reason) ? "misses an objective" : "gets a WARN";
+  const outcome = threatensObjective(reason) ? "misses an objective" : "gets a WARN";
   const under = reason.failure === undefined ? "" : ` under ${reason.failure}`;
   return `With another seed, ${nameText(reason.of)} ${outcome}${under}.`;
 }

@@ -108,7 +108,7 @@ export class Backtracking<Evidence extends FixEvidence> {
 
       const solved = await this.solve(next, undefined, effect === "none" ? raisesWithoutEffect + 1 : 0);
       if (solved !== undefined) return solved;
-      // The remaining fixes have just failed on top of this gain, so they are not tried without it.
+      // The recursive call has already tried the other fixes with this change, so stop.
       if (effect === "partialGain") return undefined;
     }
     return undefined;

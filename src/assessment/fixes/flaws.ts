@@ -13,7 +13,7 @@ export interface Flaw {
   /** How bad it is, such as the RTO in seconds. It is never negative, and only sizes with the same key are comparable. */
   readonly size: number;
   /** Set if it prevents a PASS, although no objective is missed, at risk or in doubt. */
-  readonly isMinor?: boolean;
+  readonly isWarningOnly?: boolean;
   /** Set if it is a reason of the candidate's judgement. */
   readonly reason?: Reason;
   /** Set if the flaw is that the candidate's changes block this operation. It is never accepted. */

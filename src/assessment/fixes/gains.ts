@@ -1,6 +1,7 @@
 /**
  * Lists the changes that would shorten a scenario's outages or reduce its loss of data. The search for fixes (search.ts) does
- * this if the scenario has no objectives, or meets them.
+ * this if the scenario requires nothing, or if it meets its objectives and has no harm that prevents a PASS. That is decided
+ * by `goalFor` in recommendation.ts.
  *
  * Without a bound, no outage is short enough, so there is no single answer. Every outage and every loss is a flaw, and each
  * fix that a diagnosis names is tried once, on the unchanged files. Further changes are added until the flaw is clearly

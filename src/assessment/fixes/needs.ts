@@ -41,16 +41,21 @@ export interface HarmToFix {
 /** A cause with a smaller fraction of an outage's failed requests is left alone, unless it ends last. */
 const FAILED_FRACTION_MIN = 0.02;
 
+/** The fixes that shorten a timer share one rank, which no other fix has. */
+const TIMER_RANK = FIX_RANKS.tolerations;
+
 /** A fix can occur more than once, for different causes. */
 export function needsOf(results: VersionResults, harm: HarmToFix): Wanted[] {
   const { model, table } = results;
   // The table has the worst failure first.
-  const outcome = table.failures.find(({ failure }) => failure === (harm.failure ?? failure));
+  const outcome = table.failures.find(
+    ({ failure }) => harm.failure === undefined || failure === harm.failure,
+  );
   const run = worstRun(results, harm, outcome);
   if (run === undefined) return [];
-  const turn = failureOfRun(run.replication, separateFailuresOf(model));
+  const failureName = failureOfRun(run.replication, separateFailuresOf(model));
   const failures = model.failures.filter(
-    ({ name, separateRuns }) => !separateRuns || name === (turn ?? name),
+    ({ name, separateRuns }) => !separateRuns || failureName === undefined || name === failureName,
   );
   return needsInRun(results, run, harm, outcome).map((need) => ({ ...need, model, run, failures }));
 }
@@ -83,8 +88,8 @@ function worstRun(
 ): CompactRun | undefined {
   const separateFailures = separateFailuresOf(model);
   const runsOfFailure = runs.filter(({ replication }) => {
-    const turn = failureOfRun(replication, separateFailures);
-    return turn === undefined || turn === (harm.failure ?? turn);
+    const failureName = failureOfRun(replication, separateFailures);
+    return failureName === undefined || harm.failure === undefined || failureName === harm.failure;
   });
   const worstNumber = numberOfWorstRun(runsOfFailure, harm, outcome);
   return (
@@ -121,7 +126,7 @@ function requestNeeds(run: CompactRun, subject: string | undefined, outcome?: Fa
   const causes = mainCauses(causesOfSubject.length > 0 ? causesOfSubject : allCauses);
 
   // If the outage lasts, a shorter timer for a cause that has ended cannot end it.
-  const isTimer = ({ fix }: Need): boolean => FIX_RANKS[fix] === FIX_RANKS.tolerations;
+  const isTimer = ({ fix }: Need): boolean => FIX_RANKS[fix] === TIMER_RANK;
   const isInVain = (need: Need): boolean =>
     isTimer(need) && causes[0]?.ongoing === true && !need.cause?.ongoing;
   const runbooks = (outcome?.timeline?.stages ?? []).flatMap(({ runbook }) => runbook ?? []);
@@ -195,7 +200,7 @@ function dataNeeds(
 ): Need[] {
   const stores = outcome?.stores ?? [];
   const rpoOf = (name: string) => stores.find(({ store }) => store === name)?.rpo;
-  const losses = stores.filter((row) => hasLostData(row) && row.store === (subject ?? row.store));
+  const losses = stores.filter((row) => hasLostData(row) && (subject === undefined || row.store === subject));
   return losses.flatMap((loss) => {
     const store = storeThatLost(loss.store, whole, (name) => rpoOf(name)?.value);
     const [, remedies] = lossOf(store, rpoOf(store)?.censored === true, run, whole);

@@ -2,19 +2,28 @@
  * Decides which fix is tried next for a flaw. The first that leads to a solution enters the patch, so this order is the
  * order of preference.
  *
- * The diagnosis of a flaw lists its *needs*: each is a fix with the object that needs it (needs.ts). They are tried by these
- * rules, of which an earlier one outranks a later one:
+ * The diagnosis of a flaw lists its *needs* (the type `Wanted`): each is a fix with the object that needs it (needs.ts). A
+ * *change* (the type `Move`) meets a need with one alternative of that fix. The changes are tried by these rules, of which an
+ * earlier one outranks a later one:
  * 1. Changes that the manifests speak against come last, and only once the search allows them.
- * 2. Settings and replicas come before shorter timers, and these before more nodes (`FIX_RANKS`). If three workloads lack
- *    nodes, however, the nodes come first.
- * 3. The diagnosis has the fixes of the main cause first, in the order of its list of remedies (remedies/list).
+ * 2. The fixes have ranks (`FIX_RANKS`). `lateBinding` of a volume comes first, then settings and replicas, then shorter
+ *    timers, and last more nodes and `sharedDomain`. If three workloads lack nodes, however, nodes share the first rank.
+ * 3. The needs keep the order of the diagnosis: those of the main cause first, as in its list of remedies (remedies/list). If
+ *    the worst run is on a placement that the challenge chose, the needs that prevent it precede these (scenario-flaws.ts).
  * 4. A fix has alternatives, from the mildest to the strongest (remedies/fixes/table.ts).
  *
- * Each change is also made to the other objects that need the same fix, so that fifty workloads take no more trials than one.
- * If that blocks an operation, the change is tried again on the one object alone.
+ * Two things outrank all these rules:
+ * - The strict pass goes through this order before the lenient pass does (removal.ts). A later change therefore wins over an
+ *   earlier one whose side effects only the lenient pass tolerates or repairs.
+ * - The caller can allow only one fix. If a change blocks a rollout in the strict pass, the next must be `unblockRollout`
+ *   (backtracking.ts). A search for gains starts with each fix in turn (gains.ts).
  *
- * For example, the diagnosis for `web` lists more nodes, shorter tolerations and more replicas, and a related flaw shows that
- * `api` needs replicas too. The candidates add, in this order: replicas for `web` and `api`; tolerations for `web`; nodes.
+ * A change is also made to the other objects that need the same fix, so that fifty workloads take no more trials than one.
+ * These are the objects of the flaw's other needs, and of the first need of each related flaw. An amount, such as more nodes,
+ * is not repeated. If the repeated change blocks an operation, it is tried again on the one object alone.
+ *
+ * For example, the diagnosis for `web` lists more nodes, shorter tolerations and more replicas, and the first need of a related
+ * flaw is replicas for `api`. The candidates add, in this order: replicas for `web` and `api`; tolerations for `web`; nodes.
  */
 
 import type { ChangeSet, OnObstacle } from "../../remedies/fixes/change-set.js";
@@ -102,7 +111,9 @@ export class FixChooser {
       if (fix === "nodes") workloadsLackingNodes.add(subject);
     }
     const allowedNeedsOf = (diagnosed: Flaw): Wanted[] =>
-      rankedNeeds(diagnosed, workloadsLackingNodes.size).filter(({ fix }) => fix === (onlyFix ?? fix));
+      rankedNeeds(diagnosed, workloadsLackingNodes.size).filter(
+        ({ fix }) => onlyFix === undefined || fix === onlyFix,
+      );
     // The object of a related flaw gets only the fix that would be tried first for it.
     const relatedNeeds = related.flatMap((relatedFlaw) => allowedNeedsOf(relatedFlaw).slice(0, 1));
     const onObstacle: OnObstacle = (obstacle) => untried.push({ flawKey: this.#target.key, obstacle });

@@ -1,7 +1,7 @@
 /** Decides whether the trials with other seeds have confirmed a set of changes. */
 
 import type { Reason } from "../judgement/reasons.js";
-import { harmNameOf, isMiss } from "./scenario-flaws.js";
+import { harmNameOf, threatensObjective } from "./scenario-flaws.js";
 import type { FixTrial } from "./trials.js";
 
 /**
@@ -19,7 +19,7 @@ export function reasonsWithOtherSeeds(trials: readonly FixTrial[]): Reason[] {
     .filter(hasOtherSeeds)
     .flatMap(reasonsIn)
     .filter(isNew)
-    .sort((a, b) => Number(isMiss(b)) - Number(isMiss(a)));
+    .sort((a, b) => Number(threatensObjective(b)) - Number(threatensObjective(a)));
 }
 
 function reasonsIn({ evidence }: FixTrial): Reason[] {

@@ -6,8 +6,16 @@
  * the one that is left out first goes, so the least desirable comes first.
  *
  * An amount is a list of equal changes, one for each unit. They are left out together, and then in halves, so that an estimate
- * which was far too high takes few trials. For example, six nodes were added, and four are needed. Leaving out six fails, and
- * so does leaving out three. Of those three, one can go, then not two more, and then one more.
+ * which was far too high takes few trials. For example, six nodes were added, and four are needed:
+ *
+ *   nodes  left out  result
+ *   6      6         0 are too few, so the six are split into 3 and 3
+ *   6      3         3 are too few, so these three are split into 1 and 2
+ *   6      1         5 are enough
+ *   5      2         3 are known to be too few, so these two are split into 1 and 1
+ *   5      1         4 are enough
+ *
+ * Every later attempt leaves fewer than four nodes, and fails.
  */
 
 import { present } from "../../base/assert.js";
@@ -87,7 +95,8 @@ async function withoutIfUnneeded(
  * Splits a needed batch into parts that may not all be needed. Returns none if it cannot be split.
  *
  * An amount that the challenge needs is split only by its objects, such as node pools, and each keeps its estimate. The
- * challenge samples placements, and the last unit that one seed's samples can do without is the one that another seed's need.
+ * challenge samples placements, so the smallest amount depends on the seed. Trimming to one seed's minimum would fail with
+ * another seed.
  */
 function split({ neededByChallenge }: FixSearchState, batch: MoveBatch): MoveBatch[] {
   if (batch.length === 1) return [];

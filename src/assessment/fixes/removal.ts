@@ -6,7 +6,7 @@
  * the first that succeeds decides:
  * 1. The strict pass adds no harm under a failure that no objective covers. It takes back a change that blocks an operation,
  *    unless that is a rollout, and `maxUnavailable: 1` lets it finish.
- * 2. The lenient pass tolerates such a harm, unless the target is minor. It tries any fix to unblock an operation.
+ * 2. The lenient pass tolerates such a harm, unless the target is only a warning. It tries any fix to unblock an operation.
  * 3. The target is accepted. The changes that made it smallest are kept.
  *
  * For example, a required spread over zones meets the objective, but blocks a drain. The strict pass takes it back, and tries
@@ -45,7 +45,7 @@ export async function removeOrAccept<Evidence extends FixEvidence>(
       ...trial.evidence.flaws.filter(({ key }) => key === target.key),
     ];
   const strictFlaws = targetAnd(newUncoveredHarms, regressions);
-  const lenientFlaws = target.isMinor ? strictFlaws : targetAnd(regressions);
+  const lenientFlaws = target.isWarningOnly ? strictFlaws : targetAnd(regressions);
   const goal = { target, relatedFlaws: search.unacceptedFlaws };
   const strict = new Backtracking(search, {
     ...goal,

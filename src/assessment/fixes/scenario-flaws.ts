@@ -50,7 +50,7 @@ export function flawsOfReasons(
       key: JSON.stringify([harmNameOf(reason), reason.of, failure]),
       failure,
       size: sizeOf(reason, results),
-      isMinor: !isMiss(reason),
+      isWarningOnly: !threatensObjective(reason),
       reason,
       needs: once(() => needsForReason(reason, results, witnesses)),
     };
@@ -104,7 +104,7 @@ export function flawOfBlockedOperation({ operation, needs }: OperationHarm): Fla
 }
 
 /** Whether an objective or a requirement is missed, at risk or in doubt. */
-export function isMiss({ kind }: Reason): boolean {
+export function threatensObjective({ kind }: Reason): boolean {
   return fails(REASONS[kind]) || kind === "atRisk" || kind === "doubt";
 }
 

@@ -29,7 +29,8 @@
  *
  * The second trial has shown that the node is needed too. No other seed is tried, because each failure has three runs already.
  *
- * If a scenario has no miss to remove, the goal is a list of changes that shorten its outages instead (gains.ts).
+ * If a scenario has neither a threatened objective nor a fixable harm that prevents a PASS, the goal is a list of changes that
+ * shorten its outages instead (gains.ts). recommendation.ts chooses the goal, and decides which answers are recommended.
  */
 
 import { assert } from "../../base/assert.js";
@@ -48,7 +49,10 @@ import {
   FULL_ASSESSMENT,
 } from "./trials.js";
 
-/** The number of candidates that the search may try by adding changes. Those that drop a change do not count. */
+/**
+ * The budget of a search. Each new candidate that adds a change uses one unit (next-fix.ts), and so does each removed flaw
+ * (removal.ts). A candidate that drops a change uses none.
+ */
 export const CANDIDATES_MAX = 60;
 
 /** Phase 4 may try at least this many candidates, however many the earlier phases have used. */
@@ -58,7 +62,7 @@ const UNSAFE_CANDIDATES_MIN = 10;
 export type FixGoal = "pass" | "gain";
 
 export interface FixSearchResult<Evidence extends FixEvidence> {
-  /** The recommended candidates, each with its last trial. The goal `pass` has at most one. None is the unchanged files. */
+  /** The answers, each with its last trial. The goal `pass` has at most one. The unchanged files are never listed. */
   readonly chosen: readonly FixTrial<Evidence>[];
   /** The answer of phase 4, if it has an unsafe change. */
   readonly unsafe?: FixTrial<Evidence> | undefined;
