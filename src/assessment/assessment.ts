@@ -31,7 +31,7 @@ import { type ScenarioResults, scenarioResultsOf } from "./scenario-results.js";
 
 export interface JudgedScenario extends Version {
   readonly purpose: Purpose;
-  /** Set if `--margins` has found how busy the pods may be, which answers the doubt about their load. */
+  /** Set if `--margins` has found how busy the pods may be, which answers the reason about their load. */
   readonly hasBusyMargin?: boolean | undefined;
 }
 
@@ -82,7 +82,7 @@ export class Assessment<
     const { header, summary } = this.allRuns;
     const context = objectiveContext(compiled.model, this.ownRuns.replications);
     const all = evaluateObjectives(objectives, header.policies, summary, context);
-    // With `--failure`, what only the other failures would test is neither met nor in doubt.
+    // With `--failure`, what only the other failures would test is neither met nor reported as untested.
     const needsOtherFailures = ({ objective, untested, judged }: Verdict): boolean =>
       untested !== undefined || (judged !== false && isUntested(objective, summary));
     this.#verdicts = compiled.model.onlyFailure ? all.filter((verdict) => !needsOtherFailures(verdict)) : all;

@@ -6,7 +6,8 @@
  * or enters the process, with `withFormerNames` or `withCurrentNames` and one of the tables at the end of this file.
  *
  * For example, `{ kind: "runTooShort", about: "data", of: "statefulset/shop/db" }` is printed and stored as
- * `{ kind: "openLoss", of: "statefulset/shop/db" }`.
+ * `{ kind: "openLoss", of: "statefulset/shop/db" }`. The `reasons` of an outcome or a plan have the released key `doubts`,
+ * although they can be of any kind.
  */
 
 import { present } from "../base/assert.js";
@@ -116,7 +117,7 @@ export const WITH_JUDGEMENT = { judgement: { reasons: REASON, uncovered: REASON 
 export const SCENARIO_ANSWER = { ...WITH_JUDGEMENT, ...WITH_IMPROVEMENTS } as const;
 
 /** The outcome of a policy, which a study stores in the column `outcomeJson`, and the parts of a plan. */
-export const WITH_REASONS = { doubts: REASON } as const;
+export const WITH_REASONS = { reasons: REASON.underKey("doubts") } as const;
 
 /** What plan.json has of a plan of nodes, besides its answer. */
 export const PLAN_REPORT = {

@@ -18,9 +18,15 @@ export class Conversion<Current, Old> {
     this.toFormer = toFormer;
     this.toCurrent = toCurrent;
   }
+
+  /** Returns the entry for a key that had the name `formerKey`, and whose value needs this conversion. */
+  underKey<Key extends string>(formerKey: Key): Conversion<Current, Old> & { readonly $: Key } {
+    return Object.assign(new Conversion(this.toFormer, this.toCurrent), { $: formerKey });
+  }
 }
 
 interface AnyConversion {
+  readonly $?: string;
   readonly toFormer: (current: never) => unknown;
   readonly toCurrent: (former: never) => unknown;
 }
@@ -114,7 +120,7 @@ function isConversion(entry: Names[string]): entry is AnyConversion {
 
 function nameIn(names: Names, name: string): string {
   const entry = names[name];
-  const former = typeof entry === "object" && !isConversion(entry) ? entry.$ : entry;
+  const former = typeof entry === "object" ? entry.$ : entry;
   return typeof former === "string" ? former : name;
 }
 
@@ -125,7 +131,7 @@ function inverse(names: Names): Names {
       ? new Conversion(
           entry.toCurrent as (former: unknown) => unknown,
           entry.toFormer as (current: unknown) => unknown,
-        )
+        ).underKey(name)
       : { ...inverse(entry), $: name };
   };
   return Object.fromEntries(

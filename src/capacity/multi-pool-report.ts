@@ -57,7 +57,7 @@ export interface ReportedVerification {
   /** The exceptions in the requirements of `planned.yaml`. */
   readonly excused?: readonly Excused[];
   /** What keeps the simulations from a plain PASS. */
-  readonly doubts?: readonly Reason[];
+  readonly reasons?: readonly Reason[];
   /** The number of other seeds with which the simulations were repeated. */
   readonly otherSeeds?: number;
   /** The result of placement alone, if simulation needed more nodes. */

@@ -13,35 +13,35 @@ export function judgePlan(plan: SinglePoolPlan | MultiPoolPlan): Judgement {
 }
 
 export function judgeDesign(
-  plan: Pick<DesignPlan, "best" | "doubts" | "untested" | "placements">,
+  plan: Pick<DesignPlan, "best" | "reasons" | "untested" | "placements">,
 ): Judgement {
   return judgePlanEvidence({
     search: plan.best === undefined ? "infeasible" : "found",
     challenge: plan.placements,
-    ofTrials: plan.doubts,
+    ofTrials: plan.reasons,
     gaps: { hasUnappliedObjectives: plan.untested.length > 0 },
   });
 }
 
 function evidenceOfPool(plan: SinglePoolPlan): PlanEvidence {
-  const { enough, doubts = [] } = plan.report;
+  const { enough, reasons = [] } = plan.report;
   // That a smaller count may do too is no risk to the plan, so only the chosen count is asked.
   const undecided = hasNodes(plan) && enough ? undecidedAt(plan, enough) : [];
   return {
     search: plan.isFeasible ? "found" : "infeasible",
     challenge: plan.placements,
-    ofTrials: hasNodes(plan) ? doubts : [],
+    ofTrials: hasNodes(plan) ? reasons : [],
     gaps: { inconclusive: undecided.map(({ verdict }) => verdict.of) },
   };
 }
 
 function evidenceOfPools(plan: MultiPoolPlan): PlanEvidence {
   const { byMonth, stopped } = plan.report;
-  const { doubts = [] } = byMonth ?? plan.report;
+  const { reasons = [] } = byMonth ?? plan.report;
   return {
     search: stopped ? "interrupted" : plan.isFeasible ? "found" : "infeasible",
     challenge: plan.placements,
-    ofTrials: hasNodes(plan) ? doubts : [],
+    ofTrials: hasNodes(plan) ? reasons : [],
     gaps: hasNodes(plan) || byMonth ? gapsOfPools(plan) : {},
   };
 }

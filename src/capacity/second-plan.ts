@@ -149,7 +149,7 @@ async function confirmed(
   given: ChallengeContext,
 ): Promise<MultiPoolPlan | undefined> {
   const { opened, model, sizing } = setup;
-  const { setAside, outagesAsToday, excused, doubts, ...report } = first.report;
+  const { setAside, outagesAsToday, excused, reasons, ...report } = first.report;
   const onPhase = (phase: string): void => given.execution.onPhase?.(`${phase} with changed manifests`);
   const execution = { ...given.execution, onPhase };
   onPhase("Planning");

@@ -108,7 +108,7 @@ export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict
   /** It is set only if the period of the prices is uncertain. */
   readonly assumptions?: readonly string[];
   /** What keeps the runs of the chosen count from a plain PASS. */
-  readonly doubts?: readonly Reason[];
+  readonly reasons?: readonly Reason[];
 }
 
 export interface SinglePoolPlan extends PlanResult<"singlePool", SinglePoolReport> {
@@ -182,7 +182,7 @@ export async function planSinglePool(
     isChallenged ? context : undefined,
   );
   const { enough } = found;
-  const doubts = distinctWarnings(
+  const reasons = distinctWarnings(
     enough ? present(results.get(enough.count), "the count was simulated").judgement.reasons : [],
   );
   const run = { policy: opened.policies[0]?.name ?? "default", seed };
@@ -198,7 +198,7 @@ export async function planSinglePool(
       ...range,
       policy: opened.policies[0]?.name,
       ...found,
-      ...(doubts.length > 0 && { doubts }),
+      ...(reasons.length > 0 && { reasons }),
       ...(prices?.assumptions?.length ? { assumptions: assumptionPhrases(prices.assumptions) } : {}),
     },
     inputs: inputsOf(opened, priced.now, seed),

@@ -79,7 +79,7 @@ export interface Verification {
   readonly setAside: readonly SetAside[];
   readonly outagesAsToday: readonly KnownOutage[];
   readonly excused?: readonly Excused[];
-  readonly doubts?: readonly Reason[];
+  readonly reasons?: readonly Reason[];
   /** The most replicas that each autoscaled workload had in a simulation. */
   readonly scaledTo?: ReplicasByWorkload | undefined;
 }
@@ -212,9 +212,9 @@ export class Verifier {
     };
   }
 
-  #warnings(passed: readonly LossFindings[]): Pick<Verification, "doubts"> {
+  #warnings(passed: readonly LossFindings[]): Pick<Verification, "reasons"> {
     const warnings = reasonsAgainstCounts(passed, this.#required, this.#planner.cluster.survive);
-    return warnings.length > 0 ? { doubts: warnings } : {};
+    return warnings.length > 0 ? { reasons: warnings } : {};
   }
 
   /** In a run, the pods start in another order than in a placement, which can leave the last replicas little choice. */

@@ -85,7 +85,7 @@ export async function evaluateDrill(
   const missing = missingAmong(rows, incident !== undefined);
   const skipsRunbook =
     undo !== undefined && skipsSteps(undo, new Map(observations.map((one) => [one.id, one])), expectation);
-  const doubts: Reason[] = [
+  const reasons: Reason[] = [
     ...(skipsRunbook ? [{ kind: "unobservedStage", of: "runbook" } as const] : []),
     ...missing.map(({ stage }): Reason => ({ kind: "unobservedStage", of: stage.id })),
     ...[
@@ -100,7 +100,7 @@ export async function evaluateDrill(
         : [],
     ),
   ];
-  const judgement = judgeDrill(measured, doubts, { objectives, areAssumed: areObjectivesAssumed(results) });
+  const judgement = judgeDrill(measured, reasons, { objectives, areAssumed: areObjectivesAssumed(results) });
   const [beganUs, notes] = [incident?.beganUs ?? records.beganUs, notesOn(situation, model)];
   return {
     prediction,

@@ -197,8 +197,8 @@ export function measuredVerdicts(
 
 export function judgeDrill(
   { verdicts, unmeasured }: ReturnType<typeof measuredVerdicts>,
-  doubts: readonly Reason[],
+  reasons: readonly Reason[],
   requirements: Requirements,
 ): Judgement {
-  return judgeOutcomes([{ verdicts: [], doubts: [...unmeasured, ...doubts] }], verdicts, requirements);
+  return judgeOutcomes([{ verdicts: [], reasons: [...unmeasured, ...reasons] }], verdicts, requirements);
 }

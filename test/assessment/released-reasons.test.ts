@@ -1,12 +1,17 @@
 import { describe, expect, it } from "vitest";
+import { storedOutcomes } from "../../src/assessment/choice/variants/stored-outcomes.js";
+import { judge } from "../../src/assessment/judgement/judge.js";
 import { REASONS, type Reason, ranked } from "../../src/assessment/judgement/reasons.js";
 import {
+  DESIGN_TRIAL,
   type ReleasedOmission,
   type ReleasedReason,
   WITH_OMISSION,
   WITH_REASONS,
 } from "../../src/assessment/released-reasons.js";
 import { withCurrentNames, withFormerNames } from "../../src/base/translation.js";
+import type { Objective } from "../../src/scenario/objectives.js";
+import { type Partly, partly } from "../hand-made.js";
 
 /** Every kind that has been released, from the highest rank to the lowest. */
 const RELEASED_KINDS = `
@@ -31,9 +36,9 @@ const released = (kind: string): ReleasedReason =>
   ({ kind, of: "cluster", ...DETAILS[kind], failure: "west", candidate: "spread" }) as ReleasedReason;
 
 const read = (doubts: readonly ReleasedReason[]): readonly Reason[] =>
-  withCurrentNames<{ doubts: readonly Reason[] }, typeof WITH_REASONS>({ doubts }, WITH_REASONS).doubts;
+  withCurrentNames<{ reasons: readonly Reason[] }, typeof WITH_REASONS>({ doubts }, WITH_REASONS).reasons;
 
-const written = (doubts: readonly Reason[]) => withFormerNames({ doubts }, WITH_REASONS).doubts;
+const written = (reasons: readonly Reason[]) => withFormerNames({ reasons }, WITH_REASONS).doubts;
 
 describe("a released reason", () => {
   it.each(RELEASED_KINDS)("of the kind %s is read, and written again byte for byte", (kind) => {
@@ -77,8 +82,27 @@ it.each<ReleasedOmission>([
   expect(JSON.stringify(withFormerNames(record, WITH_OMISSION))).toBe(JSON.stringify({ omission }));
 });
 
+describe("the released key doubts", () => {
+  const stored = { failure: "west", doubts: [{ kind: "noQuorum", of: "etcd" }], harms: [] };
+  const reasons = [{ kind: "lastingOutage", about: "quorum", of: "etcd" }];
+
+  it("of a study's run is read as its reasons, which keep it from a PASS", () => {
+    const outcomes = storedOutcomes({ outcomeJson: JSON.stringify([stored]) });
+    expect(outcomes).toEqual([{ failure: "west", reasons, harms: [], verdicts: [] }]);
+    const objectives = [partly<Objective>({ metric: "rto", of: "cluster" })];
+    expect(outcomes?.map((outcome) => judge(outcome, { objectives }).result)).toEqual(["warn"]);
+  });
+
+  it("of a design's trial is read as its reasons, and written again in its position", () => {
+    const journaled = JSON.stringify({ judged: stored });
+    const trial: object = withCurrentNames(JSON.parse(journaled), DESIGN_TRIAL);
+    expect(trial).toEqual({ judged: { failure: "west", reasons, harms: [] } });
+    expect(JSON.stringify(withFormerNames(trial, DESIGN_TRIAL))).toBe(journaled);
+  });
+});
+
 it("an object that a result has twice stays one object", () => {
-  const outcome = { doubts: read([released("openLoss")]) };
+  const outcome = { reasons: read([released("openLoss")]) };
   const { best, all } = withFormerNames(
     { best: outcome, all: [outcome] },
     { best: WITH_REASONS, all: WITH_REASONS },

@@ -116,11 +116,11 @@ describe("a plan", () => {
   it("confirms neither a drain that does not finish, nor a node for pods that may wait", async () => {
     const plan = await planOf(writeScenario(workspace, POOLS, [sizedWorkload("web", 1, 1)]), DRAINED);
     if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
-    const doubts = [
+    const reasons = [
       { kind: "badState", of: "statefulset/default/db", condition: "unscheduled" },
       { kind: "obstacle", of: "node/a-app-0", condition: "drain" },
     ] as const;
-    const { confirmation } = planAnswer({ ...plan, report: { ...plan.report, doubts } });
+    const { confirmation } = planAnswer({ ...plan, report: { ...plan.report, reasons } });
     expect(confirmation).toMatch(/may wait.* not confirmed/);
     expect(confirmation).toMatchSnapshot();
   });

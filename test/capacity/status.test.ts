@@ -12,7 +12,7 @@ const SAFE = { inNewCluster: "met", risks: [], untried: [] } as const;
 const AT_RISK = { ...SAFE, risks: [{}] };
 const REFUTED = { ...AT_RISK, inNewCluster: "missed" } as const;
 
-const DOUBT = { kind: "dataLoss", of: "statefulset/shop/db" } as const;
+const WARNING = { kind: "dataLoss", of: "statefulset/shop/db" } as const;
 const MONTHS = { simulated: [1], months: [], projection: { exceptions: { unmanaged: [] } } };
 const POOLS = (["hourly", "none"] as const).map((priced) => ({ group: priced, priced, max: 1 }));
 
@@ -24,13 +24,13 @@ it.each<[Partly<MultiPoolPlan>, JudgedResult, ReasonKind[]]>([
   [{ report: { setAside: [{}] } }, "untested", ["setAside"]],
   [{ placements: AT_RISK }, "warn", ["atRisk"]],
   [{ placements: { ...SAFE, untried: [{}] } }, "warn", ["untriedPlacement"]],
-  [{ report: { doubts: [DOUBT] } }, "warn", ["dataLoss"]],
+  [{ report: { reasons: [WARNING] } }, "warn", ["dataLoss"]],
   [{ report: { uncounted: ["no sidecars"] } }, "warn", ["uncountedPods"]],
   [{ report: { blockedDrains: ["web"] } }, "warn", ["blockedDrain"]],
   [{ report: { outagesAsToday: [{}] } }, "warn", ["outageAsToday"]],
   [{ report: { autoscaled: [{ today: { source: "minReplicas" } }] } }, "warn", ["minReplicas"]],
   [{ report: { autoscaled: [{ today: { source: "measured" } }] } }, "met", []],
-  [{ report: { byMonth: { ...MONTHS, doubts: [DOUBT] } } }, "warn", ["dataLoss"]],
+  [{ report: { byMonth: { ...MONTHS, reasons: [WARNING] } } }, "warn", ["dataLoss"]],
   [{ report: { byMonth: { ...MONTHS, months: [{ missing: {} }] } } }, "warn", ["lateNodes"]],
   [{ report: { byMonth: MONTHS, pools: POOLS } }, "warn", ["unpriced"]],
   [{ report: { byMonth: MONTHS, pools: POOLS.slice(1) } }, "met", []],
@@ -39,7 +39,7 @@ it.each<[Partly<MultiPoolPlan>, JudgedResult, ReasonKind[]]>([
     "warn",
     ["unmanagedPods"],
   ],
-  [{ isFeasible: false, report: { doubts: [DOUBT] } }, "missed", ["infeasible"]],
+  [{ isFeasible: false, report: { reasons: [WARNING] } }, "missed", ["infeasible"]],
   [{ isFeasible: false, placements: REFUTED }, "missed", ["refuted", "atRisk"]],
   [{ isFeasible: false, report: { stopped: true } }, "untested", ["interrupted"]],
 ])("a plan with %j is judged as %s", ({ report, ...fields }, result, kinds) => {
@@ -51,13 +51,13 @@ it.each<[Partly<MultiPoolPlan>, JudgedResult, ReasonKind[]]>([
 
 it.each<[Partly<DesignPlan>, JudgedResult]>([
   [{}, "met"],
-  [{ doubts: [DOUBT] }, "warn"],
+  [{ reasons: [WARNING] }, "warn"],
   [{ untested: [{}] }, "untested"],
   [{ placements: AT_RISK }, "warn"],
   [{ placements: REFUTED }, "missed"],
   [{ best: undefined }, "missed"],
 ])("a plan of designs with %j is judged as %s", (fields, result) => {
-  expect(judgeDesign(partly({ best: {}, doubts: [], untested: [], ...fields })).result).toBe(result);
+  expect(judgeDesign(partly({ best: {}, reasons: [], untested: [], ...fields })).result).toBe(result);
 });
 
 it("any risk refutes a plan that must have none", () => {

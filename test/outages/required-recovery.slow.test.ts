@@ -118,10 +118,10 @@ describe("spec.requirements", () => {
     expect(plan.report).toMatchObject({ count: 2 });
   });
 
-  it("of a plan has a doubt about the loss of a rack, if there are no racks", async () => {
+  it("of a plan warns about the loss of a rack, if there are no racks", async () => {
     const file = fileWith(undefined, 1);
     const { report } = await planOf(file, { survive: ["anyRack", "anyCentre"] });
-    expect(report.doubts).toContainEqual({
+    expect(report.reasons).toContainEqual({
       kind: "untriedRequirement",
       about: "recovery",
       of: "cluster",

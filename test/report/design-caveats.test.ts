@@ -74,7 +74,7 @@ function planWith({ basis, goal, trial, spec, ...fields }: Changes): DesignPlan 
     best: designAt(1, trial),
     conflict: [],
     shown: [],
-    doubts: [],
+    reasons: [],
     untested: [],
     omitted: [],
     tradeOffs: [],
@@ -175,7 +175,7 @@ it("a plan words the reasons about its objectives and their gaps itself", () => 
   const sentenceOf = (kind: "unappliedObjectives" | "dataLoss", changes: Changes) =>
     designReasonSentence({ kind, of: DB }, planWith(changes));
   expect(sentenceOf("unappliedObjectives", { untested: [RPO] })).toContain("other failures: RPO of shop/db");
-  const lost = { trial: LOST_WRITES, doubts: [{ kind: "dataLoss" }] } as const;
+  const lost = { trial: LOST_WRITES, reasons: [{ kind: "dataLoss" }] } as const;
   expect(sentenceOf("dataLoss", lost)).toContain("shop/db loses 5s of writes");
   expect(notesOf(planWith(lost))).toEqual([]);
 });

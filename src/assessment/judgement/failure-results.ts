@@ -88,7 +88,7 @@ function judgeByObjectives(subject: FailureToJudge): FailureOutcome {
     rows,
   );
   const { isUndecided, ...result } = resultColumns(
-    { verdicts, course, capacityCourse: capacity.course, doubts: reasonsAgainst(rows, subject) },
+    { verdicts, course, capacityCourse: capacity.course, reasons: reasonsAgainst(rows, subject) },
     subject.bounds,
   );
 
@@ -201,7 +201,7 @@ function judgeRow({ row, workloads }: RowWithBackends, subject: FailureToJudge):
   const measured: MeasuredRow = { ...row, ...(!didOccur && { didNotOccur: true }) };
   // Whether a longer run could decide a miss depends on the course of the whole failure, so the caller adds that.
   const { isUndecided: _, ...result } = resultColumns(
-    { verdicts: verdicts.filter(isOfRow), doubts: reasonsAgainst([measured], subject) },
+    { verdicts: verdicts.filter(isOfRow), reasons: reasonsAgainst([measured], subject) },
     bounds,
   );
   const isSearched = didOccur && wasSearched(search, bounds, verdicts, facts.recovery !== undefined);

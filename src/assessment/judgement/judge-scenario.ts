@@ -82,9 +82,9 @@ export function judgeObjective(
       QUALIFYING_KINDS.includes(kind) ||
       (!hasValue && NO_TEST.includes(kind)) ||
       (kind === "wasDown" && hasRtoOf(of, policyVerdicts, results));
-    const outcomes = outcomesIn(results, policy).map(({ doubts = [], ...outcome }) => ({
+    const outcomes = outcomesIn(results, policy).map(({ reasons = [], ...outcome }) => ({
       ...outcome,
-      doubts: doubts.filter(concernsObjective),
+      reasons: reasons.filter(concernsObjective),
     }));
     const judgement = judgeOutcomes(outcomes, policyVerdicts, requirements);
     return countsForLabel(judgement, policy, chosen) ? judgement : [];

@@ -45,7 +45,7 @@ export type SubjectBound = Pick<ObjectiveMeasurement, "of" | "objective">;
 
 /**
  * What the runs of one policy showed under one failure, or without any. The shards of studies and the journals of designs
- * store it, so its keys must not be renamed.
+ * store it, so a key can be renamed only if ../released-reasons.ts translates it.
  */
 export interface PolicyOutcome {
   /** It is absent if nothing failed. Failures that share their runs share an outcome, with their names joined. */
@@ -61,11 +61,8 @@ export interface PolicyOutcome {
   readonly course?: RecoveryCourse | undefined;
   /** The course of the missing and Pending pods. */
   readonly capacityCourse?: RecoveryCourse | undefined;
-  /**
-   * The reasons that may count against the outcome, depending on the requirements. They are of every kind, and not only
-   * doubts in the glossary's sense. The key has this name because it is stored.
-   */
-  readonly doubts?: readonly Reason[];
+  /** The reasons that may count against the outcome, depending on the requirements. */
+  readonly reasons?: readonly Reason[];
   /** What may miss `spec.requirements`. */
   readonly harms?: readonly JudgedHarm[];
 }
@@ -97,7 +94,7 @@ export function judge(outcome: PolicyOutcome, requirements: Requirements): Judge
   );
   const [weightiest] = reasons;
   const resultWithoutReason = hasRequirements ? "met" : "none";
-  const { failure = "", doubts: outcomeReasons = [] } = outcome;
+  const { failure = "", reasons: outcomeReasons = [] } = outcome;
   const uncovered = isCovered(outcome, requirements)
     ? []
     : outcomeReasons.map((reason) => ({ ...reason, failure }));
@@ -110,7 +107,7 @@ export function judge(outcome: PolicyOutcome, requirements: Requirements): Judge
 
 /** Returns the ranked reasons, including those that {@link judge} counts only if something is required. */
 export function reasonsFor(outcome: PolicyOutcome, requirements: Requirements): Reason[] {
-  const { failure, verdicts, doubts: outcomeReasons = [] } = outcome;
+  const { failure, verdicts, reasons: outcomeReasons = [] } = outcome;
   const relevant = isCovered(outcome, requirements)
     ? outcomeReasons.filter((reason) => !isMinor(reason) && isRelevant(reason, outcome, requirements))
     : [];
@@ -136,7 +133,7 @@ export function combined(parts: readonly Judgement[]): Judgement {
  * so only the kinds that `always` count have an effect.
  */
 export function withReasons(judgement: Judgement, reasons: readonly Reason[]): Judgement {
-  return combined([judgement, judge({ verdicts: [], doubts: reasons }, { objectives: [] })]);
+  return combined([judgement, judge({ verdicts: [], reasons }, { objectives: [] })]);
 }
 
 /** Marks the reasons as those of one policy, variant or layout of a comparison. */

@@ -47,7 +47,7 @@ export function judgeOutcomes(
   // What belongs to no failure is judged as one more outcome.
   const remainder: PolicyOutcome = {
     verdicts: verdicts.filter((verdict) => !assigned.has(verdict)),
-    doubts: [...noRun, ...unmeasuredObjectives(verdicts), ...untriedRequirements(outcomes, requirements)],
+    reasons: [...noRun, ...unmeasuredObjectives(verdicts), ...untriedRequirements(outcomes, requirements)],
   };
   const judgement = combined([...parts, remainder].map((part) => judge(part, requirements)));
   assert(judgement.result !== "met" || verdicts.every(({ met }) => met), "a pass meets every objective");
@@ -87,7 +87,7 @@ export function mergedOutcomes(outcomes: readonly PolicyOutcome[]): PolicyOutcom
       verdicts: [],
       course: worstCourse(group.flatMap(({ course }) => course ?? [])),
       capacityCourse: worstCourse(group.flatMap(({ capacityCourse }) => capacityCourse ?? [])),
-      doubts: reasons.filter((reason) => holdsForGroup(reason, group)),
+      reasons: reasons.filter((reason) => holdsForGroup(reason, group)),
       harms: group.flatMap(({ harms }) => harms ?? []),
     };
   });
@@ -108,8 +108,8 @@ function holdsForGroup({ kind, of }: Reason, group: readonly PolicyOutcome[]): b
   );
 }
 
-function reasonsOf({ doubts = [] }: PolicyOutcome): readonly Reason[] {
-  return doubts;
+function reasonsOf({ reasons = [] }: PolicyOutcome): readonly Reason[] {
+  return reasons;
 }
 
 /** `sources` have only the runs and verdicts of `policy`. */
@@ -133,7 +133,7 @@ function outcomesOfFailures(
       verdicts: [],
       course: measured.course,
       capacityCourse: measured.capacity.course,
-      doubts: ranked(challengedReasons(runReasons, placements, policy, turn, verdicts)),
+      reasons: ranked(challengedReasons(runReasons, placements, policy, turn, verdicts)),
       harms: harmsIn(runs, measured, sources),
     };
   });
@@ -154,7 +154,7 @@ function outcomeWithoutFailure(
   return {
     verdicts: [],
     ...(ofSteps && { course: ofSteps.course }),
-    doubts: reasons,
+    reasons,
     harms: harmsIn(runs.map(withoutStepRows), undefined, sources),
   };
 }

@@ -53,7 +53,7 @@ export function missedVerdictsOf(
   // Each verdict is judged alone, with the only harm that depends on its bound: capacity that comes later than the RTO.
   const harms = judged.harms?.filter(({ kind }) => kind === "growth") ?? [];
   return verdictsOf(objective, trial).filter((verdict) =>
-    fails(judge({ ...judged, doubts: [], harms, verdicts: [verdict] }, { objectives: bounds, recovery })),
+    fails(judge({ ...judged, reasons: [], harms, verdicts: [verdict] }, { objectives: bounds, recovery })),
   );
 }
 
@@ -62,7 +62,7 @@ export function unmetHarmsOf(
   { judged, recovery }: Pick<MeasuredDesign, "judged" | "recovery">,
   bounds: readonly Objective[] = [],
 ): JudgedHarm[] {
-  return unmetHarms(judge({ ...judged, doubts: [] }, { objectives: bounds, recovery }));
+  return unmetHarms(judge({ ...judged, reasons: [] }, { objectives: bounds, recovery }));
 }
 
 /** Returns what keeps a design that has passed its trials from a plain PASS. */

@@ -77,7 +77,7 @@ export function judgeLoss({
   const outcomes = outcomesOf({ ...facts, runs: ownRuns.replications, verdicts }, policy).map((outcome) => ({
     ...outcome,
     verdicts: [...outcome.verdicts, ...untested],
-    doubts: [...(outcome.doubts ?? []), ...unmodelledReasons(compiled.unmodelled)],
+    reasons: [...(outcome.reasons ?? []), ...unmodelledReasons(compiled.unmodelled)],
   }));
   assert(outcomes.length > 0, "the runs of the plan's policy have an outcome");
   const unmet = outcomes.flatMap((outcome) => unmetHarms(judge(outcome, requirements)));

@@ -10,7 +10,7 @@ import { type Goal, recoversHome, withoutClusterName } from "./goal.js";
 export function withRequirements(spec: ScenarioSpec, basis: DesignBasis, goal: Goal): ScenarioSpec {
   const { homeSite, home } = basis;
   const { capacity = "100%", capacityWithout = {}, except = [] } = spec.requirements ?? {};
-  // A capacity that none of the failures can test would be a doubt about every design.
+  // A capacity that none of the failures can test would be a reason against every design.
   const losesHome = recoversHome(basis, goal) || goal.recovered.includes("anyCluster");
   const movesLoad = (spec.clusters?.length ?? 0) > 1 || goal.places.some((one) => one.needsRecovery);
   const bySite = {

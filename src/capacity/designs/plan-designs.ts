@@ -59,7 +59,7 @@ export interface DesignPlan {
   /** The user's objectives that apply to none of the losses of `--survive`. */
   readonly untested: readonly Objective[];
   /** What keeps the trials of the answer from a plain PASS. */
-  readonly doubts: readonly Reason[];
+  readonly reasons: readonly Reason[];
   readonly runs: number;
   readonly planned: PlannedDesign | undefined;
   /** What other placements in the answer show. */
@@ -72,7 +72,10 @@ export interface DesignPlan {
 
 /** The answer, which is final before the other designs are compared with it. */
 export interface ChosenDesign
-  extends Pick<DesignPlan, "basis" | "goal" | "designs" | "untested" | "doubts" | "placements" | "omission"> {
+  extends Pick<
+    DesignPlan,
+    "basis" | "goal" | "designs" | "untested" | "reasons" | "placements" | "omission"
+  > {
   readonly best: RatedDesign;
 }
 
@@ -166,10 +169,10 @@ async function planFor(
   const untested = compileObjectives(
     objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
   );
-  const doubts = best ? reasonsAgainstDesign(best.trials, goal.objectives) : [];
+  const reasons = best ? reasonsAgainstDesign(best.trials, goal.objectives) : [];
   const omission = omissionOfPlan(basis.opened.options);
   planFolder.enter("tradeOffs");
-  if (best) onChosen?.({ basis, goal, designs: all, untested, doubts, best, placements, omission });
+  if (best) onChosen?.({ basis, goal, designs: all, untested, reasons, best, placements, omission });
   onPhase?.(best ? "Pricing other objectives" : "Searching for objectives that conflict");
   const searchWithout = (index: number): DesignSearch | undefined => {
     const others = goal.source === "objectives" ? goal.inputs.toSpliced(index, 1) : [];
@@ -218,7 +221,7 @@ async function planFor(
     conflict,
     otherCapacity,
     untested,
-    doubts,
+    reasons,
     planned,
     placements,
     omission,
@@ -315,7 +318,7 @@ async function capacityToday(
 async function downToday({ model }: DesignBasis, search: DesignSearch): Promise<ExceptionInput[]> {
   if (model.requirements || model.rollouts.length === 0) return [];
   const outcomes = (await search.trialsOfToday("sites")).map(({ judged }) => judged);
-  const all = outcomes.flatMap(({ harms = [], doubts = [] }) => [...harms, ...doubts]);
+  const all = outcomes.flatMap(({ harms = [], reasons = [] }) => [...harms, ...reasons]);
   return all
     .filter(({ kind, of }) => kind === "down" && !all.some((one) => one.kind === "wasDown" && one.of === of))
     .map(({ of }) => ({ of, harms: ["down"] }));

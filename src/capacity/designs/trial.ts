@@ -75,7 +75,7 @@ export function trialOf(
     losesHome: home.every((centre) => lostCentres.includes(centre)),
     carried: outcome?.carriedLoad ? finalFraction(outcome.carriedLoad) : 1,
     isOverloaded: result.replications.some(endsOverloaded),
-    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledReasons(compiled.unmodelled)] },
+    judged: { ...judged, reasons: [...(judged.reasons ?? []), ...unmodelledReasons(compiled.unmodelled)] },
     recovery,
     replicaCentres: Object.fromEntries(
       (failure ? [] : stores).map(({ of }) => [

@@ -39,7 +39,7 @@ export interface MonthConfirmation {
   /** The exceptions in the requirements of `planned.yaml`. */
   readonly excused?: readonly Excused[];
   /** What keeps the simulations from a plain PASS. */
-  readonly doubts?: readonly Reason[];
+  readonly reasons?: readonly Reason[];
   /** The most replicas that each autoscaled workload had in a simulation of the peak month. */
   readonly scaledTo?: ReplicasByWorkload | undefined;
   /** Why `steps` ends early. */
@@ -84,13 +84,13 @@ async function simulate(
   const setAside: SetAside[] = [];
   const outages = new Map<string, KnownOutage>();
   const excused: Excused[] = [];
-  const doubts: Reason[] = [];
+  const reasons: Reason[] = [];
   const accepted = new Set<string>();
   const harms = () => ({
     ...setAsideFields(setAside),
     ...(outages.size > 0 && { outagesAsToday: [...outages.values()] }),
     ...(excused.length > 0 && { excused: distinct(excused) }),
-    ...(doubts.length > 0 && { doubts: distinctWarnings(doubts) }),
+    ...(reasons.length > 0 && { reasons: distinctWarnings(reasons) }),
   });
   let failure: MonthConfirmation["failure"];
   const passed = new Map<number, Counts>();
@@ -138,7 +138,7 @@ async function simulate(
     if (refuted && refuted.hopeless === undefined) return undefined;
     if (!isSame(given, counts)) own.correct(given, { ...shortfallOf(broken), left: [] });
     excused.push(...(result.excused ?? []));
-    doubts.push(...(result.doubts ?? []));
+    reasons.push(...(result.reasons ?? []));
     timeline.scaledTo.set(month, result.scaledTo);
     passed.set(month, counts);
     return counts;

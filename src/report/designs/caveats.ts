@@ -78,7 +78,7 @@ function missingTimeTexts({ basis }: DesignPlan): string[] {
 }
 
 function chosenDesignTexts(best: RatedDesign, plan: DesignPlan): string[] {
-  const isUncoveredAReason = plan.doubts.some(({ kind }) => UNCOVERED_KINDS.includes(kind));
+  const isUncoveredAReason = plan.reasons.some(({ kind }) => UNCOVERED_KINDS.includes(kind));
   return [...(isUncoveredAReason ? [] : uncoveredTexts(best, plan)), ...unevenTexts(best)];
 }
 

@@ -61,8 +61,8 @@ function todayNotes(
     ];
   const hasMore = (counts: Counts): boolean =>
     Object.entries(now).some(([pool, count]) => count > (counts[pool] ?? 0));
-  const isInDoubt = isRefuted || proofs.some(({ met, counts }) => !met && !hasMore(counts));
-  return isInDoubt ? [] : [{ text: "The current nodes are enough." }];
+  const mayBeTooFew = isRefuted || proofs.some(({ met, counts }) => !met && !hasMore(counts));
+  return mayBeTooFew ? [] : [{ text: "The current nodes are enough." }];
 }
 
 function verdictOf(report: MultiPoolReport, counts: Counts, terms: Terms): string[] {
@@ -269,13 +269,13 @@ function noAnswer(report: MultiPoolReport, terms: Terms): { verdict: string[]; a
 
 /** A sentence to append to a confirmation. It is empty if every drain finishes. */
 export function unconfirmedDrainText(report: MultiPoolReport): string {
-  const isBlocked = report.blockedDrains?.length || (report.drained && hasDoubt(report, "drain"));
+  const isBlocked = report.blockedDrains?.length || (report.drained && hasReasonAbout(report, "drain"));
   return isBlocked ? " The drain is not confirmed, because it may not finish." : "";
 }
 
-function hasDoubt(report: MultiPoolReport, condition: "drain" | "unscheduled"): boolean {
-  const { doubts = [] } = report.byMonth ?? report;
-  return doubts.some((one) => "condition" in one && one.condition === condition);
+function hasReasonAbout(report: MultiPoolReport, condition: "drain" | "unscheduled"): boolean {
+  const { reasons = [] } = report.byMonth ?? report;
+  return reasons.some((reason) => "condition" in reason && reason.condition === condition);
 }
 
 function confirmationOf(report: MultiPoolReport): string {
@@ -289,7 +289,7 @@ function confirmationOf(report: MultiPoolReport): string {
   const scope = passed >= losses ? all : `${passed} of the ${losses} losses`;
   const placed = passed < losses ? " Only placement checked the other losses." : "";
   const blocked = unconfirmedDrainText(report);
-  const pods = hasDoubt(report, "unscheduled") ? "only pods that may wait lack" : "no pod lacks";
+  const pods = hasReasonAbout(report, "unscheduled") ? "only pods that may wait lack" : "no pod lacks";
   const result =
     losses === 0
       ? ""

@@ -53,7 +53,7 @@ export function singlePoolAnswer(plan: SinglePoolPlan): SearchAnswer {
             `The runs with ${counted(missed.count, "node")} passed, but in another order of the pods, ${shortfallText(missed.unplaced, plan.terms)}.`,
           ]
         : []),
-      ...deciding.flatMap((evaluation) => doubtLines(plan, evaluation)),
+      ...deciding.flatMap((evaluation) => inconclusiveLines(plan, evaluation)),
       ...(deciding.some((one) => runsOf(one) === 1)
         ? ["Each count was simulated once, so another seed may give another answer."]
         : []),
@@ -106,8 +106,8 @@ function headlineOf(plan: SinglePoolPlan): string {
     `${plan.results.get(count)?.replications} runs are too few`;
   if (enough === null) {
     const open = evaluations.findLast(isOpen);
-    const doubt = open === undefined ? "" : `, but ${tooFewRuns(open)} to rule out ${open.count}`;
-    return `No node count from ${min} to ${max} in ${pool} meets every objective${doubt}.`;
+    const caveat = open === undefined ? "" : `, but ${tooFewRuns(open)} to rule out ${open.count}`;
+    return `No node count from ${min} to ${max} in ${pool} meets every objective${caveat}.`;
   }
   const nodes = `${counted(enough.count, "node")} in ${pool} ${enough.count === 1 ? "is" : "are"}`;
   const condition = conditionText(plan.placements);
@@ -188,10 +188,10 @@ export function decidingAdvice(plan: SinglePoolPlan, evaluation: CountEvaluation
 }
 
 /** The verdict has the advice for a count that is met. */
-function doubtLines(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
+function inconclusiveLines(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
   const summary = plan.results.get(evaluation.count)?.summary ?? [];
-  const doubts = undecidedAt(plan, evaluation);
-  return doubts.map(({ verdict, undecided: { metric, of, bound } }, index) => {
+  const inconclusive = undecidedAt(plan, evaluation);
+  return inconclusive.map(({ verdict, undecided: { metric, of, bound } }, index) => {
     const { unit } = verdict;
     const { interval } = estimateOf(rowOf(verdict, summary));
     const range = interval?.map((end) => valueNearBoundText(end, bound, unit)).join(" to ");

@@ -6,7 +6,7 @@ import { locationOf, matchingPaths } from "../../scenario/assumptions.js";
 
 export type Source = "stated" | "measured" | "assumed";
 
-/** The assumptions that `init` attaches to these lists are about what they lack, and doubt none of their values. */
+/** The assumptions that `init` attaches to these lists are about what they lack, and question none of their values. */
 const READINGS = ["data", "workload.load", "workload.timings"];
 
 export class InputSources {

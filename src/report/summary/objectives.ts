@@ -16,7 +16,7 @@ import type { ObjectiveResult } from "./types.js";
 
 /**
  * Returns one result for each objective, the missed ones first. Meeting objectives that the user did not choose
- * is no pass. In a comparison, only the doubts about the `chosen` policies count.
+ * is no pass. In a comparison, only the reasons against the `chosen` policies count.
  */
 export function objectiveResults(
   verdicts: readonly ObjectiveMeasurement[],

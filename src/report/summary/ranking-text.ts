@@ -50,8 +50,8 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
       ...(unfinished === "" ? [] : [`${capitalised(unfinished)}${unrankedText(ranking)}.`]),
     ];
   if (measured.some(({ isAlwaysBehind }) => isAlwaysBehind)) {
-    const [lead = "", ...doubt] = leadSentences(ranking, observedRows(measured), isFirst);
-    return [lead, unconfirmedSentence(best), ...doubt];
+    const [lead = "", ...caveats] = leadSentences(ranking, observedRows(measured), isFirst);
+    return [lead, unconfirmedSentence(best), ...caveats];
   }
   const range = meansText(measured, unit);
   if (unfinished !== "" && ranking.metric === "rto" && measured.length <= rows.length / 2) {
@@ -176,7 +176,7 @@ function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst
   const scattered = tied
     .slice(leaders.length)
     .filter((row) => row === measured.at(-1) || areFarApart([...leaders, row], unit));
-  const doubt = [
+  const caveats = [
     ...(close.length === 0
       ? []
       : [`${namesText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind${where}.`]),
@@ -197,7 +197,7 @@ function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst
     leaders.length === 1 && unit !== "share" && Math.abs(change) < 0.9
       ? `${amountText(Number(Math.abs(change).toPrecision(2)), "share")} ${change < 0 ? "less" : "more"} than ${namesText(others)} (${meansText(others, unit)})`
       : `against ${meansText(others, unit)} with ${namesText(others)}`;
-  return [`${lead} ${phraseOf(ranking)}: ${meansText(leaders, unit)}, ${contrast}.`, ...doubt];
+  return [`${lead} ${phraseOf(ranking)}: ${meansText(leaders, unit)}, ${contrast}.`, ...caveats];
 }
 
 function namesText(rows: readonly RankedRow[]): string {

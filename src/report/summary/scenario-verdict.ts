@@ -101,8 +101,8 @@ export function scenarioVerdict(
   const observed = reasons
     .filter((one) => one.kind !== "simplification" && !isRepetition(one, reasons))
     .slice(0, 1);
-  const doubts = only ? observed : firstWarning(judgement, choice?.chosen ?? []);
-  const warnings = status === "warn" ? [...assumed, ...doubts.flatMap(explain)] : [];
+  const warningReasons = only ? observed : firstWarning(judgement, choice?.chosen ?? []);
+  const warnings = status === "warn" ? [...assumed, ...warningReasons.flatMap(explain)] : [];
   const uncovered = uncoveredStatements(judgement, policies[0], choice?.chosen);
   const ordered = (...first: readonly Statement[]): ScenarioVerdict => {
     const all = [...first, ...assumed, ...warnings, ...outcome, ...untested, ...stated];
@@ -134,7 +134,7 @@ export function scenarioVerdict(
       ...assumed,
       ...outcome.slice(1, 2),
       ...(failsRequirement(reason) ? why : []),
-      ...doubts.flatMap(explain),
+      ...warningReasons.flatMap(explain),
     );
   const failures = (only.recovery?.failures ?? []).filter(
     ({ failure, isUncovered }) => !isUncovered && failure === (only.input.failure ?? failure),

@@ -23,7 +23,7 @@ export function stateAssumptions(
     .flatMap(({ results: { policy }, input: { failure } }) =>
       outcomesIn(input, policy).filter((one) => one.failure === (failure ?? one.failure)),
     )
-    .flatMap(({ doubts = [] }) => doubts.filter(isMinor));
+    .flatMap(({ reasons = [] }) => reasons.filter(isMinor));
   const limit = Math.min(
     servingLimit(input, covered),
     ...states.map((one) => (one.kind === "simplification" ? (one.limit ?? 1) : 1)),

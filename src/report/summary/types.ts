@@ -214,7 +214,7 @@ export interface ObjectiveResult extends MetricRef {
   readonly sentence: string;
   /** Set if it fails without being shown to be missed, because the runs were too short or had other failures too. */
   readonly isUndecided?: true;
-  /** Set if all or some of the failures that it is limited to did not occur, and nothing else casts doubt on it. */
+  /** Set if all or some of the failures that it is limited to did not occur, and no other reason counts against it. */
   readonly untested?: "all" | "some";
   /** Set if it is met by way of a simplification. */
   readonly isSimplified?: true;

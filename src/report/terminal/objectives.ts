@@ -28,7 +28,7 @@ export function objectiveSection(
   return growing(RANKS[kind], objectives.length, showAll, (count) => {
     const [shown, hidden] = [objectives.slice(0, count), objectives.slice(count)];
     const full = tableLines(shown, fixed, width, ({ measured }) => measured);
-    // The table of failures says where a value was reached, but nothing else says why a result is in doubt.
+    // The table of failures says where a value was reached, but nothing else says why a result is uncertain.
     const lines =
       showAll || kind === "comparison" || full.length === count + 1
         ? full

@@ -15,7 +15,7 @@ export function variantVerdictLines(
   const missed = verdicts.filter(({ met }) => !met);
   const untested = verdicts.filter((one) => one.untested !== undefined);
   const tested = verdicts.length - untested.length;
-  const doubtful = verdicts.filter(({ met, missedRuns }) => met && missedRuns > 0).length;
+  const metWithMisses = verdicts.filter(({ met, missedRuns }) => met && missedRuns > 0).length;
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
   const shown = [...missed, ...untested].slice(
     0,
@@ -23,7 +23,7 @@ export function variantVerdictLines(
   );
   const more = missed.length + untested.length - shown.length;
   return [
-    `Objectives: ${tested - missed.length} of ${tested} met${doubtful === 0 ? "" : `, ${doubtful} of them although some runs missed the bound`}${untested.length === 0 ? "" : `, ${untested.length} not tested`}`,
+    `Objectives: ${tested - missed.length} of ${tested} met${metWithMisses === 0 ? "" : `, ${metWithMisses} of them although some runs missed the bound`}${untested.length === 0 ? "" : `, ${untested.length} not tested`}`,
     ...shown.flatMap((one) =>
       verdictDetailLines(one, `${one.variant}${hasPolicies ? `, ${one.policy}` : ""}`, width),
     ),

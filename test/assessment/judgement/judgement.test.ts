@@ -167,7 +167,7 @@ describe("the judgement", () => {
       subjects: [WEB.of],
     } as unknown as Reason;
     const resultFor = (objective: Objective) =>
-      judge({ verdicts: [], doubts: [doubt] }, { objectives: [objective] }).result;
+      judge({ verdicts: [], reasons: [doubt] }, { objectives: [objective] }).result;
     const others: Objective[] = [RPO, { ...RTO, of: "statefulset/shop/db" }, { ...WEB, under: ["anyLink"] }];
     expect([RTO, ...others].map(resultFor)).toEqual(["warn", "met", "met", "met"]);
   });
@@ -185,7 +185,7 @@ describe("the judgement", () => {
       text: "",
       field: "",
     };
-    expect(judge({ verdicts: [], doubts: [doubt] }, { objectives: [{ ...WEB, atMost }] }).result).toBe(
+    expect(judge({ verdicts: [], reasons: [doubt] }, { objectives: [{ ...WEB, atMost }] }).result).toBe(
       result,
     );
   });

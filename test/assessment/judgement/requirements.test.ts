@@ -96,7 +96,7 @@ describe("a required recovery", () => {
   ])("with a simplification that flatters %s is %s", (metric, expected) => {
     expect(
       resultOf({
-        doubts: [{ kind: "simplification", name: "", of: WEB, metrics: [metric], text: "", field: "" }],
+        reasons: [{ kind: "simplification", name: "", of: WEB, metrics: [metric], text: "", field: "" }],
       }),
     ).toBe(expected);
   });
@@ -116,7 +116,7 @@ it("a plan knows an objective for some failures in each trial, although each has
           missedRuns: 0,
         },
       ],
-      doubts: [{ kind: "uncoveredOutage", of: "service/default/web", workloads: [WEB] }],
+      reasons: [{ kind: "uncoveredOutage", of: "service/default/web", workloads: [WEB] }],
     }),
   );
   expect(reasonsOfTrials(outcomes, undefined)).toEqual([]);
@@ -134,11 +134,11 @@ it("a plan names the simplification on which its trials relied, once", () => {
   const outcomes = ["centre a lost", "centre b lost"].map((failure) => ({
     failure,
     verdicts: [],
-    doubts: [doubt],
+    reasons: [doubt],
   }));
-  const doubts = reasonsOfTrials(outcomes, partly<RequiredRecovery>({ except: [] }));
+  const reasons = reasonsOfTrials(outcomes, partly<RequiredRecovery>({ except: [] }));
   const wording = { sentences: [], notes: [], sentenceOf: () => undefined };
-  expect(planOpening({ result: "warn", reasons: doubts }, {}, wording).warnings).toEqual([
+  expect(planOpening({ result: "warn", reasons: reasons }, {}, wording).warnings).toEqual([
     expect.stringContaining("disks move (disks)"),
   ]);
 });
@@ -150,7 +150,7 @@ it.each([
   const objective = { metric: "rto", of: WEB, atMost: 20 };
   const outcome = partly<Parameters<typeof judge>[0]>({
     verdicts: [{ objective, of: WEB, met, runs: 1, missedRuns: Number(!met) }],
-    doubts: [{ kind: "wasDown", of: "service/default/web", unlessMissed: [WEB] }],
+    reasons: [{ kind: "wasDown", of: "service/default/web", unlessMissed: [WEB] }],
   });
   const judgement = judge(outcome, { objectives: [] });
   expect([judgement.result, judgement.reasons.map(({ kind }) => kind)]).toEqual([result, kinds]);

@@ -49,7 +49,7 @@ function outcomeIn({ failure, result }: LayoutCell): PolicyOutcome {
   const [outcome] = outcomesIn(result, present(result.policies[0], "a layout has a policy"));
   const withoutFailure = {
     verdicts: result.objectives,
-    doubts: [{ kind: "didNotOccur", of: failure }],
+    reasons: [{ kind: "didNotOccur", of: failure }],
   } as const;
   return { ...(outcome?.failure === undefined ? withoutFailure : outcome), failure, hasOwnRuns: true };
 }

@@ -39,7 +39,7 @@ export function judgeVariant(
     const failure = outcome.hasOwnRuns ? outcome.failure : undefined;
     return {
       ...outcome,
-      doubts: challengedReasons(outcome.doubts ?? [], findings, policy, failure, ofPolicy),
+      reasons: challengedReasons(outcome.reasons ?? [], findings, policy, failure, ofPolicy),
     };
   });
   const { reasons, ...judgement } = withReasons(
