@@ -31,7 +31,7 @@ import { type ScenarioResults, scenarioResultsOf } from "./scenario-results.js";
 
 export interface JudgedScenario extends Version {
   readonly purpose: Purpose;
-  /** Set if `--margins` has found how busy the pods may be, which answers the reason about their load. */
+  /** Set if `--margins` has found how busy the pods may be, so that the runs need no assumption about their load. */
   readonly hasBusyMargin?: boolean | undefined;
 }
 

@@ -2,8 +2,9 @@
  * Decides whether `run`, `compare`, `merge` and `plan` exit with 1.
  *
  * A pipeline reads the exit code instead of the label, so the code is 1 for a FAIL and 0 for a PASS. A WARN is 0 as well,
- * unless `--fail-on-risk` makes a risk count as a miss. The functions below have the exceptions. Errors come first: the
- * command line exits with 3 if a run ended in an error, and with 2 if a result could not be written.
+ * unless `--fail-on-risk` makes a risk count as a miss. That option does not count a WARN for a doubt, whose worse reading
+ * is a guess. The functions below have the exceptions. Errors come first: the command line exits with 3 if a run ended in
+ * an error, and with 2 if a result could not be written.
  *
  * For example, a scenario meets its objective in its own runs, and misses it on a placement that an upgrade can leave. Its
  * label is WARN, with the reason `atRisk`. `seatrial run` exits with 0, and with `--fail-on-risk` it exits with 1.
@@ -24,7 +25,10 @@ export interface ExperimentEnd {
 }
 
 interface LayoutsEnd {
-  /** True without `--objectives`. The objectives then guide the choice and the label, but not the exit code. */
+  /**
+   * True without `--objectives`. The objectives then guide the choice and the label, but the exit code only with
+   * `--fail-on-risk`.
+   */
   readonly isAdvisory: boolean;
   readonly bestPasses: boolean;
 }
@@ -42,7 +46,7 @@ export function experimentFails(
   const isMissed = layouts?.isAdvisory
     ? judgement.reasons.some(({ kind }) => kind === "missedInDrill")
     : fails(judgement);
-  // Without `--objectives`, a miss of the best layout does not fail the command, but it is worse than a risk.
+  // A miss is worse than a risk. `--fail-on-risk` therefore also fails a comparison that only advises if its best layout misses.
   const hasRisk = isAtRisk(judgement) || layouts?.bestPasses === false;
   return isMissed || (failOnRisk && hasRisk);
 }
@@ -54,7 +58,10 @@ export interface PlanEnd {
   readonly placements?: PlanChallenge | undefined;
 }
 
-/** Whether `plan` exits with 1. */
+/**
+ * Whether `plan` exits with 1. It reads the same facts as plan/judge.ts, and not the judgement that is made of them. A new
+ * reason that fails a plan therefore needs a condition here too.
+ */
 export function planFails(plan: PlanEnd, failOnRisk: boolean): boolean {
   const hasRisk = plan.placements !== undefined && plan.placements.risks.length > 0;
   return !plan.isFeasible || isRefuted(plan) || (failOnRisk && hasRisk);

@@ -20,7 +20,7 @@ export type VerdictStatus = "pass" | "warn" | "fail" | "none";
 
 const STATUS_BY_RESULT: Readonly<Record<JudgedResult, VerdictStatus>> = {
   missed: "fail",
-  // The runs are outside a bound, so the requirement cannot be called met.
+  // The runs cannot show that the bound holds, so the requirement cannot be called met.
   undecided: "fail",
   untested: "warn",
   warn: "warn",
@@ -29,12 +29,19 @@ const STATUS_BY_RESULT: Readonly<Record<JudgedResult, VerdictStatus>> = {
   none: "none",
 };
 
+/** The keys are released, in the JSON of an answer and in the library. */
 export interface Label {
   /** Without the challenge, it is that of the scenario's own runs. */
   readonly status: VerdictStatus;
-  /** Replaces the status where it is shown. */
+  /**
+   * An override, such as `MET` or `1 OF 3 FAIL`, which is shown instead of the status. It is usually absent, and the label is
+   * then the status in capitals.
+   */
   readonly label?: string;
-  /** False if a placement that was not tried could change the status. */
+  /**
+   * False if something that was not tried could change the status: another placement, or a failure that `--failure` has left
+   * out. `UnchallengedCause` lists the causes. It is true for an answer that needed no challenge.
+   */
   readonly challenged: boolean;
 }
 

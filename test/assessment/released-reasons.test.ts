@@ -11,7 +11,7 @@ import {
 } from "../../src/assessment/released-reasons.js";
 import { withCurrentNames, withFormerNames } from "../../src/base/translation.js";
 import type { Objective } from "../../src/scenario/objectives.js";
-import { type Partly, partly } from "../hand-made.js";
+import { partly } from "../hand-made.js";
 
 /** Every kind that has been released, from the highest rank to the lowest. */
 const RELEASED_KINDS = `

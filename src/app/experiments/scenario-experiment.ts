@@ -190,7 +190,7 @@ export async function openScenarioExperiment(
       const setup = { ...challenged, ...(tried && { tried }) };
       parts.announce(() => {
         const { verdict, judgement } = summarySoFar(setup, outcomes);
-        // The margin of the load answers that reason.
+        // The margin of the load can still remove that reason.
         return { verdict, isFinal: !(options.margins && reliesOn(judgement, "unlimitedPods")) };
       });
 

@@ -161,7 +161,7 @@ export class OwnRunBaselines {
 
 /**
  * Whether the caller judges the scenario's own runs, so that the challenge may leave out their placements and their misses. At
- * the lowest depth, a plan screens node counts that it has not simulated.
+ * the depth `placements`, a plan screens node counts that it has not simulated.
  */
 export function areOwnRunsJudged({ depth, purpose }: TrialOptions): boolean {
   return purpose !== "plan" || depth !== "placements";

@@ -71,7 +71,7 @@ export function challengePlacements(
   const { depth, purpose } = options;
   return unlessStopped(async () => {
     const search = await searchPlacements(files, version, options, trialUseFor(purpose));
-    // The lowest depth only screens the many candidates of a search, which need no advice.
+    // The depth `placements` only screens the many candidates of a search, which need no advice.
     const findings = reaches(depth, "doubts") ? withFirstFixes(search) : search.findings;
     return { ...findings, chosenRuns: purpose === "plan" ? [] : await worseRuns(search) };
   });

@@ -1,5 +1,7 @@
 /**
- * Says what the findings of a challenge add to the judgement of a scenario.
+ * Says what the findings of a challenge add to the judgement of a scenario. It makes the reasons for risks and untried
+ * placements. It also passes the doubts on to ../doubts/findings.ts, which adds the reasons for the deciding and open ones,
+ * and removes those that a settled one answers.
  *
  * A risk counts only where the runs have not missed the same objective anyway. For example, a chosen run has `web` recover in
  * six minutes. The verdict on "the worst run recovers within three minutes" includes that run and is a miss, so the risk adds

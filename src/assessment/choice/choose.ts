@@ -1,6 +1,6 @@
 /**
- * The loop of every comparison and search: rank the candidates by what is known, assess those that decide the answer, and
- * repeat.
+ * The loop that chooses among candidates: rank them by what is known, assess those that decide the answer, and repeat.
+ * Comparisons, studies and two kinds of plan use it. The searches for fixes and margins have loops of their own.
  *
  * A full assessment is too expensive to give to every candidate. It can also cost the leader its place, and the next
  * candidate then needs one. The loop ends when every candidate that decides the answer has been assessed.
@@ -15,6 +15,8 @@
  * - policies/policy-choice.ts, for the scheduling policies of `seatrial compare`
  * - layouts/layout-ranking.ts, for several scenario files that `seatrial compare` is given
  * - variants/variant-choice.ts, for the variants of a study
+ * - src/capacity/single-pool.ts, for the node counts of one pool
+ * - src/capacity/designs/challenged-choice.ts, for the designs of a plan
  */
 
 import { concurrently } from "../../experiments/runner/concurrency.js";

@@ -1,5 +1,6 @@
 /**
- * Decides whether runs pass. Every command calls {@link judge}, so that the same runs get the same result in all of them.
+ * Decides whether runs pass. `run`, `compare`, `plan` and `drill` share {@link judge}, so that they apply the same rules.
+ * ../worst-case/schedule-trials.ts calls it too, but differs in two ways that it explains. `check` has rules of its own.
  *
  * Met objectives are not enough for a pass: the failure may have found no target, or it may have taken down a Service on
  * which nobody set an objective. Nor is all harm a reason to warn, because an objective may allow it. The decision therefore

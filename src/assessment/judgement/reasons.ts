@@ -24,8 +24,8 @@ import type { JudgedHarm } from "./harms.js";
 /**
  * From the worst to the best:
  * - `missed`: a requirement is shown not to hold
- * - `undecided`: the runs are outside a bound, but cannot show that the requirement is missed
- * - `untested`: no run is outside a bound, but the runs did not put everything to the test
+ * - `undecided`: the runs cannot show that the bound holds, nor that it is missed
+ * - `untested`: nothing is missed or undecided, but the runs did not put everything to the test
  * - `warn`: the requirements hold, but they are at risk, or there is harm that they do not bound
  * - `met`: the requirements hold
  * - `none`: nothing is required
