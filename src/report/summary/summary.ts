@@ -7,6 +7,7 @@ import { judgeWithChoice } from "../../assessment/choice/policies/policy-reliabi
 import type { ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
 import { isMissed, REQUEST_METRICS } from "../../assessment/judgement/judge.js";
 import { worstTable } from "../../assessment/judgement/recovery-table.js";
+import { withoutUntested } from "../../assessment/judgement/untested-results.js";
 import { fails } from "../../assessment/label.js";
 import { resultsUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
@@ -31,7 +32,6 @@ import { PolicyResults } from "./spread.js";
 import { stateAssumptions } from "./state-assumptions.js";
 import type { KeyNumber, Summary, WorstRun } from "./types.js";
 import { missSentences, withUnmodelled } from "./unmodelled.js";
-import { withoutUntested } from "./untested.js";
 import { mostHarmfulRun, worstRunBy } from "./worst-run.js";
 
 /** Returns the command that replays a run. */
