@@ -29,7 +29,10 @@ export function undecidedFor(
   const bound = objective.atLeast ?? objective.atMost;
   if (objective.runsFraction !== undefined) return undefined;
   return undecided.find(
-    (one) =>
-      one.metric === objective.metric && one.of === of && one.bound === bound && one.failure === failure,
+    (entry) =>
+      entry.metric === objective.metric &&
+      entry.of === of &&
+      entry.bound === bound &&
+      entry.failure === failure,
   );
 }

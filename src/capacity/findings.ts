@@ -71,10 +71,10 @@ export function findingsOf(
 export function autoscaledReplicas(runs: readonly Replication[], model: Model): Map<string, number> {
   const targets = model.clusters ? [] : (model.autoscaling?.horizontal?.autoscalers ?? []);
   const mostIn = ({ metrics }: Replication, of: string): number =>
-    metrics.find((one) => one.metric === "replicasMax" && one.of === of)?.value ?? 0;
+    metrics.find((row) => row.metric === "replicasMax" && row.of === of)?.value ?? 0;
   return new Map(
     targets
-      .flatMap((one) => scaleTargetOf(one) ?? [])
+      .flatMap((autoscaler) => scaleTargetOf(autoscaler) ?? [])
       .map((of) => [of, Math.max(...runs.map((run) => mostIn(run, of)))]),
   );
 }
@@ -95,7 +95,7 @@ export function missingPods(
   const isLeft = ({ outcome, workload, pod, cluster }: PodRow): boolean =>
     outcome === "Pending" &&
     pending.some(
-      (one) => one.of === workload && one.cluster === cluster && (one.names?.includes(pod) ?? true),
+      (harm) => harm.of === workload && harm.cluster === cluster && (harm.names?.includes(pod) ?? true),
     );
   const left = failing?.pods.filter(isLeft) ?? [];
   const lost = runs.flatMap(lostClustersIn);

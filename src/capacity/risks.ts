@@ -82,7 +82,7 @@ export async function refutingRisks(
 /** Writes the witness that has refuted some node counts, and returns the command that runs it. */
 export function saveRefutation({ risks, bases }: PlanRisks, nodeCount: number, folder: PlanFolder): string {
   const risk = present(
-    risks.find((one) => decidingMisses(one).length > 0),
+    risks.find((candidate) => decidingMisses(candidate).length > 0),
     "a refutation has a risk",
   );
   const base = present(bases[risk.policy], "a risk has a scenario");
@@ -95,7 +95,7 @@ export function saveRefutation({ risks, bases }: PlanRisks, nodeCount: number, f
 function withEditsIn(given: OpenedScenario, planned: OpenedScenario, risk: Risk): Risk {
   if (risk.fix === null) return risk;
   const rebased = (name: string): string => {
-    const [file, other] = [...planned.read].filter((one) => pathFrom(planned.parsed.file, one) === name);
+    const [file, other] = [...planned.read].filter((path) => pathFrom(planned.parsed.file, path) === name);
     return file === undefined || other !== undefined
       ? name
       : pathFrom(resolve(given.parsed.file), resolve(file));

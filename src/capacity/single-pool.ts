@@ -219,7 +219,7 @@ async function findUnrefuted(
 ): Promise<{ readonly found: CapacityResult<CountVerdict>; readonly placements: PlanRisks | undefined }> {
   const known = new Map<number, CountVerdict>();
   const evaluate = async (count: number) => known.get(count) ?? evaluateCount(search, count);
-  const onEvaluated = (one: CountEvaluation) => search.execution.onEvaluated?.(one);
+  const onEvaluated = (evaluation: CountEvaluation) => search.execution.onEvaluated?.(evaluation);
   const first = await findCapacity({ min, max, evaluate, onEvaluated });
   if (first.enough === null || context === undefined) return { found: first, placements: undefined };
   const ample = Math.min(max, 2 * first.enough.count + 1);
@@ -236,7 +236,7 @@ async function findUnrefuted(
         const replay = saveRefutation(risks, enough.count, search.planFolder);
         const failed = { ...enough, met: false, detail: REFUTED_TEXT, replay, headroomAfterLoss: undefined };
         onEvaluated(failed);
-        for (const one of [...evaluations, failed]) known.set(one.count, one);
+        for (const evaluation of [...evaluations, failed]) known.set(evaluation.count, evaluation);
         found = await findCapacity({ min, max, evaluate });
       }
       return found.enough ? [found.enough.count] : [];
@@ -295,8 +295,8 @@ async function evaluateCount(
     const inputs = inputsOfScenario(asRun, compiled, { nodes });
     const name = `nodes-${count}`;
     const { writeErrors } = writeCollectingErrors(join(folder.path, name), () =>
-      folder.withSubFolder(name, claim.files, (own) =>
-        writeRunFiles(own, result, { version: VERSION, inputs }),
+      folder.withSubFolder(name, claim.files, (subFolder) =>
+        writeRunFiles(subFolder, result, { version: VERSION, inputs }),
       ),
     );
     for (const line of writeErrors) execution.onWriteError?.(line);

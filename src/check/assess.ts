@@ -10,10 +10,10 @@ import type { ScenarioFields } from "../scenario/schema/scenario.js";
 import { type CheckedCluster, describeCluster, SETTINGS_FILE } from "./cluster.js";
 import { dependentFinder } from "./dependents.js";
 import { inspectManifests, underDefect } from "./detection/inspect.js";
-import { atMostWarning, doubtMarker } from "./doubts.js";
 import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
 import { groupsOf, relatedTo } from "./groups.js";
 import { weigher } from "./importance/weigh.js";
+import { atMostWarning, incompleteInputMarker } from "./incomplete-input.js";
 import { intentFinder } from "./intent.js";
 import { jobsOf, type KnownShapes, type PendingJob } from "./jobs.js";
 import { connectionAssumptions } from "./long-lived-clients.js";
@@ -72,7 +72,7 @@ export function createAssessor(options: AssessorOptions): Assess {
     const defects = inspectManifests(cluster, grouping, symptoms, input.unread).map(weigh);
     const rated = [...symptoms, ...missed].map((one) => underDefect(withinCertainty(one), defects));
     const merged = mergeSymptoms(
-      [...rated, ...defects].map(doubtMarker(input)),
+      [...rated, ...defects].map(incompleteInputMarker(input)),
       cluster,
       withDependents,
       input,

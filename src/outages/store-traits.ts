@@ -44,7 +44,9 @@ export function storeTraitsOf(model: Model): StoreTraits {
       model.applications?.flatMap(({ name, serves, replication }) =>
         serves === "primary" && replication.confirmations !== "majority" ? [] : name,
       ) ?? [],
-    storesWithAsyncClients: model.applications?.flatMap((one) => (one.unreplicatedUs ? one.name : [])) ?? [],
+    storesWithAsyncClients:
+      model.applications?.flatMap((application) => (application.unreplicatedUs ? application.name : [])) ??
+      [],
     dataStorages: dataStoragesOf(model),
     syncStores: syncStoresOf(model),
     ...(model.storage && { storage: model.storage }),
@@ -83,7 +85,7 @@ function standbyStoresOf({ applications = [], topology }: Model): StandbyStore[]
   return applications.flatMap(({ name, acrossClusters, serves, isAsyncOnly }): StandbyStore | [] => {
     if (acrossClusters === undefined) return [];
     const { primary, mode } = acrossClusters;
-    const centres = topology.centres.flatMap((one) => (one.cluster === primary ? [] : one.name));
+    const centres = topology.centres.flatMap((centre) => (centre.cluster === primary ? [] : centre.name));
     const sync = serves === "quorum" || isAsyncOnly ? "impossible" : mode === "sync" ? "on" : "off";
     return { of: name, centres, sync };
   });

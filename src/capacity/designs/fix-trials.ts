@@ -41,25 +41,26 @@ export function designTrials(
   const watched = [...first];
   const known = new Map<string, Known>();
   const evaluate: EvaluateFix<DesignEvidence> = async ({ key, moves }, { kind, failures }) => {
-    const own: Known = known.get(key) ?? { repeats: new Map() };
-    known.set(key, own);
+    const ofCandidate: Known = known.get(key) ?? { repeats: new Map() };
+    known.set(key, ofCandidate);
     const design = { ...base.design, fixes: moves };
     const repeated = async (trials: readonly DesignTrial[]) => {
-      const lacking = trials.filter((one) => !own.repeats.has(one));
+      const lacking = trials.filter((trial) => !ofCandidate.repeats.has(trial));
       for (const [old, retrials] of await search.retried(design, base, lacking)) {
-        const flaws = retrials.flatMap((one) => flawsIn(one, placeOf(old), aims.bounds));
-        own.repeats.set(old, { trials: retrials.map(({ trial }) => trial), flaws });
+        const flaws = retrials.flatMap((retrial) => flawsIn(retrial, placeOf(old), aims.bounds));
+        ofCandidate.repeats.set(old, { trials: retrials.map(({ trial }) => trial), flaws });
       }
-      return trials.flatMap((one) => own.repeats.get(one) ?? []);
+      return trials.flatMap((trial) => ofCandidate.repeats.get(trial) ?? []);
     };
-    if (kind === "assessment" && moves.length > 0 && own.assessment === undefined) {
+    if (kind === "assessment" && moves.length > 0 && ofCandidate.assessment === undefined) {
       const after = (await repeated(first)).flatMap(({ trials }) => trials);
-      if (aims.isGain(after, first)) own.assessment = await search.confirmed(design, base, aims.required);
+      if (aims.isGain(after, first))
+        ofCandidate.assessment = await search.confirmed(design, base, aims.required);
       // Under another failure or seed, a further fix can be needed, and one that was chosen can do harm.
-      watched.push(...worstTrials(own.assessment?.trials ?? [], search.goal.objectives));
+      watched.push(...worstTrials(ofCandidate.assessment?.trials ?? [], search.goal.objectives));
     }
-    const all = await repeated(watched.filter((one) => failures?.includes(placeOf(one)) ?? true));
-    return { flaws: worstOfEach(all.flatMap(({ flaws }) => flaws)), assessment: own.assessment };
+    const repeats = await repeated(watched.filter((trial) => failures?.includes(placeOf(trial)) ?? true));
+    return { flaws: worstOfEach(repeats.flatMap(({ flaws }) => flaws)), assessment: ofCandidate.assessment };
   };
   return (candidate, scope) =>
     evaluate(candidate, scope).catch((error) => {
@@ -92,7 +93,7 @@ function flawsIn({ trial, needs }: Retrial, failure: string, bounds: Bounds): Fl
   return shortfallsIn(trial, failure, bounds).map(({ metric, of, atMost = 0, trial: _, ...flaw }) => {
     const waits = metric === "rto" && secondsUntilCapacity(trial.judged, trial.recovery) > 0;
     const all = needs({ kind: DATA_METRICS.includes(metric) ? "data" : "requests", of }, waits).filter(
-      (one) => !(metric === "rto" && isInVain(one, atMost, flaw.size)),
+      (need) => !(metric === "rto" && isInVain(need, atMost, flaw.size)),
     );
     return { ...flaw, needs: () => all };
   });

@@ -50,9 +50,9 @@ export function worstLike(miss: DesignMiss, misses: readonly DesignMiss[], bound
   const sign = bounds[miss.objective]?.atMost === undefined ? -1 : 1;
   const cost = ({ value }: typeof miss): number => (value === null ? Infinity : sign * value);
   return misses
-    .filter((one) => one.kind === "objective")
+    .filter((other) => other.kind === "objective")
     .filter(({ objective, failure }) => objective === miss.objective && failure === miss.failure)
-    .reduce((worst, one) => (cost(one) > cost(worst) ? one : worst), miss);
+    .reduce((worst, other) => (cost(other) > cost(worst) ? other : worst), miss);
 }
 
 /** The names of the failures under which the nodes are too few. */
@@ -79,8 +79,8 @@ export function lastingMisses(misses: readonly DesignMiss[], bounds: Bounds): De
 
 /** What the trial reaches for one objective. A failure that did not affect its subject gives no value. */
 export function valuesOf(objective: Objective, trial: DesignTrial): (number | null)[] {
-  return verdictsOf(objective, trial).flatMap((one) =>
-    one.met && one.value === null ? [] : [reached(one, trial)],
+  return verdictsOf(objective, trial).flatMap((verdict) =>
+    verdict.met && verdict.value === null ? [] : [reached(verdict, trial)],
   );
 }
 
@@ -96,7 +96,9 @@ function reached({ objective, value }: Verdict, { judged, recovery }: DesignTria
  * does not recover, and undefined without traffic.
  */
 export function recoverySeconds(trial: DesignTrial, goal: Goal): number | undefined {
-  const values = goal.objectives.flatMap((one) => (one.metric === "rto" ? valuesOf(one, trial) : []));
+  const values = goal.objectives.flatMap((objective) =>
+    objective.metric === "rto" ? valuesOf(objective, trial) : [],
+  );
   if (values.length > 0) return Math.max(...values.map((value) => value ?? Infinity));
   const rto = trial.outcome?.rto;
   if (rto == null) return undefined;
@@ -130,8 +132,10 @@ export function missesIn(trial: DesignTrial, bounds: Bounds): DesignMiss[] {
 
 /** `seatrial run` counts an objective as missed if no run has its metric. */
 export function unmeasured(trials: readonly DesignTrial[], bounds: Bounds): DesignMiss[] {
-  return bounds.flatMap((one, objective): DesignMiss | [] =>
-    one.of !== "*" && !one.of.startsWith("etcd") && trials.every(({ summary }) => isUntested(one, summary))
+  return bounds.flatMap((bound, objective): DesignMiss | [] =>
+    bound.of !== "*" &&
+    !bound.of.startsWith("etcd") &&
+    trials.every(({ summary }) => isUntested(bound, summary))
       ? { kind: "unmeasured", objective }
       : [],
   );

@@ -6,7 +6,7 @@ import type { Defect, Symptom } from "./trials/types.js";
 import type { CheckInput } from "./types.js";
 
 /** Such a finding may not be true of the cluster, so it is at most a warning. */
-export function doubtMarker({
+export function incompleteInputMarker({
   documents,
 }: CheckInput): <Found extends Symptom | Defect>(found: Found) => Found {
   const doubts = new Map(
