@@ -22,7 +22,7 @@ import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { DURATION_ANNOTATION } from "../kube/api/well-known.js";
 import { isWorkload, managedBy, subjectOf } from "../kube/rules/workload-kinds.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
-import { classifyFailure } from "../scenario/failure-classes.js";
+import { classifyFailure, classifyInScenario } from "../scenario/failure-classes.js";
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
 import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.js";
 import type { MachinesTried } from "./types.js";
@@ -197,7 +197,7 @@ function failureFactsOf(model: Model): FailureFacts[] {
       }),
     };
     known.set(key, times);
-    const classified = classifyFailure(failure, model.topology);
+    const classified = classifyInScenario(failure, model);
     return {
       name: failure.name,
       kind: failure.kind,

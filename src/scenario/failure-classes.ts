@@ -7,6 +7,7 @@ import { type FailureTarget, isMachine } from "../base/failures/targets.js";
 import { namePattern } from "../base/name-pattern.js";
 import { sortTexts } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
+import type { Model } from "../cluster/model/model.js";
 import { clusterNames, type Topology } from "../topology/topology.js";
 import type { ScenarioFile } from "./scenario.js";
 import type { FailureInput } from "./schema/failures.js";
@@ -25,6 +26,27 @@ export function classifyFailure(failure: FailureModel, topology: Topology): Clas
   if (targets.length === 1 && target?.kind === "cluster")
     return { ...identity, classes: ["anyCluster"], cluster: clusterNames(topology)[target.cluster] ?? "" };
   return { ...identity, ...(lostPlace(targets, topology) ?? { classes: machineClasses(targets, topology) }) };
+}
+
+/**
+ * Like {@link classifyFailure}, but also names the larger sites that the scenario leaves out. With `--failure`, the
+ * other failures are left out on purpose.
+ */
+export function classifyInScenario(
+  failure: FailureModel,
+  { topology, failures, onlyFailure }: Pick<Model, "topology" | "failures" | "onlyFailure">,
+): ClassifiedFailure {
+  const classified = classifyFailure(failure, topology);
+  const isSiteOfOneCentre = classified.site !== undefined && classified.centre !== undefined;
+  if (!isSiteOfOneCentre || onlyFailure !== undefined) return classified;
+  const largerSites = topology.sites
+    .filter(({ id }) => topology.centres.filter(({ site }) => site === id).length > 1)
+    .map(({ name }) => name);
+  const losesLargerSite = failures.some((other) => {
+    const { site } = classifyFailure(other, topology);
+    return site !== undefined && largerSites.includes(site);
+  });
+  return largerSites.length === 0 || losesLargerSite ? classified : { ...classified, largerSites };
 }
 
 function isOneLink(targets: readonly FailureTarget[]): boolean {

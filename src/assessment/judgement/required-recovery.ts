@@ -10,7 +10,7 @@
  * With 20 %, 70 %, 50 % and 70 %, it stays only from 180 seconds on, which misses it.
  */
 
-import { type FailureSelector, selects } from "../../base/failures/failure-selectors.js";
+import { type FailureSelector, selects, untestedSelectors } from "../../base/failures/failure-selectors.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { EXCUSABLE_HARMS } from "../../cluster/model/requirements.js";
@@ -60,7 +60,7 @@ export function untriedRecoveries(
   outcomes: readonly PolicyOutcome[],
   recoverFrom: readonly FailureSelector[],
 ): Reason[] {
-  return untriedReasons("recovery", selectingNone(recoverFrom, outcomes));
+  return untriedReasons("recovery", untestedBy(outcomes, recoverFrom));
 }
 
 /** `capacityWithout` applies to the loss of its sites, even if no recovery from that is required. */
@@ -191,19 +191,22 @@ function untriedCapacities(outcomes: readonly PolicyOutcome[], recovery: Require
   const unmeasuredSites = sites
     .filter((site) => !measurements.some((measurement) => measurement.sites?.includes(site)))
     .map((site) => ({ site }));
-  return untriedReasons("capacity", selectingNone(unmeasuredSites, outcomes));
+  return untriedReasons("capacity", untestedBy(outcomes, unmeasuredSites));
 }
 
 function untriedReasons(about: "recovery" | "capacity", failures: FailureSelector[]): Reason[] {
   return failures.length === 0 ? [] : [{ kind: "untriedRequirement", about, of: "cluster", failures }];
 }
 
-/** Returns the selectors that match no failure of any outcome. */
-function selectingNone(
-  selectors: readonly FailureSelector[],
+/** Returns what the selectors ask for, and no outcome has tested. */
+function untestedBy(
   outcomes: readonly PolicyOutcome[],
+  selectors: readonly FailureSelector[],
 ): FailureSelector[] {
-  return selectors.filter((selector) => !outcomes.some((outcome) => isUnder([selector], outcome)));
+  return untestedSelectors(
+    selectors,
+    outcomes.flatMap(({ occurred = [] }) => occurred),
+  );
 }
 
 /** Whether a selector matches a failure of the outcome. A field that the scenario omits matches every outcome. */

@@ -41,6 +41,8 @@ export interface ClassifiedFailure {
   readonly site?: string;
   /** Set if the failure is the loss of this cluster, whose centres keep their power. */
   readonly cluster?: string;
+  /** Set if the failure takes a site of one centre, and the scenario loses none of these sites, which have several. */
+  readonly largerSites?: readonly string[];
 }
 
 export function selects(selector: FailureSelector, failure: ClassifiedFailure): boolean {
@@ -51,6 +53,29 @@ export function selects(selector: FailureSelector, failure: ClassifiedFailure): 
   // An entry with a scope such as `eachNode` becomes the failures `<name>/<target>`.
   const isNamed = [selector.name, `${selector.name}/*`].some((name) => namePattern(name).test(failure.name));
   return isNamed || selector.keys?.some((key) => key === failure.key) === true;
+}
+
+/**
+ * Returns what the `selectors` ask for and the `failures` have not tested.
+ *
+ * One failure of a class stands for the others, with one exception. The loss of a site that has a single centre shows no more
+ * than the loss of a centre. With "two sites, three centres", losing each centre in turn must not test `anySite`, because
+ * the loss of the site with two centres is the one that takes etcd's quorum.
+ */
+export function untestedSelectors(
+  selectors: readonly FailureSelector[],
+  failures: readonly ClassifiedFailure[],
+): FailureSelector[] {
+  return selectors.flatMap((selector): FailureSelector[] => {
+    const matching = failures.filter((failure) => selects(selector, failure));
+    if (matching.length === 0) return [selector];
+    if (selector !== "anySite" || matching.some(({ largerSites }) => largerSites === undefined)) return [];
+    const named = selectors.flatMap((other) =>
+      typeof other === "object" && "site" in other ? other.site : [],
+    );
+    const sites = new Set(matching.flatMap(({ largerSites = [] }) => largerSites));
+    return [...sites].filter((site) => !named.includes(site)).map((site) => ({ site }));
+  });
 }
 
 /** The selector as one word, such as `anyNode` or `site=city`. */

@@ -7,7 +7,7 @@ import {
 import type { Replication } from "../../base/metrics/replication.js";
 import { cachesOf } from "../../cluster/model/data.js";
 import type { Model } from "../../cluster/model/model.js";
-import { classifyFailure } from "../../scenario/failure-classes.js";
+import { classifyInScenario } from "../../scenario/failure-classes.js";
 import { injectedIn, separateFailuresOf } from "../statistics/failure-runs.js";
 
 /** What objectives need to know about a scenario, as plain data. */
@@ -31,7 +31,7 @@ export function objectiveContext(
   const occurred = model.failures.filter(({ name }) => injected?.has(name) ?? true);
   return {
     separateFailures: separateFailuresOf(model),
-    failures: occurred.map((failure) => classifyFailure(failure, model.topology)),
+    failures: occurred.map((failure) => classifyInScenario(failure, model)),
     caches: cachesOf(model),
   };
 }

@@ -5,7 +5,11 @@
  */
 
 import { assert } from "../../base/assert.js";
-import { type FailureSelector, selectorsText, selects } from "../../base/failures/failure-selectors.js";
+import {
+  type FailureSelector,
+  selectorsText,
+  untestedSelectors,
+} from "../../base/failures/failure-selectors.js";
 import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
@@ -155,7 +159,7 @@ export function untestedVerdicts(
   policy: string,
   { failures }: ObjectiveContext,
 ): Verdict[] {
-  const untested = objective.under?.filter((one) => !failures.some((failure) => selects(one, failure))) ?? [];
+  const untested = untestedSelectors(objective.under ?? [], failures);
   if (untested.length === 0) return [];
   return [
     {

@@ -88,7 +88,10 @@ function riskSentence(placements: CapacityPlan["placements"]): string | undefine
 /** A plan gets its failures from `--survive`, and not from `spec.failures`. */
 function stepFor(reason: Reason): string | undefined {
   const selectors = reason.kind === "noSuchFailure" ? (reason.failures ?? []) : [];
-  const losses = selectors.filter((selector) => SURVIVALS.some((loss) => loss === selector));
+  const classes = selectors.map((selector) =>
+    typeof selector === "object" && "site" in selector ? "anySite" : selector,
+  );
+  const losses = [...new Set(classes)].filter((selector) => SURVIVALS.some((loss) => loss === selector));
   return losses.length > 0 ? `Decide it: Add ${losses.join(" ")} to --survive.` : decidingSentence(reason);
 }
 

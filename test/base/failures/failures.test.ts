@@ -7,10 +7,12 @@ import {
   targetsAtRisk,
 } from "../../../src/base/failures/failure-kinds.js";
 import {
+  type ClassifiedFailure,
   type FailureSelector,
   selectorsText,
   selectorWord,
   selects,
+  untestedSelectors,
 } from "../../../src/base/failures/failure-selectors.js";
 import type { FaultInjector } from "../../../src/base/failures/fault-injector.js";
 import { scopeText, type TargetName, targetsOfScope } from "../../../src/base/failures/target-names.js";
@@ -126,5 +128,23 @@ describe("a selector of failures", () => {
       "any node, any zone, any region, zone a, region s or n",
     );
     expect(selectorsText(["anyLink"])).toBe("any link");
+  });
+});
+
+describe("the selectors that the failures have not tested", () => {
+  const remote = { name: "far", classes: ["anyCentre", "anySite"], centre: "far", site: "remote" } as const;
+  const onlyRemote = { ...remote, largerSites: ["city"] };
+  const city = { name: "city", classes: ["anySite"], site: "city" } as const;
+
+  it.each<[FailureSelector[], ClassifiedFailure[], FailureSelector[]]>([
+    [["anyCentre", "anyNode"], [onlyRemote], ["anyNode"]],
+    [["anySite"], [], ["anySite"]],
+    [["anySite"], [remote], []],
+    [["anySite"], [onlyRemote], [{ site: "city" }]],
+    [["anySite", { site: "city" }], [onlyRemote], [{ site: "city" }]],
+    [["anySite"], [onlyRemote, city], []],
+    [[{ site: "remote" }], [onlyRemote], []],
+  ])("of %j after %j are %j", (selectors, failures, expected) => {
+    expect(untestedSelectors(selectors, failures)).toEqual(expected);
   });
 });
