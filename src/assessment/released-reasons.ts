@@ -114,8 +114,6 @@ export const SCENARIO_RESULTS = { ...WITH_OMISSION, ...WITH_UNMODELLED, ...WITH_
 /** An answer, a comparison with a drill, and the result of a node count. */
 export const WITH_JUDGEMENT = { judgement: { reasons: REASON, uncovered: REASON } } as const;
 
-export const SCENARIO_ANSWER = { ...WITH_JUDGEMENT, ...WITH_IMPROVEMENTS } as const;
-
 /** The outcome of a policy, which a study stores in the column `outcomeJson`, and the parts of a plan. */
 export const WITH_REASONS = { reasons: REASON.underKey("doubts") } as const;
 

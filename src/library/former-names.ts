@@ -4,7 +4,6 @@ import {
   DESIGN_TRIAL,
   PLAN_REPORT,
   REASON,
-  SCENARIO_ANSWER,
   SCENARIO_RESULTS,
   WITH_JUDGEMENT,
   WITH_OMISSION,
@@ -18,6 +17,7 @@ import { Conversion } from "../base/translation.js";
 import { RECORDED_ACTIONS } from "../etcd/standalone/model.js";
 import { formatMessage } from "../experiments/input/bad-input.js";
 import { WITH_QUESTIONS } from "../remedies/released-questions.js";
+import { SCENARIO_ANSWER } from "../report/summary/released-summary.js";
 
 const ETCD = { tickPhase: { synchronized: "together", random: "drawn" } } as const;
 const CONTROL_PLANE = {

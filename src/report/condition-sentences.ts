@@ -75,7 +75,8 @@ export function describedConditions(runs: readonly ConditionRun[]): DescribedCon
         : []),
     ];
     const note = notes.length === 0 ? "" : ` (${notes.join("; ")})`;
-    const startsWithName = cluster === undefined && capitalised(text) === text;
+    // Only names have capitals in a clause, except for "Runbook" in that of a refused step.
+    const startsWithName = cluster === undefined && condition !== "stepRefused" && capitalised(text) === text;
     return text === "" ? [] : { ...group, sentence: `${inCluster(cluster, text)}${note}.`, startsWithName };
   });
 }

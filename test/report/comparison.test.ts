@@ -2,14 +2,16 @@
 import { describe, expect, it } from "vitest";
 import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
 import type { RankedRow, Ranking } from "../../src/base/metrics/ranking.js";
+import { withFormerNames } from "../../src/base/translation.js";
 import { MINUTE } from "../../src/base/units/time.js";
 import { policyRankings } from "../../src/experiments/results/rankings.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { compareReportOf } from "../../src/report/data/compare.js";
 import { jobMatrix } from "../../src/report/data/compare-jobs.js";
 import { tradeOffChart } from "../../src/report/data/compare-trade-off.js";
-import { factWithPolicy, withPolicy } from "../../src/report/summary/prose.js";
+import { baselineText, firstSentenceOf, withPolicy } from "../../src/report/summary/prose.js";
 import { rankingSentences } from "../../src/report/summary/ranking-text.js";
+import { SCENARIO_ANSWER } from "../../src/report/summary/released-summary.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { twoClusters } from "../cluster/cluster-set/support.js";
 import { compiledOf } from "../cluster/scenarios.js";
@@ -178,16 +180,57 @@ describe("the sentences of a ranking", () => {
     expect(sentence).toMatchSnapshot();
   });
 
-  it("keep the capital letter of a Kubernetes kind after the name of a policy", () => {
-    expect(factWithPolicy("a", "The rollout did not finish.")).toBe("With a, the rollout did not finish.");
-    expect(factWithPolicy("a", "Deployment web lost a pod.")).toBe("With a, Deployment web lost a pod.");
-  });
-
   it("keep the capital letter of a name that is also an ordinary word", () => {
     expect(withPolicy("a", { text: "A was down.", startsWithName: true })).toBe("With a, A was down.");
     expect(withPolicy("a", { text: "A pod was lost.", startsWithName: false })).toBe(
       "With a, a pod was lost.",
     );
+  });
+});
+
+describe("the outcome under the baseline", () => {
+  const summaryWith = (more: Partial<Run>, outages: Parameters<typeof runOf>[1] = []) =>
+    summaryOf(inputOf(["a", "b"].map((policy) => runOf(0, outages, { policy, ...more }))));
+  const lasting = {
+    cause: null,
+    amount: 1,
+    unit: "pods",
+    detail: "",
+    fromUs: MINUTE,
+    untilUs: null,
+  } as const;
+
+  it.each([
+    [{ condition: "cannotScale", detail: "horizontalpodautoscaler/shop/web" }, "HorizontalPodAutoscaler"],
+    [{ condition: "restarts", of: "pod/shop/web", facts: { problem: { kind: "brokenVersion" } } }, "pod"],
+  ] as const)("after %j starts with %s", (fields, word) => {
+    const summary = summaryWith({ conditions: [{ ...lasting, of: "deployment/shop/web", ...fields }] });
+    expect(baselineText(summary).split(" ", 3)).toEqual(["With", "a,", word]);
+  });
+
+  it.each([
+    [{ condition: "noAccess", of: "cluster" }, "operators"],
+    [{ condition: "dataLost", cause: "sinceBackup", of: "statefulset/shop/db" }, "restoring"],
+    [{ condition: "providerWait", of: "cluster" }, "new"],
+    [{ condition: "stepRefused", of: "actor/Failover" }, "runbook"],
+    [{ condition: "noNames", of: "service/kube-system/kube-dns" }, "DNS"],
+  ] as const)("has a fact about %j that continues with %s", (fields, word) => {
+    const { facts } = summaryWith({ conditions: [{ ...lasting, ...fields }] });
+    const sentences = facts.filter(({ kind }) => kind === "condition").map(firstSentenceOf);
+    expect(sentences.map((sentence) => withPolicy("a", sentence).split(" ")[2])).toEqual([word]);
+  });
+
+  it("keeps the capital of a name that is also an ordinary word", () => {
+    const run = runOf(0, [{ name: "web", seconds: 60, isLasting: true }]);
+    const renamed: Run = JSON.parse(JSON.stringify(run).replaceAll("shop/web", "default/All"));
+    const summary = summaryOf(inputOf(["a", "b"].map((policy) => ({ ...renamed, policy }))));
+    expect(baselineText(summary)).toMatch(/^With a, All /);
+  });
+
+  it("has facts whose released form does not say how they start", () => {
+    const summary = summaryWith({}, [{ name: "web", seconds: 60 }]);
+    expect(JSON.stringify(summary)).toContain("startsWithName");
+    expect(JSON.stringify(withFormerNames(summary, SCENARIO_ANSWER))).not.toContain("startsWithName");
   });
 });
 

@@ -1,7 +1,7 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
 
 import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
-import { SCENARIO_ANSWER, WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
+import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import { withFormerNames } from "../../base/translation.js";
@@ -13,6 +13,7 @@ import { withoutRuns } from "../../experiments/statistics/summary.js";
 import { layoutsTable, requestLatencyOf } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { decidingSentence } from "../../report/summary/deciding-step.js";
+import { SCENARIO_ANSWER } from "../../report/summary/released-summary.js";
 import type { Answer } from "../../report/summary/types.js";
 import { etcdTables } from "../../report/terminal/etcd-report.js";
 import { layoutTables } from "../../report/terminal/layouts.js";

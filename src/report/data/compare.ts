@@ -15,7 +15,7 @@ import { type RankingTable, rankingTable } from "../ranking-table.js";
 import { measuredText } from "../recovery-text.js";
 import { SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
-import { factWithPolicy } from "../summary/prose.js";
+import { baselineText } from "../summary/prose.js";
 import { EXACT_SENTENCES, showsDifference } from "../summary/ranking-text.js";
 import { closeAmountText, metricTitle } from "../summary/spread.js";
 import { summaryOf } from "../summary/summary.js";
@@ -89,7 +89,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
       runs: runs.filter(({ policy }) => policy === name),
     }),
   }));
-  const outcome = factWithPolicy(summary.policy, summary.baseline);
+  const outcome = baselineText(summary);
   const table = rankingTable(rankings, summary);
   const deciding = summary.policyTable?.metrics[0];
   const [first, ...others] = rankings

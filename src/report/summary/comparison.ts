@@ -27,7 +27,7 @@ import { isolationRules } from "./facts/isolation.js";
 import { jobCounts, requeueSentences } from "./facts/jobs.js";
 import type { RankedFact } from "./facts/table.js";
 import { harmHeadline } from "./headline.js";
-import { factWithPolicy, type Sentence, statedSentences, withPolicy } from "./prose.js";
+import { firstSentenceOf, type Sentence, statedSentences, withPolicy } from "./prose.js";
 import { phraseOf, rankingSentences, unfinishedText, waitedText } from "./ranking-text.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst } from "./services.js";
 import type { ServiceRow } from "./types.js";
@@ -105,7 +105,7 @@ export function comparisonAnswer(
     ...basis,
   ];
   const facts = baseline.facts.filter(
-    ({ sentences: [first = ""] }) => !sentences.includes(factWithPolicy(baseline.results.policy, first)),
+    (fact) => !sentences.includes(withPolicy(baseline.results.policy, firstSentenceOf(fact))),
   );
   return {
     sentences,

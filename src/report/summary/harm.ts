@@ -18,19 +18,20 @@ export function harmSentences(
   results: PolicyResults,
   first: ServiceRow,
   services: readonly ServiceRow[],
-): { sentences: string[]; namesFailure: boolean } {
+): { sentences: string[]; startsWithName: boolean; namesFailure: boolean } {
   const others = services.filter((one) => one !== first && isHarmed(one));
   const headline = harmHeadline(results, first, results.missesRto(first.of));
+  const { startsWithName } = headline;
   const rest = othersSentence(results, others, services.length);
   if (!headline.isAboutFailure) {
     const events = incidentsOf(results).length > 0 ? "failures" : "steps of the runbooks";
     const recovery = hasRecoveryTime(first) ? `After the ${events}, ${briefHarm(results, first)}.` : "";
     const sentences = [headline.text, recovery, rest];
-    return { sentences: sentences.filter((text) => text !== ""), namesFailure: false };
+    return { sentences: sentences.filter((text) => text !== ""), startsWithName, namesFailure: false };
   }
   const deeper = deeperSentence(first, headline.lowestSuccess);
   const sentences = [headline.text, ...courseSentences(results, first), deeper, rest];
-  return { sentences: sentences.filter((text) => text !== ""), namesFailure: true };
+  return { sentences: sentences.filter((text) => text !== ""), startsWithName, namesFailure: true };
 }
 
 /** Whether the cause only restates the injected failure. */

@@ -4,6 +4,7 @@ import type { VerdictStatus } from "../../assessment/label.js";
 import { type Assumption, shownFileOf } from "../../base/assumption.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
+import { capitalised } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
 import type { RankedFact } from "./facts/table.js";
 import type { Headline, ObjectiveResult, Summary } from "./types.js";
@@ -43,22 +44,28 @@ export interface Sentence {
   readonly startsWithName: boolean;
 }
 
+/** Makes a sentence of a clause in which only names have capitals. */
+export function sentenceFrom(clause: string): Sentence {
+  const start = capitalised(clause);
+  return { text: `${start}.`, startsWithName: start === clause };
+}
+
 /** Says which policy a sentence is about. Returns "" for an empty one. */
 export function withPolicy(policy: string, { text, startsWithName }: Sentence): string {
   if (text === "") return "";
   return `With ${policy}, ${startsWithName ? text : text.slice(0, 1).toLowerCase() + text.slice(1)}`;
 }
 
-/**
- * The first words of facts that are put in lower case after a policy. Every other word keeps its capital, even an ordinary
- * one such as "Restoring" or "New". The producers of the facts therefore cannot replace this list without changing the output.
- */
-const FIRST_WORDS =
-  /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure|Under|Containers|Pods|Overloaded|Two|After|In|If) /;
+/** Returns "" for a fact that has no sentences. */
+export function firstSentenceOf({ sentences: [text = ""], startsWithName = false }: RankedFact): Sentence {
+  return { text, startsWithName };
+}
 
-/** Like {@link withPolicy}, for the text of a fact, or for the `baseline` of a summary, which joins those of several. */
-export function factWithPolicy(policy: string, text: string): string {
-  return withPolicy(policy, { text, startsWithName: !FIRST_WORDS.test(text) });
+/** Says what happened under the baseline of a comparison. Returns "" for a single policy. */
+export function baselineText({ policy, baseline, facts }: Summary): string {
+  // The text joins the sentences of the stated facts, so it starts as the first of them does.
+  const startsWithName = facts.find(({ isStated }) => isStated)?.startsWithName ?? false;
+  return withPolicy(policy, { text: baseline, startsWithName });
 }
 
 const CAUSES_MAX = 3;
@@ -152,9 +159,8 @@ export function tableRemarks({ facts, opening }: Summary): string[] {
 
 /** A summary as paragraphs and list items, for the pages. */
 export function proseOf(summary: Summary): { paragraphs: string[]; items: string[] } {
-  const { verdict, baseline, policy } = summary;
   const { incident, findings } = unstated(summary);
-  const paragraphs = [verdict.text, factWithPolicy(policy, baseline), incident, assumptionsText(summary)];
+  const paragraphs = [summary.verdict.text, baselineText(summary), incident, assumptionsText(summary)];
   const causes = mainCauses(summary.causes).map((cause) =>
     `${percentText(cause.share)} of the failed requests${underText(cause)}: ${causeText(cause)} ${cause.remedy}`.trimEnd(),
   );

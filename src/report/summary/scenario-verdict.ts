@@ -29,7 +29,7 @@ import type { RankedFact } from "./facts/table.js";
 import { concernsAny, firstWarning, SELF_EXPLAINED, simplificationsAmong } from "./named-reasons.js";
 import { untestedSentence, whenText } from "./objective-text.js";
 import { statedObjectives } from "./objectives.js";
-import { factWithPolicy, mainCauses, verdictOf } from "./prose.js";
+import { firstSentenceOf, mainCauses, verdictOf, withPolicy } from "./prose.js";
 import { reasonSentence } from "./reason-text.js";
 import type { ObjectiveResult, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
@@ -283,15 +283,12 @@ function reasonStatements(reason: Reason, policies: readonly PolicyFacts[]): Sta
       (!("condition" in reason) || (one.condition ?? reason.condition) === reason.condition) &&
       !(underFailures && (one.kind === "requests" || (one.failure ?? failure) !== failure)),
   );
-  const [first, ...others] = fact?.sentences ?? [];
-  if (first === undefined) {
+  if (fact === undefined || fact.sentences.length === 0) {
     const { failure: _, ...unnamed } = reason;
     return [{ text: reasonSentence(underFailures ? reason : unnamed) }];
   }
-  return (candidate === undefined ? [first, ...others] : [factWithPolicy(candidate, first)]).map((text) => ({
-    text,
-    fact,
-  }));
+  const texts = candidate === undefined ? fact.sentences : [withPolicy(candidate, firstSentenceOf(fact))];
+  return texts.map((text) => ({ text, fact }));
 }
 
 function verdictFrom(

@@ -17,8 +17,8 @@ import { selectionSentences, yearlySentences } from "../recovery-text.js";
 import { fixesLoss } from "../risk-text.js";
 import {
   assumptionsText,
+  baselineText,
   causeText,
-  factWithPolicy,
   mainCauses,
   STATUS_LABELS,
   settingText,
@@ -44,7 +44,7 @@ import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
 /** The sections of `--details`. The first is the verdict, and the last has the assumptions. */
 export function detailSections(summary: Summary, layout: ScreenLayout): Line[][] {
-  const { rankings, baseline, policy, keyNumbers, runs, improvements, verdict, facts } = summary;
+  const { rankings, policy, keyNumbers, runs, improvements, verdict, facts } = summary;
   const { width, program, folder, hasTryFixes = false } = layout;
   const line = proseWidth(width);
   const prose = (sentences: readonly string[]): Line[] => wrapped(sentences.join(" "), line, "  ");
@@ -75,7 +75,7 @@ export function detailSections(summary: Summary, layout: ScreenLayout): Line[][]
       ...spareLines(summary, line),
     ],
     linesOf(marginSection(margins, line, true)),
-    prose([factWithPolicy(policy, baseline)]),
+    prose([baselineText(summary)]),
     linesOf(recoverySection(table, summary, width, true)),
     prose([
       uncoveredText(table, summary.terms),

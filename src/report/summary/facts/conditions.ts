@@ -65,7 +65,7 @@ export function conditionFacts(sources: FactSources): Fact[] {
   );
   const explain = explainerFor(sources);
   return conditions.map((condition): Fact => {
-    const { row, subjects, sentences } = condition;
+    const { row, subjects, sentences, startsWithName } = condition;
     const reason = explain(condition)?.warns ? "badState" : isObstacle(row) ? "obstacle" : undefined;
     const fact = leading.get(condition)?.fact(sources) ?? { severity: "detail" };
     const of = subjects.length === 1 && { of: subjects[0] ?? row.of };
@@ -73,6 +73,7 @@ export function conditionFacts(sources: FactSources): Fact[] {
       ...fact,
       ...of,
       sentences,
+      startsWithName,
       isFinding: true,
       reason,
       condition: row.condition,

@@ -31,6 +31,11 @@ export interface Fact {
   /** If the failures take turns: the one in whose runs the fact was found. */
   readonly failure?: string;
   readonly sentences?: readonly string[];
+  /**
+   * Set if the first sentence starts with a name, a Kubernetes term or an abbreviation, such as `Job` or `DNS`. Any
+   * other first word is put in lower case after "With POLICY, ". The released formats do not have this key.
+   */
+  readonly startsWithName?: boolean;
   /** The sentences already say which failure they are about. */
   readonly namesFailure?: boolean;
   /** The verdict states it even if that makes the verdict long. It states every `answer` anyway. */

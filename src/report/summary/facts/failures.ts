@@ -7,6 +7,7 @@ import type { FailureOutcome } from "../../../outages/types.js";
 import { failureCount } from "../../failure-groups.js";
 import { incidentsOf } from "../../incidents.js";
 import { sharedText } from "../../recovery-text.js";
+import type { Sentence } from "../prose.js";
 import { type Fact, type FactSources, outcomeIn } from "./fact.js";
 
 /** A failure that meets a Service that is already down tests nothing, so this comes before any other result. */
@@ -33,7 +34,7 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
   const hint = results.runs.some((run) => rows.some(({ of }) => wasStarting(run, of)))
     ? ["The cluster was still starting; inject the failure after a sufficient warmUp."]
     : [];
-  return [{ severity: "answer", sentences: [sentence, ...hint], reason: "wasDown" }];
+  return [{ severity: "answer", sentences: [sentence, ...hint], startsWithName: true, reason: "wasDown" }];
 }
 
 /** A fence or a promotion can cause a longer outage than the failure did. */
@@ -60,15 +61,25 @@ export function manualActionFacts({ recovery, underFailures, services }: FactSou
         `etcd did not get its quorum back${inClustersText(noQuorum?.clusters)}, so the cluster needs manual action.`,
       ];
       return noQuorum
-        ? [{ severity: "problem", of: "etcd", sentences, reason: "noQuorum", isEssential: true }]
+        ? [
+            {
+              severity: "problem",
+              of: "etcd",
+              sentences,
+              startsWithName: true,
+              reason: "noQuorum",
+              isEssential: true,
+            },
+          ]
         : [];
     }
-    const sentence = untilRepairSentence(repaired, services);
+    const { text, startsWithName } = untilRepairSentence(repaired, services);
     return [
       {
         severity: "problem",
         of: repaired.of,
-        sentences: [sentence],
+        sentences: [text],
+        startsWithName,
         reason: "lastingOutage",
         isEssential: true,
       },
@@ -96,9 +107,11 @@ export function manualActionFacts({ recovery, underFailures, services }: FactSou
 }
 
 /** The other sentences describe the Service's longest outage, which need not be the one that waited for a repair. */
-function untilRepairSentence({ of, rto }: FailureOutcome, services: FactSources["services"]): string {
+function untilRepairSentence({ of, rto }: FailureOutcome, services: FactSources["services"]): Sentence {
   const longest = services.find((service) => service.of === of)?.recovery?.worst.value ?? 0;
-  return rto !== null && rto.value < longest
-    ? `The ${secondsText(rto.value)} outage of ${nameText(of)} ended only when its failure was repaired.`
-    : `${nameText(of)} did not recover until the failure was repaired.`;
+  if (rto !== null && rto.value < longest) {
+    const text = `The ${secondsText(rto.value)} outage of ${nameText(of)} ended only when its failure was repaired.`;
+    return { text, startsWithName: false };
+  }
+  return { text: `${nameText(of)} did not recover until the failure was repaired.`, startsWithName: true };
 }

@@ -110,7 +110,7 @@ export function interruptedJobFacts({ results }: FactSources): Fact[] {
       const worst = results.spread({ metric: "completion", of })?.worst;
       if (worst === undefined || worst.censored) return [];
       const sentence = `${subjectText(of)} lost a pod and completed within ${runValueText(worst, "s")}.`;
-      return [{ severity: "detail", of, sentences: [sentence], isFinding: true }];
+      return [{ severity: "detail", of, sentences: [sentence], startsWithName: true, isFinding: true }];
     })
     .slice(0, JOBS_MAX);
 }

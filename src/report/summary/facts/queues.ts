@@ -37,7 +37,7 @@ export function preemptionFacts({ results }: FactSources): Fact[] {
         const often =
           group.length < results.runs.length ? ` (in ${group.length} of ${results.runs.length} runs)` : "";
         const sentence = `Kueue preempted a Workload of ClusterQueue ${queue} ${times}, ${RULES[reason](by)}${often}.`;
-        return { severity: "detail", isFinding: true, sentences: [sentence] };
+        return { severity: "detail", isFinding: true, sentences: [sentence], startsWithName: true };
       }),
     );
 }

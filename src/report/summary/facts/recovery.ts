@@ -4,9 +4,10 @@ import { CAPACITY_STAGES } from "../../../base/metrics/recovery-breakdown.js";
 import { worseFirst } from "../../../base/metrics/run-values.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { SECOND } from "../../../base/units/time.js";
-import { capitalised, listText, nameText, subjectText } from "../../../base/words.js";
+import { listText, nameText, subjectText } from "../../../base/words.js";
 import { workloadKindOfSubject } from "../../../kube/rules/workload-kinds.js";
 import { breakdownsOf } from "../../data/run-breakdowns.js";
+import { sentenceFrom } from "../prose.js";
 import { isHarmed } from "../services.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { Spread } from "../types.js";
@@ -17,14 +18,15 @@ export function replicaFacts(sources: FactSources): Fact[] {
   const { unrecovered, slowest } = replicaRecovery(results);
   const missing = unrecovered.map(({ of, runs }) => `${subjectText(of)}${results.inRuns(runs)}`);
   const sentences = [
-    ...(missing.length === 0 ? [] : [`${capitalised(listText(missing))} did not return to full capacity.`]),
-    ...(slowest === undefined ? [] : [slowestSentence(results, slowest.of, slowest.spread)]),
-  ];
+    ...(missing.length === 0 ? [] : [`${listText(missing)} did not return to full capacity`]),
+    ...(slowest === undefined ? [] : [slowestClause(results, slowest.of, slowest.spread)]),
+  ].map(sentenceFrom);
   return [
     ...sentences.map(
-      (sentence, index): Fact => ({
+      ({ text, startsWithName }, index): Fact => ({
         severity: index === 0 ? "result" : "detail",
-        sentences: [sentence],
+        sentences: [text],
+        startsWithName,
         isFinding: true,
       }),
     ),
@@ -84,7 +86,7 @@ export function replicaRecovery(results: PolicyResults): ReplicaRecovery {
 /** A stage is mentioned if it takes at least this fraction of the recovery. */
 const MAIN_STAGE_FRACTION = 0.2;
 
-function slowestSentence(results: PolicyResults, of: string, { worst, runs }: Spread): string {
+function slowestClause(results: PolicyResults, of: string, { worst, runs }: Spread): string {
   const [row] = (results.run(worst.replication)?.failures ?? [])
     .filter(({ workload }) => workload === of)
     .sort((a, b) => (b.capacity?.fullUs ?? 0) - (a.capacity?.fullUs ?? 0));
@@ -92,7 +94,7 @@ function slowestSentence(results: PolicyResults, of: string, { worst, runs }: Sp
     .filter(({ fromUs, toUs }) => toUs - fromUs >= MAIN_STAGE_FRACTION * worst.value * SECOND)
     .map(({ stage, fromUs, toUs }) => `${durationText(toUs - fromUs)} until ${CAPACITY_STAGES[stage]}`);
   const why = delays.length === 0 ? "" : `, mainly ${delays.join(", then ")}`;
-  return `The return of ${nameText(of)} to full capacity took ${runs > 1 ? "up to " : ""}${runValueText(worst, "s")}${why}.`;
+  return `the return of ${nameText(of)} to full capacity took ${runs > 1 ? "up to " : ""}${runValueText(worst, "s")}${why}`;
 }
 
 /** The workloads whose number of replicas changed. */

@@ -31,13 +31,14 @@ export function requestFacts(sources: FactSources): Fact[] {
     if (!services.some(({ successRate }) => successRate)) return [];
     return [{ severity: "result", sentences: [noHarmHeadline(results)], isEssential: true }];
   }
-  const { sentences, namesFailure } = harmSentences(results, service, services);
+  const { sentences, startsWithName, namesFailure } = harmSentences(results, service, services);
   const number = asksForSuccessRate(sources, service) ? undefined : lowestSuccessNumber(results, service);
   return [
     {
       severity: "answer",
       of: service.of,
       sentences,
+      startsWithName,
       namesFailure,
       number,
       reason: services.some(isUnrecovered) ? unrecoveredReason(sources) : undefined,

@@ -7,5 +7,14 @@ export function slowResponseFacts({ input, results }: FactSources): Fact[] {
   const [slowest] = overloadsIn(results.runs, input.trialFacts ?? {});
   if (slowest === undefined) return [];
   const sentences = [reasonSentence(slowest)];
-  return [{ severity: "problem", of: slowest.of, sentences, isEssential: true, reason: slowest.kind }];
+  return [
+    {
+      severity: "problem",
+      of: slowest.of,
+      sentences,
+      startsWithName: true,
+      isEssential: true,
+      reason: slowest.kind,
+    },
+  ];
 }

@@ -20,6 +20,7 @@ export function explainerFor({
   };
 }
 
+/** These facts never follow "With POLICY, ", because they are details without a `reason`. So they omit `startsWithName`. */
 export function stateFacts(sources: FactSources): Fact[] {
   const explain = explainerFor(sources);
   const states = conditionGroups(sources.results.runs).flatMap((group) => {

@@ -40,7 +40,8 @@ function labelled(fact: Fact, failure: string, names: string): Fact {
   return {
     ...fact,
     failure,
-    ...(first !== undefined && !namesFailure && { sentences: [`Under ${names}: ${first}`, ...others] }),
+    ...(first !== undefined &&
+      !namesFailure && { sentences: [`Under ${names}: ${first}`, ...others], startsWithName: false }),
     ...(number && { number: { ...number, notes: [`under ${failure}`, ...number.notes] } }),
     ...(highlight && { highlight: { ...highlight, title: `${highlight.title} under ${failure}` } }),
   };

@@ -1,0 +1,18 @@
+/** The released form of a scenario's summary, which is the `answer` of `--json` and of the library's results. */
+import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
+import { Conversion } from "../../base/translation.js";
+import { WITH_IMPROVEMENTS } from "../../remedies/released-questions.js";
+import type { RankedFact } from "./facts/table.js";
+
+export type ReleasedFact = Omit<RankedFact, "startsWithName">;
+
+/** The translation table (base/translation.ts) of a summary. Nothing reads one back, so no key has to be restored. */
+export const SCENARIO_ANSWER = {
+  ...WITH_JUDGEMENT,
+  ...WITH_IMPROVEMENTS,
+  facts: new Conversion(releasedFact, (released: ReleasedFact): RankedFact => released),
+} as const;
+
+function releasedFact({ startsWithName: _, ...released }: RankedFact): ReleasedFact {
+  return released;
+}
