@@ -42,7 +42,9 @@ export function classifyInScenario(
   const largerSites = topology.sites
     .filter(({ id }) => topology.centres.filter(({ site }) => site === id).length > 1)
     .map(({ name }) => name);
-  const losesLargerSite = failures.some((other) => {
+  // A failure with random times may occur in no run. If it does occur, `untestedSelectors` counts it.
+  const certain = failures.filter(({ occurrence }) => occurrence.kind === "at");
+  const losesLargerSite = certain.some((other) => {
     const { site } = classifyFailure(other, topology);
     return site !== undefined && largerSites.includes(site);
   });

@@ -41,7 +41,7 @@ export interface ClassifiedFailure {
   readonly site?: string;
   /** Set if the failure is the loss of this cluster, whose centres keep their power. */
   readonly cluster?: string;
-  /** Set if the failure takes a site of one centre, and the scenario loses none of these sites, which have several. */
+  /** Set if the failure takes a site of one centre, and the scenario is not sure to lose any of these sites, which have several. */
   readonly largerSites?: readonly string[];
 }
 

@@ -4,6 +4,7 @@ import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails, labelOf, planLabelOf } from "../../assessment/label.js";
 import { listText, nameText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import type { Survival } from "../../outages/survivals.js";
 import { SURVIVALS } from "../../outages/survivals.js";
 import type { Note } from "../data/report.js";
 import { decidingSentence } from "../summary/deciding-step.js";
@@ -87,12 +88,18 @@ function riskSentence(placements: CapacityPlan["placements"]): string | undefine
 
 /** A plan gets its failures from `--survive`, and not from `spec.failures`. */
 function stepFor(reason: Reason): string | undefined {
-  const selectors = reason.kind === "noSuchFailure" ? (reason.failures ?? []) : [];
-  const classes = selectors.map((selector) =>
-    typeof selector === "object" && "site" in selector ? "anySite" : selector,
-  );
-  const losses = [...new Set(classes)].filter((selector) => SURVIVALS.some((loss) => loss === selector));
+  const losses = lossesToAdd(reason);
   return losses.length > 0 ? `Decide it: Add ${losses.join(" ")} to --survive.` : decidingSentence(reason);
+}
+
+function lossesToAdd(reason: Reason): Survival[] {
+  if (reason.kind !== "noSuchFailure" && reason.kind !== "untriedRequirement") return [];
+  const losses = (reason.failures ?? []).flatMap((selector): Survival[] => {
+    if (typeof selector === "object") return "site" in selector ? ["anySite"] : [];
+    // A required class can be in `--survive` already, and be untried because the topology has no such place.
+    return reason.kind === "noSuchFailure" ? SURVIVALS.filter((loss) => loss === selector) : [];
+  });
+  return [...new Set(losses)];
 }
 
 /** What follows the verdict. */

@@ -48,3 +48,10 @@ it("nothing is missing if the city is lost too, or if --failure asks for one los
     untested: [],
   });
 });
+
+it("a loss of the city that occurs in no run does not test it", async () => {
+  const { at: _, ...rare } = { ...CITY, timeToFailure: "3650d" };
+  expect(await untestedIn(CITY_AND_REMOTE, [REMOTE, rare], OBJECTIVE)).toMatchObject({
+    untested: [{ site: "city" }],
+  });
+});

@@ -6,6 +6,7 @@ import {
   type PolicyOutcome,
 } from "../../../src/assessment/judgement/judge.js";
 import { reasonsOfTrials } from "../../../src/assessment/plan/reasons.js";
+import type { FailureSelector } from "../../../src/base/failures/failure-selectors.js";
 import type { RequiredRecovery } from "../../../src/outages/trial-facts.js";
 import { planOpening } from "../../../src/report/plan/opening.js";
 import { partly, SERVICE, WEB } from "../../hand-made.js";
@@ -154,4 +155,19 @@ it.each([
   });
   const judgement = judge(outcome, { objectives: [] });
   expect([judgement.result, judgement.reasons.map(({ kind }) => kind)]).toEqual([result, kinds]);
+});
+
+it.each<[FailureSelector, boolean]>([
+  [{ site: "city" }, true],
+  ["anyRack", false],
+])("a plan that has not tried the required recovery from %j advises --survive: %s", (selector, advises) => {
+  const reason = {
+    kind: "untriedRequirement",
+    about: "recovery",
+    of: "cluster",
+    failures: [selector],
+  } as const;
+  const wording = { sentences: [], notes: [], sentenceOf: () => undefined };
+  const opening = planOpening({ result: "untested", reasons: [reason] }, {}, wording);
+  expect(JSON.stringify(opening).includes("--survive")).toBe(advises);
 });
