@@ -34,6 +34,7 @@ import { reaches } from "../depth.js";
 import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../simplifications/table.js";
 import { useKey } from "../simplifications/use-key.js";
 import { challengeAsWritten, type WrittenBaseline, wasDownBeforeFailure } from "./as-written.js";
+import { compatibleParts } from "./compatible-parts.js";
 import { findCounterexample, type ReadingUnderFailure } from "./counterexamples.js";
 import { decidingDoubtOf } from "./deciding-doubt.js";
 import {
@@ -85,7 +86,7 @@ interface DoubtBatch {
 
 /**
  * Tries the doubts of one policy. Each reading costs a search for placements, so it simulates as many doubts as possible in
- * one, and separates them only after a miss.
+ * one, and separates them only after a miss, or if they contradict each other.
  *
  * A doubt can also end without a finding, for example if the scenario contradicts its reading. A run that relied on it
  * then keeps its reason `simplification`, which only a settled doubt removes.
@@ -135,8 +136,12 @@ class DoubtSearch {
 
   /** Simulates the worse readings of the doubts together under these failures, and records what follows from that. */
   async #try(wanted: readonly Doubt[], baselines: readonly WrittenBaseline[]): Promise<void> {
-    const batch = this.#compile(wanted.filter((doubt) => !this.#hasDecided(doubt)));
-    if (batch === undefined) return;
+    const undecided = wanted.filter((doubt) => !this.#hasDecided(doubt));
+    if (undecided.length === 0) return;
+    const together = this.#written.withWorse(undecided);
+    if (together === undefined) return this.#tryInParts(undecided, baselines);
+
+    const batch = this.#withRaisedDoubts({ doubts: undecided, reading: together });
     const { doubts, reading } = batch;
     const outcomes = await concurrently(baselines, reading.options, async (baseline) => ({
       baseline,
@@ -153,6 +158,12 @@ class DoubtSearch {
     // The other rows still need their trial. The batch has not shrunk if the row that decides is one that the reading raised.
     const hasShrunk = wanted.some((doubt) => doubts.includes(doubt) && this.#hasDecided(doubt));
     if (hasShrunk) await this.#try(wanted, baselines);
+  }
+
+  /** Tries doubts of which some contradict the scenario or each other. Only the former are left out. */
+  async #tryInParts(doubts: readonly Doubt[], baselines: readonly WrittenBaseline[]): Promise<void> {
+    const parts = compatibleParts(doubts, (part) => this.#written.withWorse(part) !== undefined);
+    for (const part of parts) await this.#try(part, baselines);
   }
 
   /**
@@ -190,7 +201,8 @@ class DoubtSearch {
   #recordHeld(doubts: readonly Doubt[], baseline: WrittenBaseline, reliances: readonly Reliance[]): void {
     for (const doubt of doubts) {
       if (doubt.use === undefined && reliances.some(({ name }) => name === doubt.name)) continue;
-      this.#heldUnder.set(doubt, [...(this.#heldUnder.get(doubt) ?? []), baseline]);
+      const heldUnder = this.#heldUnder.get(doubt) ?? [];
+      if (!heldUnder.includes(baseline)) this.#heldUnder.set(doubt, [...heldUnder, baseline]);
     }
   }
 
@@ -227,17 +239,6 @@ class DoubtSearch {
       failures: heldUnder.map(({ failure }) => failure.name),
       ...(isPartial && { isPartial }),
     };
-  }
-
-  /**
-   * Leaves out the doubts that the scenario contradicts. Returns undefined if none remains, or if they contradict each other.
-   */
-  #compile(doubts: readonly Doubt[]): DoubtBatch | undefined {
-    if (doubts.length === 0) return undefined;
-    const reading = this.#written.withWorse(doubts);
-    if (reading !== undefined) return this.#withRaisedDoubts({ doubts, reading });
-    const possible = doubts.filter((doubt) => this.#written.withWorse([doubt]) !== undefined);
-    return possible.length < doubts.length ? this.#compile(possible) : undefined;
   }
 
   /** A reading can raise doubts that are always tried. For example, an added call to a gRPC port raises `hungConnections`. */

@@ -7,6 +7,7 @@ import { YEAR } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { HiddenDependency } from "../../cluster/model/dependencies.js";
 import type { Model } from "../../cluster/model/model.js";
+import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import { isMultiplexed, type Service } from "../../kube/api/services.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { FoundApplications } from "../applications/find.js";
@@ -56,8 +57,12 @@ export function withHiddenDependencies(
   return hiddenDependencies.length === 0 ? model : { ...model, hiddenDependencies };
 }
 
-function unlistedCalls({ graph }: Evidence): HiddenDependency[] {
-  return withEntries(inferCalls(graph).calls).map(({ from, to, setting, entry: { from: _, ...call } }) => ({
+/** A call that closes a cycle can be needed too. It comes last, so that the challenge first tries all the others together. */
+function unlistedCalls({ model, graph }: Evidence): HiddenDependency[] {
+  const requested = new Set(model.traffic.flatMap((traffic) => workloadsBehind(traffic, model)));
+  const entries = graph.running.filter((workload) => requested.has(subjectOf(workload)));
+  const { calls, cyclic } = inferCalls(graph, entries);
+  return withEntries([...calls, ...cyclic]).map(({ from, to, setting, entry: { from: _, ...call } }) => ({
     name: "unlistedCall",
     users: [subjectOf(from)],
     needs: { kind: "somePod", workloads: (graph.backends.get(to) ?? []).map(subjectOf) },

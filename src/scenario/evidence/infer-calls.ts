@@ -21,6 +21,8 @@ export interface InferredCalls {
   readonly calls: readonly InferredCall[];
   /** The calls that a request is not assumed to need: telemetry, optional, uncertain and cyclic ones. */
   readonly leftOut: readonly InferredCall[];
+  /** Those of `leftOut` that are left out only because they would close a cycle. */
+  readonly cyclic: readonly InferredCall[];
 }
 
 export const TELEMETRY_KEY =
@@ -44,7 +46,8 @@ interface NamedAddress extends Address {
   readonly setting: Setting;
 }
 
-export function inferCalls(graph: ServiceGraph): InferredCalls {
+/** `entries` are the workloads at which requests arrive. By default, they are those that the manifests expose. */
+export function inferCalls(graph: ServiceGraph, entries = exposedWorkloads(graph)): InferredCalls {
   const hard: InferredCall[] = [];
   const soft: InferredCall[] = [];
   for (const [from, settings] of graph.settings) {
@@ -75,11 +78,13 @@ export function inferCalls(graph: ServiceGraph): InferredCalls {
       (needed === undefined ? soft : hard).push(call);
     }
   }
-  const kept = withoutCycles(hard, graph.backends);
-  return {
-    calls: hard.filter((call) => kept.has(call)),
-    leftOut: [...soft, ...hard.filter((call) => !kept.has(call))],
-  };
+  const kept = withoutCycles(hard, entries, graph.backends);
+  const cyclic = hard.filter((call) => !kept.has(call));
+  return { calls: hard.filter((call) => kept.has(call)), leftOut: [...soft, ...cyclic], cyclic };
+}
+
+function exposedWorkloads({ backends, clientsOf }: ServiceGraph): readonly WorkloadObject[] {
+  return [...backends].flatMap(([service, workloads]) => (clientsOf(service) === "outside" ? workloads : []));
 }
 
 /** Returns each call with its entry of `workload.calls`. */
@@ -153,15 +158,20 @@ function rankOf({ selector = {}, metadata, headless }: Service, graph: ServiceGr
   return headless ? 2 : 1;
 }
 
-/** Keeps the calls to the Services with the most callers first, because those are the likeliest to be needed. */
+/**
+ * Keeps the calls that lead away from the entries first, so that requests still reach all that they may need, and a callback
+ * is what is left out. Then come the calls to the Services with the most callers, because those are the likeliest to be needed.
+ */
 function withoutCycles(
   calls: readonly InferredCall[],
+  entries: readonly WorkloadObject[],
   backends: ServiceGraph["backends"],
 ): Set<InferredCall> {
   const callers = groupedBy(calls, ({ to }) => to);
   const callees = new Map<WorkloadObject, WorkloadObject[]>();
   const kept = new Set<InferredCall>();
-  for (const call of [...callers.values()].sort((a, b) => b.length - a.length).flat()) {
+  const byCallerCount = [...callers.values()].sort((a, b) => b.length - a.length).flat();
+  for (const call of nearestFirst(byCallerCount, entries, backends)) {
     const called = backends.get(call.to) ?? [];
     const reached = new Set(called);
     for (const workload of reached) for (const next of callees.get(workload) ?? []) reached.add(next);
@@ -170,4 +180,21 @@ function withoutCycles(
     kept.add(call);
   }
   return kept;
+}
+
+/** Sorts the calls by the number of calls between an entry and their caller. Those that no request reaches come last. */
+function nearestFirst(
+  calls: readonly InferredCall[],
+  entries: readonly WorkloadObject[],
+  backends: ServiceGraph["backends"],
+): InferredCall[] {
+  const byCaller = groupedBy(calls, ({ from }) => from);
+  const distances = new Map(entries.map((entry) => [entry, 0]));
+  // The loop also visits what it adds, so this is a breadth-first search.
+  for (const [caller, distance] of distances) {
+    const callees = (byCaller.get(caller) ?? []).flatMap(({ to }) => backends.get(to) ?? []);
+    for (const callee of callees) if (!distances.has(callee)) distances.set(callee, distance + 1);
+  }
+  const distanceOf = ({ from }: InferredCall): number => distances.get(from) ?? distances.size;
+  return calls.toSorted((a, b) => distanceOf(a) - distanceOf(b));
 }

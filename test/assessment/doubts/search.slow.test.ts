@@ -203,6 +203,39 @@ describe("calls that the manifests suggest", () => {
     expect(await witnessStatus(spec, present(deciding[0], "a doubt decides"))).toBe("fail");
   });
 
+  describe("between Services that name each other", () => {
+    const callsBack = pod("rates", { WEB_URL: "http://web" });
+    const toWeb = { service: "default/web", from: { city: "10/s" } };
+    const toRates = { ...toWeb, service: "default/rates" };
+    const callerOfRates = inEachZone("web", pod("web", { RATES_URL: "http://rates" }));
+    // rates comes first, so the order of the manifests favours the callback.
+    const pair = (rates: object[], traffic: object[]) =>
+      threeCentres(
+        [...rates, ...callerOfRates],
+        { seed: "1", ...rto("3m"), failures: [{ kind: "power", scope: { centre: "a" }, at: "3m" }] },
+        { defaultTraffic: undefined, traffic },
+        { a: 3, b: 2, c: 2 },
+      );
+
+    describe.each([
+      ["one has", [toWeb]],
+      ["both have", [toRates, toWeb]],
+    ])("if %s users", (_, traffic) => {
+      it("give a WARN for a callee with one pod", async () => {
+        const spec = pair(app("rates", 1, { pod: callsBack }), traffic);
+        const { answer, deciding } = await judged(spec);
+        expect(answer.verdict.status).toBe("warn");
+        expect(deciding[0]?.witness.fields.workload?.calls).toEqual([{ from: WEB, to: "default/rates" }]);
+        expect(await witnessStatus(spec, present(deciding[0], "a doubt decides"))).toBe("fail");
+      });
+
+      it("give a PASS if both survive", async () => {
+        const { answer } = await judged(pair(inEachZone("rates", callsBack), traffic));
+        expect(answer.verdict.status).toBe("pass");
+      });
+    });
+  });
+
   it("are tried with the kept connections of a gRPC callee", async () => {
     const [workload, service] = inEachZone("rates") as [object, { spec: object }];
     const grpc = { ...service, spec: { ...service.spec, ports: [{ name: "grpc", port: 80 }] } };

@@ -65,6 +65,18 @@ describe("the calls that init infers", () => {
     );
   });
 
+  it("lead away from the exposed Service, whichever comes first", () => {
+    const [web = {}] = app("web", env("URL", "http://cart"));
+    const items = [
+      web,
+      service("web", "web", { type: "LoadBalancer" }),
+      ...app("cart", { env: ["web", "rates"].map((name) => ({ name, value: `http://${name}` })) }),
+      ...app("rates", env("URL", "http://cart")),
+    ];
+    for (const ordered of [items, items.toReversed()])
+      expect(callsOf(ordered).toSorted()).toEqual(["cart>rates", "web>cart"]);
+  });
+
   it("take only outside Services from a configuration that components share", () => {
     const shared = { envFrom: [{ configMapRef: { name: "all" } }] };
     const all = data("ConfigMap", "all", "data", { A_URL: "http://a", B_URL: "http://b", DB_HOST: "db" });
