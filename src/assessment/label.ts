@@ -4,6 +4,7 @@
  * A judgement has one of six results (judgement/reasons.ts), but a user who must act needs only three words: PASS, WARN and
  * FAIL. A PASS also promises that the answer does not rest on a lucky placement. An answer that lacks some of its challenge
  * therefore says MET instead. A WARN and a FAIL stay, because what the runs have shown is true without the challenge too.
+ * A challenge that was stopped, or that has skipped a variant, gives a WARN already in the judgement (`UnchallengedCause`).
  *
  * For example, every run recovers within the objective, so the result is `met` and the label is PASS. With `--no-challenge`,
  * the status is still `pass`, but the label is MET. If the challenge adds the reason `atRisk`, the result is `warn`, and the

@@ -3,14 +3,15 @@ import { join } from "node:path";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.js";
 import { EditedFiles } from "../../src/remedies/fixes/files.js";
-import type { Alternative, Change, Proposal, Wanted } from "../../src/remedies/fixes/fix.js";
+import type { Alternative, Change, DiagnosedNeed, Proposal } from "../../src/remedies/fixes/fix.js";
 import { FIXES } from "../../src/remedies/fixes/table.js";
 import type { Need } from "../../src/remedies/list/remedy.js";
 import type { Workspace } from "../app/cli/harness.js";
 import { type Company, scenarioOfCompany } from "../capacity/designs/support.js";
 import { type Partly, partly } from "../hand-made.js";
 
-export type Asked = Pick<Need, "fix" | "subject"> & Partly<Pick<Wanted, "cause" | "root" | "risk" | "run">>;
+export type Asked = Pick<Need, "fix" | "subject"> &
+  Partly<Pick<DiagnosedNeed, "cause" | "root" | "risk" | "run">>;
 
 /** Returns each alternative that applies. `again` is what it makes of its own result, with the old model and with the new one. */
 export async function alternativesFor(workspace: Workspace, company: Company, asked: Asked) {
@@ -47,9 +48,9 @@ export async function openedIn(workspace: Workspace, scenario: string): Promise<
   return new EditedFiles(await openScenario(file, {}, "first"));
 }
 
-async function wantedIn({ files }: ChangeSet, asked: Asked): Promise<Wanted> {
+async function wantedIn({ files }: ChangeSet, asked: Asked): Promise<DiagnosedNeed> {
   const { model } = (await files.compile()).compiled;
-  return { run: {}, ...partly<object>(asked), model, failures: model.failures } as Wanted;
+  return { run: {}, ...partly<object>(asked), model, failures: model.failures } as DiagnosedNeed;
 }
 
 function recording([first, ...others]: Alternative, proposed: Map<number, Change>): Alternative {

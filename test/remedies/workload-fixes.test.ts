@@ -6,7 +6,7 @@ import type { CompactRun } from "../../src/base/metrics/replication.js";
 import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
 import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.js";
 import { EditedFiles } from "../../src/remedies/fixes/files.js";
-import type { Wanted } from "../../src/remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../src/remedies/fixes/fix.js";
 import { FIXES } from "../../src/remedies/fixes/table.js";
 import type { Need } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
@@ -42,7 +42,7 @@ async function proposed(
   const { model } = (await compileAndValidate(opened)).compiled;
   // The proposals read nothing else of a run.
   const run = { conditions } as CompactRun;
-  const wanted: Wanted = { subject: WEB, ...need, model, run, failures: model.failures };
+  const wanted: DiagnosedNeed = { subject: WEB, ...need, model, run, failures: model.failures };
   const after = (base: ChangeSet) =>
     FIXES[need.fix].alternatives.flatMap((one) => base.with(wanted, one) ?? []);
   const candidates = after(new ChangeSet(new EditedFiles(opened)));

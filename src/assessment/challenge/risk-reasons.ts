@@ -7,7 +7,7 @@
  * six minutes. The verdict on "the worst run recovers within three minutes" includes that run and is a miss, so the risk adds
  * nothing to it. The verdict on "the mean is below four minutes" is still met, and gets the reason `atRisk`.
  *
- * In this file, `failure` is undefined unless the scenario's failures take turns, and then stands for all of them.
+ * In this file, `failure` names one failure if each has its own runs. Undefined means all failures.
  */
 
 import { isDeepEqual } from "../../base/units/plain-data.js";

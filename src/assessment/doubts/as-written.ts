@@ -12,7 +12,7 @@ import { challengePlacements } from "../challenge/placements.js";
 import type { Challenge, Risk, SubjectMiss } from "../challenge/risks.js";
 import type { Reliance } from "../simplifications/table.js";
 import type { VersionResults } from "../version-results.js";
-import type { WorseReading } from "./worse-reading.js";
+import type { ScenarioReading } from "./scenario-reading.js";
 
 /** What the scenario as written has shown under one failure, in its own runs and on the placements of the challenge. */
 export interface WrittenBaseline {
@@ -40,7 +40,7 @@ const NO_FAILURE: FailureModel = {
 };
 
 /** Throws `ChallengeStopped` if it is interrupted. */
-export async function challengeAsWritten(written: WorseReading): Promise<ChallengeAsWritten> {
+export async function challengeAsWritten(written: ScenarioReading): Promise<ChallengeAsWritten> {
   const { challenge, onPlacements } = await challengeAndRecordReliances(written);
   const missesOfRisks = challenge.risks.flatMap(({ misses }) => misses);
   const byFailure = await concurrently(challengedFailures(written), written.options, async (failure) => {
@@ -88,7 +88,7 @@ interface PlacementReliances {
 
 /** A run on another placement can rely on a simplification that no own run needs, for example if it waits for a new node. */
 async function challengeAndRecordReliances(
-  written: WorseReading,
+  written: ScenarioReading,
 ): Promise<{ challenge: Challenge; onPlacements: PlacementReliances[] }> {
   const onPlacements: PlacementReliances[] = [];
   const challenge = await challengePlacements(written.files, written.version, {
@@ -101,7 +101,7 @@ async function challengeAndRecordReliances(
   return { challenge, onPlacements };
 }
 
-function challengedFailures({ version, options }: WorseReading): FailureModel[] {
+function challengedFailures({ version, options }: ScenarioReading): FailureModel[] {
   const { model } = version.compiled;
   if (model.failures.length === 0) return [NO_FAILURE];
   return turnsOf(model).filter((failure) => options.isWanted?.(failure) ?? true);

@@ -14,8 +14,8 @@ import type { Risk, SubjectMiss } from "../challenge/risks.js";
 import type { VersionResults } from "../version-results.js";
 import { isNamedBy, type WrittenBaseline } from "./as-written.js";
 import type { DecidingDoubt } from "./findings.js";
+import type { ScenarioReading } from "./scenario-reading.js";
 import type { Doubt } from "./table.js";
-import type { WorseReading } from "./worse-reading.js";
 
 /** The results of a reading's own runs under one failure, beside what the scenario as written has shown under it. */
 export interface ReadingUnderFailure {
@@ -34,7 +34,7 @@ export type NewMiss = Pick<DecidingDoubt, "miss" | "measured">;
 
 /** `reading` has the worse readings of `doubts`. */
 export async function findCounterexample(
-  reading: WorseReading,
+  reading: ScenarioReading,
   doubts: readonly Doubt[],
   outcomes: readonly ReadingUnderFailure[],
 ): Promise<Counterexample | undefined> {
@@ -54,7 +54,7 @@ export async function findCounterexample(
 
 /** Simulates the counterexample under a reading, which can have fewer doubts than the one in which it was found. */
 export async function repeatMiss(
-  reading: WorseReading,
+  reading: ScenarioReading,
   doubts: readonly Doubt[],
   { baseline, risk }: Counterexample,
 ): Promise<NewMiss | undefined> {

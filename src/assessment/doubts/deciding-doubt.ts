@@ -18,12 +18,12 @@ import { doubtFile } from "../challenge/witness.js";
 import { fieldOf } from "../simplifications/table.js";
 import { type Counterexample, isSameBound, type NewMiss, repeatMiss } from "./counterexamples.js";
 import type { DecidingDoubt } from "./findings.js";
+import { changesBy, joinedFields, type ScenarioReading } from "./scenario-reading.js";
 import type { Doubt } from "./table.js";
-import { changesBy, joinedFields, type WorseReading } from "./worse-reading.js";
 
 /** If the miss needs several doubts, the finding is named after the first. It adds its witness to `witnessFiles`. */
 export async function decidingDoubtOf(
-  written: WorseReading,
+  written: ScenarioReading,
   batch: readonly Doubt[],
   counterexample: Counterexample,
   witnessFiles: Set<string>,
@@ -50,11 +50,11 @@ export async function decidingDoubtOf(
 /** Doubts under whose worse readings the counterexample still has a new miss. */
 interface SufficientDoubts extends NewMiss {
   readonly doubts: readonly Doubt[];
-  readonly reading: WorseReading;
+  readonly reading: ScenarioReading;
 }
 
 async function narrowDown(
-  written: WorseReading,
+  written: ScenarioReading,
   batch: readonly Doubt[],
   counterexample: Counterexample,
 ): Promise<SufficientDoubts> {

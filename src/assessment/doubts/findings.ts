@@ -84,8 +84,8 @@ export interface DecidingDoubt {
 export type ReportedDoubt = Omit<DecidingDoubt, "witness"> & { readonly witness: WitnessFile };
 
 /**
- * Returns the reasons of one policy under one failure after the challenge, from those that its runs have given. `failure` is
- * undefined unless the failures take turns, and `policy` if the findings are those of one policy anyway.
+ * Returns the reasons of one policy under one failure after the challenge, from those that its runs have given. An
+ * undefined `failure` means all failures, which then share their runs. `policy` may be undefined if all findings are of one policy.
  */
 export function withTriedDoubts(
   reasons: readonly Reason[],

@@ -7,7 +7,7 @@
  *
  * 1. table.ts lists the scenario's doubts, each with the fields that express its worse reading.
  * 2. as-written.ts records what the scenario as written misses and relies on, under each failure.
- * 3. worse-reading.ts compiles the scenario with the fields of a batch of doubts, and simulates it.
+ * 3. scenario-reading.ts compiles the scenario with the fields of a batch of doubts, and simulates it.
  * 4. counterexamples.ts looks for a new miss, in that reading's own runs and then on other placements.
  * 5. {@link DoubtSearch} concludes. With a new miss, the doubt that causes it is *deciding* (deciding-doubt.ts). Without one,
  *    the doubts are *settled*, or *open* if the reading itself rests on something that is not simulated.
@@ -44,8 +44,8 @@ import {
   type OpenDoubt,
   type SettledDoubt,
 } from "./findings.js";
+import { ScenarioReading } from "./scenario-reading.js";
 import { type Doubt, doubtRowOf } from "./table.js";
-import { WorseReading } from "./worse-reading.js";
 
 /**
  * Challenges the scenario on other placements, and then under the worse readings of its doubts. `version` is `files`, compiled
@@ -56,7 +56,7 @@ export async function challengeWithDoubts(
   version: Version,
   options: ChallengeOptions,
 ): Promise<Challenge | undefined> {
-  const written = new WorseReading(files, version, options);
+  const written = new ScenarioReading(files, version, options);
   const doubts = written.doubts().filter((doubt) => canAffectLabel(doubt, version));
   if (doubts.length === 0 || !reaches(options.depth, "doubts"))
     return challengePlacements(files, version, options);
@@ -81,7 +81,7 @@ function canAffectLabel({ name }: Doubt, { compiled, objectives }: Version): boo
 /** Doubts that are simulated together, and the scenario with the worse readings of them all. */
 interface DoubtBatch {
   readonly doubts: readonly Doubt[];
-  readonly reading: WorseReading;
+  readonly reading: ScenarioReading;
 }
 
 /**
@@ -92,7 +92,7 @@ interface DoubtBatch {
  * then keeps its reason `simplification`, which only a settled doubt removes.
  */
 class DoubtSearch {
-  readonly #written: WorseReading;
+  readonly #written: ScenarioReading;
   readonly #policy: string;
   /** The names of the witnesses so far. Risks and doubts share one folder. */
   readonly #witnessFiles: Set<string>;
@@ -101,7 +101,7 @@ class DoubtSearch {
   readonly #deciding: DecidingDoubt[] = [];
   readonly #open: OpenDoubt[] = [];
 
-  constructor(written: WorseReading, risks: readonly Risk[]) {
+  constructor(written: ScenarioReading, risks: readonly Risk[]) {
     this.#written = written;
     this.#policy = present(written.version.compiled.policies[0], "a version has a policy").name;
     this.#witnessFiles = new Set(risks.map(({ witness }) => witness.file));
@@ -155,7 +155,7 @@ class DoubtSearch {
 
     const deciding = await decidingDoubtOf(this.#written, doubts, counterexample, this.#witnessFiles);
     this.#deciding.push({ policy: this.#policy, ...deciding });
-    // The other rows still need their trial. The batch has not shrunk if the row that decides is one that the reading raised.
+    // The remaining doubts are tried again only if one of `wanted` was decided. Otherwise the same batch would repeat for ever.
     const hasShrunk = wanted.some((doubt) => doubts.includes(doubt) && this.#hasDecided(doubt));
     if (hasShrunk) await this.#try(wanted, baselines);
   }

@@ -3,7 +3,8 @@
  *
  * One change is often not enough, because it brings the next cause to light or has a side effect. After each change
  * (next-fix.ts chooses it), the failures that showed the flaw are simulated again:
- * - If the change had no effect, it is taken back, and the next one is tried.
+ * - If the change had no effect, it is taken back, and the next one is tried. Only an amount, such as more nodes, may stay
+ *   without an effect ({@link RAISES_WITHOUT_EFFECT_MAX}).
  * - If it had any effect, the search keeps it, and treats the flaw that now comes first in the same way. If that leads
  *   nowhere, the change is taken back after all.
  * - If no flaw is left, the candidate is simulated under all failures, which can show further side effects.
@@ -13,9 +14,10 @@
  * effect, a Pending pod, is treated next. That diagnosis asks for a node, and with both changes no flaw is left.
  */
 
+import { present } from "../../base/assert.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import type { FixName } from "../../remedies/list/remedy.js";
 import type { Flaw } from "./flaws.js";
@@ -41,8 +43,11 @@ export interface BacktrackingGoal {
   readonly target: Flaw;
   /** The target while it is there, and the side effects that are not tolerated. The first is treated next. */
   readonly flawsToRemove: FlawFilter;
-  /** Other flaws that the same fix may remove. Their objects are changed, and their failures simulated, at the same time. */
-  readonly relatedFlaws: FlawFilter;
+  /**
+   * Flaws whose objects get the same fix if they need it, and whose failures are simulated again too. A search for a PASS
+   * passes all that are not accepted, and a search for gains those of the target's failure.
+   */
+  readonly flawsToFixAlongside: FlawFilter;
   /** Which blocked operations get a further change. With `onlyRollouts`, it is to the rollout's limits, which costs nothing. */
   readonly unblocks: "onlyRollouts" | "anything";
 }
@@ -54,11 +59,11 @@ export interface PartialGain {
 }
 
 /**
- * - `partialGain`: the target is clearly smaller, and nothing else is left to remove
- * - `changed`: the treated flaw is gone, has another cause, or is smaller but not the only one
+ * - `onlySmallerTargetLeft`: the target is clearly smaller, and nothing else is left to remove
+ * - `progress`: the treated flaw is gone, has another cause, or is smaller but not the only one
  * - `none`: it is about as large as before, or larger, and has the same cause
  */
-type EffectOfChange = "partialGain" | "changed" | "none";
+type EffectOfChange = "onlySmallerTargetLeft" | "progress" | "none";
 
 export class Backtracking<Evidence extends FixEvidence> {
   /** The best that was found, for the caller to fall back on if the target cannot be removed. */
@@ -83,7 +88,7 @@ export class Backtracking<Evidence extends FixEvidence> {
     raisesWithoutEffect = 0,
   ): Promise<FixTrial<Evidence> | undefined> {
     const { log, treatedFlaws } = this.#search;
-    const { flawsToRemove, relatedFlaws, unblocks } = this.#goal;
+    const { flawsToRemove, flawsToFixAlongside, unblocks } = this.#goal;
     const [flaw] = flawsToRemove(trial);
     if (flaw === undefined) {
       if (includesAllOwnRuns(trial.scope)) return trial;
@@ -95,13 +100,14 @@ export class Backtracking<Evidence extends FixEvidence> {
       if (flaw.blocked.kind !== "rollout") return undefined;
       onlyFix = "unblockRollout";
     }
-    const related = relatedFlaws(trial);
+    const related = flawsToFixAlongside(trial);
     treatedFlaws.push(flaw, ...related);
     const scopes = scopesToRetest([flaw, ...related], trial.scope);
 
     for (const { need, candidate } of this.#chooser.candidatesFor(trial.candidate, flaw, related, onlyFix)) {
       const next = await log.test(candidate, scopes, flawsToRemove);
-      const effect = this.#recordEffect(need, flaw, next);
+      const effect = this.#effectOf(need, flaw, next);
+      if (effect === "onlySmallerTargetLeft") this.#keepIfBestPartialGain(next);
       const mayRaiseAgain =
         FIXES[need.fix].units !== undefined && raisesWithoutEffect < RAISES_WITHOUT_EFFECT_MAX;
       if (effect === "none" && !mayRaiseAgain) continue;
@@ -109,22 +115,26 @@ export class Backtracking<Evidence extends FixEvidence> {
       const solved = await this.solve(next, undefined, effect === "none" ? raisesWithoutEffect + 1 : 0);
       if (solved !== undefined) return solved;
       // The recursive call has already tried the other fixes with this change, so stop.
-      if (effect === "partialGain") return undefined;
+      if (effect === "onlySmallerTargetLeft") return undefined;
     }
     return undefined;
   }
 
-  /** Says what the change for `need` has done to the flaw `before`, and updates {@link bestPartialGain}. */
-  #recordEffect(need: Wanted, before: Flaw, trial: FixTrial): EffectOfChange {
+  /** Says what the change for `need` has done to the flaw `before`. */
+  #effectOf(need: DiagnosedNeed, before: Flaw, trial: FixTrial): EffectOfChange {
     const { target, flawsToRemove } = this.#goal;
     const remaining = flawsToRemove(trial);
     const after = remaining.find(({ key }) => key === before.key);
-    if (after === undefined) return "changed";
-    if (!isClearlyLower(after.size, before.size)) return stillNeeds(after, need) ? "none" : "changed";
-    if (remaining.some(({ key }) => key !== target.key)) return "changed";
-    if (isClearlyLower(after.size, this.bestPartialGain?.targetSize ?? target.size))
-      this.bestPartialGain = { candidate: trial.candidate, targetSize: after.size };
-    return "partialGain";
+    if (after === undefined) return "progress";
+    if (!isClearlyLower(after.size, before.size)) return stillNeeds(after, need) ? "none" : "progress";
+    return remaining.every(({ key }) => key === target.key) ? "onlySmallerTargetLeft" : "progress";
+  }
+
+  #keepIfBestPartialGain(trial: FixTrial): void {
+    const { target, flawsToRemove } = this.#goal;
+    const { size } = present(flawsToRemove(trial)[0], "the target is left");
+    if (isClearlyLower(size, this.bestPartialGain?.targetSize ?? target.size))
+      this.bestPartialGain = { candidate: trial.candidate, targetSize: size };
   }
 }
 
@@ -150,8 +160,8 @@ function scopesToRetest(flaws: readonly Flaw[], shownIn: FixTrialScope): FixTria
  * Whether the diagnosis still asks for the same fix, for the same cause. One cause can mask another, so a flaw that is as
  * large as before may nevertheless have lost the cause that was treated.
  */
-function stillNeeds(flaw: Flaw, treated: Wanted): boolean {
-  const durationUs = ({ cause }: Wanted): number => (cause ? cause.untilUs - cause.fromUs : 0);
+function stillNeeds(flaw: Flaw, treated: DiagnosedNeed): boolean {
+  const durationUs = ({ cause }: DiagnosedNeed): number => (cause ? cause.untilUs - cause.fromUs : 0);
   return flaw
     .needs()
     .some(

@@ -1,7 +1,7 @@
 /** What the search for fixes tries to remove. Scenarios (scenario-flaws.ts) and designs both report their misses in this form. */
 
 import type { BlockedOperation } from "../../base/operations.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import type { Reason } from "../judgement/reasons.js";
 
 /** One thing that is wrong with a candidate, such as "the RTO of web is missed when zone a is lost". */
@@ -19,10 +19,10 @@ export interface Flaw {
   /** Set if the flaw is that the candidate's changes block this operation. It is never accepted. */
   readonly blocked?: BlockedOperation;
   /**
-   * The fixes that might remove it, each with the object that needs it. Those for the main cause come first. It is a function,
-   * because it takes a diagnosis, and the search never treats most flaws.
+   * The fixes that might remove it, each with the object that needs it. Those for the main cause come first. They are computed
+   * on demand, because a diagnosis is expensive, and the search never treats most flaws.
    */
-  readonly needs: () => readonly Wanted[];
+  readonly needs: () => readonly DiagnosedNeed[];
 }
 
 /** The only flaw of a candidate that cannot be simulated. */

@@ -63,7 +63,7 @@ async function gainWith<Evidence extends FixEvidence>(
   const backtracking = new Backtracking(search, {
     target,
     flawsToRemove,
-    relatedFlaws: ({ evidence }) => evidence.flaws.filter(({ failure }) => failure === target.failure),
+    flawsToFixAlongside: ({ evidence }) => evidence.flaws.filter(({ failure }) => failure === target.failure),
     unblocks: "anything",
   });
   const gain = await backtracking.solve(start, fix);

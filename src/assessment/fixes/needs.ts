@@ -23,7 +23,7 @@ import { hasLostData } from "../../outages/data-losses.js";
 import { diagnose, diagnosePending } from "../../outages/diagnosis/diagnose.js";
 import { diagnoseStates } from "../../outages/diagnosis/states.js";
 import type { FailureOutcome } from "../../outages/types.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { needsFor } from "../../remedies/list/list.js";
 import { lossOf, storeThatLost } from "../../remedies/list/losses.js";
 import { FIX_RANKS, listed, type Need } from "../../remedies/list/remedy.js";
@@ -45,7 +45,7 @@ const FAILED_FRACTION_MIN = 0.02;
 const TIMER_RANK = FIX_RANKS.tolerations;
 
 /** A fix can occur more than once, for different causes. */
-export function needsOf(results: VersionResults, harm: HarmToFix): Wanted[] {
+export function needsOf(results: VersionResults, harm: HarmToFix): DiagnosedNeed[] {
   const { model, table } = results;
   // The table has the worst failure first.
   const outcome = table.failures.find(

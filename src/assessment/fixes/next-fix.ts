@@ -2,12 +2,12 @@
  * Decides which fix is tried next for a flaw. The first that leads to a solution enters the patch, so this order is the
  * order of preference.
  *
- * The diagnosis of a flaw lists its *needs* (the type `Wanted`): each is a fix with the object that needs it (needs.ts). A
- * *change* (the type `Move`) meets a need with one alternative of that fix. The changes are tried by these rules, of which an
- * earlier one outranks a later one:
+ * The diagnosis of a flaw lists its *needs*: each is a fix with the object that needs it (needs.ts). A *change* meets a need
+ * with one alternative of that fix. The changes are tried by these rules, of which an earlier one outranks a later one:
  * 1. Changes that the manifests speak against come last, and only once the search allows them.
  * 2. The fixes have ranks (`FIX_RANKS`). `lateBinding` of a volume comes first, then settings and replicas, then shorter
- *    timers, and last more nodes and `sharedDomain`. If three workloads lack nodes, however, nodes share the first rank.
+ *    timers, and last more nodes and `sharedDomain`. Once the diagnoses of the whole search have asked for nodes for three
+ *    subjects, however, nodes share the first rank.
  * 3. The needs keep the order of the diagnosis: those of the main cause first, as in its list of remedies (remedies/list). If
  *    the worst run is on a placement that the challenge chose, the needs that prevent it precede these (scenario-flaws.ts).
  * 4. A fix has alternatives, from the mildest to the strongest (remedies/fixes/table.ts).
@@ -15,8 +15,8 @@
  * Two things outrank all these rules:
  * - The strict pass goes through this order before the lenient pass does (removal.ts). A later change therefore wins over an
  *   earlier one whose side effects only the lenient pass tolerates or repairs.
- * - The caller can allow only one fix. If a change blocks a rollout in the strict pass, the next must be `unblockRollout`
- *   (backtracking.ts). A search for gains starts with each fix in turn (gains.ts).
+ * - The caller may restrict the choice to one fix (`onlyFix`). If a change blocks a rollout in the strict pass, the next must
+ *   be `unblockRollout` (backtracking.ts). A search for gains starts with each fix in turn (gains.ts).
  *
  * A change is also made to the other objects that need the same fix, so that fifty workloads take no more trials than one.
  * These are the objects of the flaw's other needs, and of the first need of each related flaw. An amount, such as more nodes,
@@ -27,7 +27,7 @@
  */
 
 import type { ChangeSet, OnObstacle } from "../../remedies/fixes/change-set.js";
-import type { Alternative, Wanted } from "../../remedies/fixes/fix.js";
+import type { Alternative, DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.js";
 import type { Flaw } from "./flaws.js";
@@ -38,13 +38,13 @@ const WORKLOADS_LACKING_NODES_MIN = 3;
 
 export interface NextCandidate {
   /** What its last change is for. */
-  readonly need: Wanted;
+  readonly need: DiagnosedNeed;
   readonly candidate: ChangeSet;
 }
 
 /** One alternative of one need, added to a candidate. */
 interface PossibleChange {
-  readonly need: Wanted;
+  readonly need: DiagnosedNeed;
   /** It identifies the change, whichever candidate it is added to. */
   readonly name: string;
   readonly isUnsafe: boolean;
@@ -59,7 +59,7 @@ export class FixChooser {
   readonly #search: FixSearchState;
   readonly #target: Flaw;
   readonly #offeredKeys = new Set<string>();
-  /** The names of the changes that have blocked an operation. They would do so again on top of any other candidate. */
+  /** The names of the changes that have blocked an operation. To save trials, this pass adds them to no other candidate. */
   readonly #blockingChanges = { toAllObjects: new Set<string>(), toOneObject: new Set<string>() };
 
   constructor(search: FixSearchState, target: Flaw) {
@@ -83,6 +83,7 @@ export class FixChooser {
         search.keysWithUnsafeFix.add(this.#target.key);
         return;
       }
+      // The change is tried on all objects. Only if that blocks an operation, it is tried on the one object too.
       for (const extent of ["toAllObjects", "toOneObject"] as const) {
         if (search.candidatesLeft === 0) return;
         if (this.#blockingChanges[extent].has(change.name)) continue;
@@ -110,7 +111,7 @@ export class FixChooser {
     for (const { fix, subject } of [flaw, ...related].flatMap(({ needs }) => needs())) {
       if (fix === "nodes") workloadsLackingNodes.add(subject);
     }
-    const allowedNeedsOf = (diagnosed: Flaw): Wanted[] =>
+    const allowedNeedsOf = (diagnosed: Flaw): DiagnosedNeed[] =>
       rankedNeeds(diagnosed, workloadsLackingNodes.size).filter(
         ({ fix }) => onlyFix === undefined || fix === onlyFix,
       );
@@ -127,17 +128,18 @@ export class FixChooser {
 }
 
 /** Rules 2 and 3. The sort is stable, so needs of equal rank keep the order of the diagnosis. */
-export function rankedNeeds(flaw: Flaw, workloadsLackingNodesCount = 0): Wanted[] {
+export function rankedNeeds(flaw: Flaw, workloadsLackingNodesCount = 0): DiagnosedNeed[] {
   const isClusterTooSmall = workloadsLackingNodesCount >= WORKLOADS_LACKING_NODES_MIN;
-  const rankOf = ({ fix }: Wanted): number => (fix === "nodes" && isClusterTooSmall ? -1 : FIX_RANKS[fix]);
+  const rankOf = ({ fix }: DiagnosedNeed): number =>
+    fix === "nodes" && isClusterTooSmall ? -1 : FIX_RANKS[fix];
   return distinctNeeds(flaw.needs()).sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Rules 1 and 4. It leaves out an alternative that does not apply, or that `base` has already. */
 function* possibleChanges(
   base: ChangeSet,
-  needs: readonly Wanted[],
-  relatedNeeds: readonly Wanted[],
+  needs: readonly DiagnosedNeed[],
+  relatedNeeds: readonly DiagnosedNeed[],
   onObstacle: OnObstacle,
 ): Generator<PossibleChange> {
   const unsafeChanges: PossibleChange[] = [];
@@ -165,14 +167,17 @@ function* possibleChanges(
 }
 
 /** An amount, such as more nodes, is not repeated for other objects, because the first one may be enough for all. */
-function needsOfOtherObjects({ fix, subject }: Wanted, needs: readonly Wanted[]): Wanted[] {
+function needsOfOtherObjects(
+  { fix, subject }: DiagnosedNeed,
+  needs: readonly DiagnosedNeed[],
+): DiagnosedNeed[] {
   if (FIXES[fix].units !== undefined) return [];
   return distinctNeeds(needs).filter((need) => need.fix === fix && need.subject !== subject);
 }
 
 function withEach(
   start: ChangeSet,
-  needs: readonly Wanted[],
+  needs: readonly DiagnosedNeed[],
   alternative: Alternative,
   mayKeep: (candidate: ChangeSet) => boolean,
 ): ChangeSet {
@@ -184,11 +189,11 @@ function withEach(
   return candidate;
 }
 
-function distinctNeeds(needs: readonly Wanted[]): Wanted[] {
+function distinctNeeds(needs: readonly DiagnosedNeed[]): DiagnosedNeed[] {
   return needs.filter((need, index) => needs.findIndex((earlier) => isSameNeed(earlier, need)) === index);
 }
 
 /** Whether both ask for the same fix to the same object, whatever their causes. */
-export function isSameNeed(a: Wanted, b: Wanted): boolean {
+export function isSameNeed(a: DiagnosedNeed, b: DiagnosedNeed): boolean {
   return a.fix === b.fix && a.subject === b.subject;
 }

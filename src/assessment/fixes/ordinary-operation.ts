@@ -18,7 +18,7 @@ import type { RunnerOptions } from "../../experiments/runner/runner.js";
 import { workOfRuns } from "../../experiments/runner/work-estimate.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { RehearsedOperation } from "../../placement/sampling/operations.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { unlessStopped } from "../challenge/errors.js";
 import { runSampling } from "../challenge/screened-samples.js";
 import { quietScenario, type SimulatedOperation, STARTED_US, simulateOperation } from "./quiet-runs.js";
@@ -28,7 +28,7 @@ export interface OperationHarm {
   /** False if it got only part of the way without the changes too. */
   readonly hadFinished: boolean;
   /** The fixes that might let it finish again. */
-  readonly needs: () => Wanted[];
+  readonly needs: () => DiagnosedNeed[];
 }
 
 /** A rehearsed operation with the name of its cluster, if there are several. */

@@ -16,7 +16,7 @@ import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { RolloutModel } from "../../cluster/model/workload.js";
 import type { RunnerOptions } from "../../experiments/runner/runner.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { assess } from "../assess.js";
 import { ChallengeStopped, FailedTrial } from "../challenge/errors.js";
 import { compactRun } from "../own-runs.js";
@@ -42,7 +42,7 @@ export interface SimulatedOperation {
   /** The ResourceQuota that has refused a pod of the workload. */
   readonly quota: string | undefined;
   /** The fixes that might let it get further. */
-  readonly needs: () => Wanted[];
+  readonly needs: () => DiagnosedNeed[];
 }
 
 /** `quiet` is a result of {@link quietScenario}. Throws {@link ChallengeStopped} if it was interrupted. */
@@ -64,11 +64,11 @@ export async function simulateOperation(
 
   const { reached, conditions = [] } = present(replications[0], "a quiet scenario has a run");
   const refusal = conditions.find(({ condition, of }) => condition === "overQuota" && of === operation.of);
-  const needs = (): Wanted[] => needsToUnblock(operation, resultsOfAssessment(assessment, false));
+  const needs = (): DiagnosedNeed[] => needsToUnblock(operation, resultsOfAssessment(assessment, false));
   return { reached, quota: refusal?.facts?.quota, needs };
 }
 
-function needsToUnblock({ kind, of, node }: OperationRun, results: VersionResults): Wanted[] {
+function needsToUnblock({ kind, of, node }: OperationRun, results: VersionResults): DiagnosedNeed[] {
   const subjects = node === undefined ? [of] : [of, formatSubject({ kind: "node", name: node })];
   const diagnosed = subjects.flatMap((subject) => needsOf(results, { kind: "state", of: subject }));
   if (kind !== "rollout") return diagnosed;

@@ -2,7 +2,7 @@
  * Makes the decisions of `seatrial run --try-fixes` around the search for fixes (search.ts): what it looks for, which of its
  * answers are recommended, and what label the recommended changes get.
  *
- * The goal is a PASS if a change could give one, and otherwise a list of gains (gains.ts). The search only compares flaws, so
+ * The goal is either a PASS or a list of gains (gains.ts); {@link goalFor} chooses. The search only compares flaws, so
  * each of its answers is then compared with the unchanged scenario (effects.ts), and is dropped if it shows no gain there.
  * - With the goal `pass`, at most one candidate is recommended: the *solution*. It has no unsafe change, unless the user
  *   allows that with `--unsafe-fixes`. It may only come near a PASS, and its label says so.
@@ -28,7 +28,7 @@ import type { Flaw } from "./flaws.js";
 import { improvementOf } from "./improvement.js";
 import { missedIn } from "./measured-values.js";
 import { reasonsWithOtherSeeds } from "./other-seeds.js";
-import { lacksObjective, threatensObjective } from "./scenario-flaws.js";
+import { isUnboundedHarm, threatensObjective } from "./scenario-flaws.js";
 import type { ScenarioEvidence } from "./scenario-trials.js";
 import { type FixGoal, type FixSearchResult, flawsOf } from "./search.js";
 import type { FixTrial } from "./trials.js";
@@ -74,7 +74,7 @@ export function goalFor({ whole }: VersionResults): FixGoal {
   const { reasons } = judgeResults(whole);
   if (reasons.some(threatensObjective)) return "pass";
   const hasFixableHarm = reasons.some(
-    (reason) => harmKindOf(reason) !== undefined && !lacksObjective(reason),
+    (reason) => harmKindOf(reason) !== undefined && !isUnboundedHarm(reason),
   );
   return hasFixableHarm && requiresAnything(requirementsIn(whole)) ? "pass" : "gain";
 }
@@ -132,7 +132,10 @@ function comparedWith(before: VersionResults, trials: readonly FixTrial<Scenario
   });
 }
 
-/** The search compares each failure with itself, so its nearest changes may only have moved a miss to an alike failure. */
+/**
+ * A candidate can improve one failure by moving the miss to a similar one, such as the loss of another node. The search does
+ * not notice that, so an answer needs no misses, fewer misses or a measured improvement.
+ */
 function hasShownGain({ missed, better }: Improvement, before: VersionResults): boolean {
   return missed === 0 || missed < missedIn(before) || better.length > 0;
 }

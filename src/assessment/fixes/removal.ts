@@ -2,12 +2,16 @@
  * Phase 2 of the search for fixes (search.ts): removes one flaw, the *target*, or accepts it.
  *
  * Several fixes may remove the target, and some have side effects. This file says which side effects are tolerated, and
- * backtracking.ts finds the changes. No change may add a flaw or make one larger. Beyond that, there are three steps, and
- * the first that succeeds decides:
- * 1. The strict pass adds no harm under a failure that no objective covers. It takes back a change that blocks an operation,
- *    unless that is a rollout, and `maxUnavailable: 1` lets it finish.
- * 2. The lenient pass tolerates such a harm, unless the target is only a warning. It tries any fix to unblock an operation.
- * 3. The target is accepted. The changes that made it smallest are kept.
+ * backtracking.ts finds the changes. It searches twice, first in a strict pass and then in a lenient one:
+ *
+ *   side effect of a change                      strict pass                        lenient pass
+ *   a new or larger flaw in the own runs         further changes must remove it     the same
+ *   a new harm under a failure that              further changes must remove it     tolerated, unless the target is only
+ *     no objective covers                                                             a warning
+ *   a blocked rollout                            only `maxUnavailable: 1` is tried  any fix is tried
+ *   another blocked operation                    the change is taken back           any fix is tried
+ *
+ * If neither pass removes the target, it is accepted. The changes that made it smallest are kept.
  *
  * For example, a required spread over zones meets the objective, but blocks a drain. The strict pass takes it back, and tries
  * the other fixes, such as shorter tolerations. If none is enough, the lenient pass returns to the spread, and adds the node
@@ -46,7 +50,7 @@ export async function removeOrAccept<Evidence extends FixEvidence>(
     ];
   const strictFlaws = targetAnd(newUncoveredHarms, regressions);
   const lenientFlaws = target.isWarningOnly ? strictFlaws : targetAnd(regressions);
-  const goal = { target, relatedFlaws: search.unacceptedFlaws };
+  const goal = { target, flawsToFixAlongside: search.unacceptedFlaws };
   const strict = new Backtracking(search, {
     ...goal,
     flawsToRemove: strictFlaws,
@@ -58,11 +62,14 @@ export async function removeOrAccept<Evidence extends FixEvidence>(
     unblocks: "anything",
   });
 
-  // Until it meets a side effect that the strict pass refused, the lenient one only reads trials from the log.
+  // The lenient pass starts with the same candidates, whose trials are in the log and are not simulated again.
   const removed = (await strict.solve(start)) ?? (await lenient.solve(start));
   // A removal may have needed no new candidate. It counts as one, so that the search always ends.
   if (removed !== undefined && search.candidatesLeft > 0) search.candidatesLeft--;
-  const result = removed ?? (await accept(search, start, target, lenient.bestPartialGain, regressions));
+  // If the strict pass has used up the budget, the lenient one has tried nothing.
+  const partialGains = [lenient, strict].flatMap(({ bestPartialGain }) => bestPartialGain ?? []);
+  const [partialGain] = partialGains.sort((a, b) => a.targetSize - b.targetSize);
+  const result = removed ?? (await accept(search, start, target, partialGain, regressions));
 
   if (start.scope.kind === "assessment") {
     const addedMoves = result.candidate.moves.slice(start.candidate.moves.length);
@@ -87,7 +94,7 @@ function uncoveredHarmsSince({ log }: FixSearchState, start: FixTrial): FlawFilt
   return (trial) => harmsOf(trial).filter(({ key }) => !keysAtStart.has(key));
 }
 
-/** Step 3. A partial gain may have been simulated under only some failures, so it is first tested under all. */
+/** Accepts the target. A partial gain may have been simulated under only some failures, so it is first tested under all. */
 async function accept<Evidence extends FixEvidence>(
   search: FixSearchState<Evidence>,
   start: FixTrial<Evidence>,

@@ -11,7 +11,7 @@ import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { operationKey } from "../../base/operations.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLostData } from "../../outages/data-losses.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { isChosen } from "../challenge/chosen-runs.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
 import { judgeResults } from "../judgement/judge-scenario.js";
@@ -28,9 +28,12 @@ import type { DiagnosedWitness } from "./witness-needs.js";
 /** The size of a flaw that is either there or not. */
 const SIZE_WITHOUT_AMOUNT = 1;
 
-/** Returns the reasons against a PASS for which a change is made. With `failures`, only those were simulated. */
-export function fixableReasons(results: VersionResults, failures: readonly string[] | undefined): Reason[] {
-  const reasons = judgeResults(results.whole).reasons.filter((reason) => !lacksObjective(reason));
+/**
+ * Returns the reasons against a PASS that become flaws. One that no change can settle has no needs, and is accepted. With
+ * `failures`, only those were simulated.
+ */
+export function reasonsAsFlaws(results: VersionResults, failures: readonly string[] | undefined): Reason[] {
+  const reasons = judgeResults(results.whole).reasons.filter((reason) => !isUnboundedHarm(reason));
   if (failures === undefined) return reasons;
   // The runs of some failures say nothing about the others, nor about a reason that concerns all runs together.
   return reasons.filter(
@@ -109,7 +112,7 @@ export function threatensObjective({ kind }: Reason): boolean {
 }
 
 /** Only the user can say, with an objective, whether such a harm is too large. No change is made for it. */
-export function lacksObjective({ kind }: Reason): boolean {
+export function isUnboundedHarm({ kind }: Reason): boolean {
   return kind === "dataLoss" || kind === "uncoveredOutage";
 }
 
@@ -123,7 +126,7 @@ function needsForReason(
   reason: Reason,
   results: VersionResults,
   witnesses: readonly DiagnosedWitness[],
-): Wanted[] {
+): DiagnosedNeed[] {
   const { of, failure } = reason;
   if (reason.kind === "atRisk" || reason.kind === "doubt")
     return witnesses.filter((witness) => witness.of === of).flatMap(({ needs }) => needs);

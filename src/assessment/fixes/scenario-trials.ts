@@ -23,10 +23,10 @@ import { comparedAs } from "./alike-failures.js";
 import { type Flaw, INVALID_CANDIDATE } from "./flaws.js";
 import { OrdinaryOperation } from "./ordinary-operation.js";
 import {
-  fixableReasons,
   flawOfBlockedOperation,
   flawsOfHarms,
   flawsOfReasons,
+  reasonsAsFlaws,
   uncoveredHarmsIn,
 } from "./scenario-flaws.js";
 import type { FixGoal } from "./search.js";
@@ -141,7 +141,7 @@ export class ScenarioTrials {
     const { scenario } = await this.#compiled(candidate, OWN_SEED);
     const witnesses = await unlessStopped(() => diagnoseWitnesses(scenario, challenge, this.#options));
     if (witnesses === undefined) return undefined;
-    const reasons = fixableReasons(results, scope.failures);
+    const reasons = reasonsAsFlaws(results, scope.failures);
     return { results, challenge, flaws: flawsOfReasons(reasons, results, witnesses) };
   }
 
@@ -260,6 +260,6 @@ function keyOf({ key }: Pick<ChangeSet, "key">, seed: number): string {
 function flawsOfRuns(results: VersionResults, { failures }: FixTrialScope, goal: FixGoal): Flaw[] {
   if (goal === "gain") return flawsOfHarms(results);
   // Only the challenge tries the worse reading of a simplification, so the runs cannot say whether it matters.
-  const reasons = fixableReasons(results, failures).filter(({ kind }) => kind !== "simplification");
+  const reasons = reasonsAsFlaws(results, failures).filter(({ kind }) => kind !== "simplification");
   return flawsOfReasons(reasons, results);
 }

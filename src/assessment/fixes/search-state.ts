@@ -21,7 +21,10 @@ export interface UntriedFix {
 export class FixSearchState<Evidence extends FixEvidence = FixEvidence> {
   readonly log: TrialLog<Evidence>;
 
-  /** At 0, no further change is tried, so all remaining flaws are accepted. next-fix.ts and removal.ts count it down. */
+  /**
+   * At 0, no further change is tried, so all remaining flaws are accepted. next-fix.ts and removal.ts count it down, and
+   * phase 4 (search.ts) may raise it.
+   */
   candidatesLeft: number;
 
   /** Whether changes that the manifests speak against are tried. Phase 4 (search.ts) and gains.ts set it. */
@@ -30,7 +33,7 @@ export class FixSearchState<Evidence extends FixEvidence = FixEvidence> {
   /** The keys of the flaws for which an unsafe change was left out (next-fix.ts). */
   readonly keysWithUnsafeFix = new Set<string>();
 
-  /** The size at which each flaw was accepted, by its key (removal.ts). */
+  /** The size at which each flaw was accepted, by its key (removal.ts). Phase 4 (search.ts) deletes those that it tries again. */
   readonly acceptedSizes = new Map<string, number>();
 
   /** Every flaw that the search has worked on (backtracking.ts). Dropping a change most likely brings one of them back. */
@@ -38,11 +41,11 @@ export class FixSearchState<Evidence extends FixEvidence = FixEvidence> {
 
   /**
    * The changes that the own runs do not need, but the challenge does, each with the scope that shows it (removal.ts and
-   * confirmation.ts). A `Move` is one change in a candidate's list.
+   * confirmation.ts).
    */
   readonly neededByChallenge = new Map<Move, FixTrialScope>();
 
-  /** The workloads for which a diagnosis has asked for more nodes (next-fix.ts). */
+  /** The subjects, usually workloads, for which any diagnosis so far has asked for more nodes (next-fix.ts). */
   readonly workloadsLackingNodes = new Set<string>();
 
   /** The report names them if their flaw remains (next-fix.ts). */

@@ -4,7 +4,7 @@
  */
 
 import { present } from "../../base/assert.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../assess.js";
 import { FailureTrials } from "../challenge/trials.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
@@ -20,7 +20,7 @@ export interface DiagnosedWitness {
   /** Whether it is a placement that a new cluster can get, without any history. */
   readonly isOfNewCluster: boolean;
   /** The fixes that prevent the placement come before those for the outage on it. */
-  readonly needs: readonly Wanted[];
+  readonly needs: readonly DiagnosedNeed[];
 }
 
 export async function diagnoseWitnesses(
@@ -52,7 +52,7 @@ export async function diagnoseWitnesses(
   return diagnosed;
 }
 
-function outageNeeds(results: VersionResults): Wanted[] {
+function outageNeeds(results: VersionResults): DiagnosedNeed[] {
   return judgeResults(results.whole).reasons.flatMap((reason) => {
     const kind = harmKindOf(reason);
     return kind === undefined ? [] : needsOf(results, { kind, of: reason.of, failure: reason.failure });

@@ -7,7 +7,7 @@ import { SECOND } from "../../base/units/time.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { type Bounds, missesIn } from "./misses.js";
 import type { DesignSearch, RatedDesign } from "./search.js";
 import type { DesignTrial } from "./trial.js";
@@ -101,7 +101,7 @@ function flawsIn({ trial, needs }: Retrial, failure: string, bounds: Bounds): Fl
 
 /** Nothing waits for an entry point, so its timers gain at most the time for which it fails requests beyond the bound. */
 function isInVain(
-  { fix, cause, run: { causes = [] } }: Wanted,
+  { fix, cause, run: { causes = [] } }: DiagnosedNeed,
   boundSeconds: number,
   lacking: number,
 ): boolean {

@@ -7,7 +7,7 @@ import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { ChangeSet, type Move } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
-import type { Wanted } from "../../remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import type { FixName } from "../../remedies/list/remedy.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import type { DesignBasis } from "./basis.js";
@@ -25,7 +25,7 @@ const DESIGN_FIXES: readonly FixName[] = [
 ];
 
 /** A design chooses the replication of its stores, but not that of the `copies` in `spec.data`. */
-export function isDesignFix({ fix, subject, model }: Wanted): boolean {
+export function isDesignFix({ fix, subject, model }: DiagnosedNeed): boolean {
   if (fix !== "syncReplication") return DESIGN_FIXES.includes(fix);
   return model.data?.some(({ of, source }) => of === subject && source !== undefined) === true;
 }
@@ -42,10 +42,10 @@ export function withFixes(scenario: Scenario, moves: readonly Move[], { opened }
 
 /** `waitsForCapacity` is true if an RTO also bounds the wait for the required capacity, during which no request need fail. */
 export function needsIn(compiled: ScenarioModel, runs: readonly RunOutcome<CompactRun>[]) {
-  return (harm: HarmToFix, waitsForCapacity: boolean): Wanted[] => {
+  return (harm: HarmToFix, waitsForCapacity: boolean): DiagnosedNeed[] => {
     const results = versionResults({ compiled, objectives: [] }, runs, true);
     const [{ model }, run] = [results, results.runs[0]];
-    const eviction: Wanted[] =
+    const eviction: DiagnosedNeed[] =
       run && waitsForCapacity
         ? [{ fix: "tolerations", subject: "", model, run, failures: model.failures }]
         : [];

@@ -5,12 +5,13 @@ import { groupedBy } from "../../base/units/lists.js";
 import { isMapping } from "../../base/units/plain-data.js";
 import { distinctQuestions, mayWrite, type Question, questionText } from "../safety.js";
 import type { EditedFiles } from "./files.js";
-import type { Alternative, Change, Wanted } from "./fix.js";
+import type { Alternative, Change, DiagnosedNeed } from "./fix.js";
 import { changedQuestion } from "./question.js";
 import { FIXES } from "./table.js";
 
+/** One step of a search: an alternative of a fix, chosen for a need. Each of its proposals gives a {@link Change} of the files. */
 export interface Move {
-  readonly wanted: Wanted;
+  readonly wanted: DiagnosedNeed;
   readonly alternative: Alternative;
 }
 
@@ -58,7 +59,7 @@ export class ChangeSet {
   }
 
   /** Returns undefined if the first proposal does not apply. */
-  with(wanted: Wanted, alternative: Alternative, onObstacle?: OnObstacle): ChangeSet | undefined {
+  with(wanted: DiagnosedNeed, alternative: Alternative, onObstacle?: OnObstacle): ChangeSet | undefined {
     const subjects = FIXES[wanted.fix].units?.({ ...wanted, files: this.files }) ?? [wanted.subject];
     const next = subjects.reduce<ChangeSet>(
       (one, subject) => one.#after({ wanted: { ...wanted, subject }, alternative }, onObstacle),

@@ -51,7 +51,7 @@ export interface Situation extends Omit<Need, "fix"> {
 export type WorkloadSituation = Pick<Situation, "files" | "model" | "subject">;
 
 /** A need, with the run that shows it. */
-export type Wanted = Need & Omit<Situation, "files"> & Pick<Change, "unblocks">;
+export type DiagnosedNeed = Need & Omit<Situation, "files"> & Pick<Change, "unblocks">;
 
 /** Returns undefined if it does not apply, or if the files already have it. */
 export type Proposal = (situation: Situation) => Change | Obstacle | undefined;

@@ -5,7 +5,7 @@ import type { FixTrialScope } from "../../../src/assessment/fixes/trials.js";
 import { RandomStreams, shuffled } from "../../../src/engine/random.js";
 import { ChangeSet, changeText } from "../../../src/remedies/fixes/change-set.js";
 import { EditedFiles } from "../../../src/remedies/fixes/files.js";
-import type { Fix, Proposal, Wanted } from "../../../src/remedies/fixes/fix.js";
+import type { DiagnosedNeed, Fix, Proposal } from "../../../src/remedies/fixes/fix.js";
 import { FIXES } from "../../../src/remedies/fixes/table.js";
 import type { FixName } from "../../../src/remedies/list/remedy.js";
 import { partly } from "../../hand-made.js";
@@ -71,7 +71,7 @@ async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax 
       .map(({ key, size = 1, needs, isUncovered, blocks }) => {
         const wanted = needs
           .map((need) => need.split(" "))
-          .map(([fix, subject]) => partly<Wanted>({ fix, subject } as Wanted));
+          .map(([fix, subject]) => partly<DiagnosedNeed>({ fix, subject } as DiagnosedNeed));
         const origin = blocks ? { blocked: { kind: "drain", of: key } as const } : { failure: key };
         return { key, ...origin, size, needs: () => wanted, isUncovered };
       });
@@ -212,6 +212,17 @@ describe("the search for a PASS", () => {
     expect(asked.length).toBeLessThan(CANDIDATES_MAX + 3);
   });
 
+  it("keeps a partial gain that it found before its limit", async () => {
+    const next = (count: Count, index = 0): number =>
+      count(`replicas w${index}`) ? next(count, index + 1) : index;
+    const { changes, stoppedBy } = await searchWith((count) => [
+      count("tolerations web")
+        ? { key: "a", size: 80, needs: [`replicas w${next(count)}`] }
+        : { key: "a", size: 360, needs: ["tolerations web"] },
+    ]);
+    expect([changes, stoppedBy]).toEqual([["web: tolerations"], "limit"]);
+  });
+
   it("says that it was interrupted", async () => {
     const rule: Rule = (count) => [!count("replicas web") && { key: "a", needs: ["replicas web"] }];
     expect((await searchWith(rule, "pass", 3)).stoppedBy).toBe("interrupt");
@@ -317,8 +328,8 @@ describe("a fix that changes the question", () => {
   ])("is a fault, also below %j", (path, members, field) => {
     const proposal: Proposal = ({ files }) => ({ summary: "", edits: files.set(path, members), caveats: [] });
     const candidate = new ChangeSet(new EditedFiles(opened));
-    expect(() => candidate.with(partly<Wanted>({ fix: "spread", subject: "web" }), [proposal])).toThrow(
-      `changes ${field}`,
-    );
+    expect(() =>
+      candidate.with(partly<DiagnosedNeed>({ fix: "spread", subject: "web" }), [proposal]),
+    ).toThrow(`changes ${field}`);
   });
 });

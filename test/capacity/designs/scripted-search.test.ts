@@ -9,7 +9,7 @@ import type { Sizer } from "../../../src/capacity/designs/sizes.js";
 import { conflictIn, tradeOffsOf } from "../../../src/capacity/designs/trade-offs.js";
 import type { DesignTrial } from "../../../src/capacity/designs/trial.js";
 import { LAST_STAGE, type TrialCase, type TrialRunner } from "../../../src/capacity/designs/trial-runner.js";
-import type { Wanted } from "../../../src/remedies/fixes/fix.js";
+import type { DiagnosedNeed } from "../../../src/remedies/fixes/fix.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { partly } from "../../hand-made.js";
 import { PORTAL, rto, searchOf } from "./support.js";
@@ -79,7 +79,7 @@ function scripted(script: Script) {
         const situation = {
           subject: "",
           model: basis.model,
-          run: partly<Wanted["run"]>({ causes: [] }),
+          run: partly<DiagnosedNeed["run"]>({ causes: [] }),
           failures: [],
         };
         retrials?.set(one, { trial, needs: () => lacking.map((fix) => ({ fix, ...situation })) });

@@ -136,7 +136,7 @@ function requirements(results: ScenarioResults, summary: readonly MetricSummary[
   const failsAlone = (policy: string): boolean =>
     fails(judgePolicy(resultsOfPolicy(results, policy), policy));
   return [
-    // It has results to compare.
+    // It has results to compare. Here, `survival` means that `--survive` has found a cluster for it.
     { merit: "survival", cost: (policy) => Number(lacksPlannedCluster(results, policy)) },
     { merit: "finished", cost: (policy) => Number(!runs.some((run) => run.policy === policy)) },
     // It does as much work as any other policy. To do less would improve most metrics.
@@ -154,6 +154,7 @@ function preferences(results: ScenarioResults, summary: readonly MetricSummary[]
   const { policies, rankings = [], declaredMetrics = [] } = results;
   const safety: PolicyCriterion[] = [
     { merit: "isolation", cost: (policy) => brokenRuleCount(results, policy) },
+    // Here, `survival` means that the simulations have confirmed that cluster.
     { merit: "survival", cost: (policy) => unconfirmedCostOf(needOf(results, policy)) },
   ];
   const slowestSeconds = (policy: string): number => recoverySeconds(slowestRecoveryOf(results, policy));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { WorseReading } from "../../../src/assessment/doubts/worse-reading.js";
+import { ScenarioReading } from "../../../src/assessment/doubts/scenario-reading.js";
 import { present } from "../../../src/base/assert.js";
 import { partly } from "../../hand-made.js";
 import { app } from "../../outages/company.js";
@@ -9,7 +9,7 @@ it("repeats a witness only if the reading has the pods that it places", async ()
   const failures = [{ name: "a", kind: "power", scope: { centre: "a" }, at: "20s" }];
   const spec = specOf(app("web", 1), { warmUp: "10s", horizon: "30s", failures }, {}, { a: 1, b: 1 });
   const { opened, version } = await openedOf(spec, false);
-  const reading = new WorseReading(opened, version, { workers: 0, depth: "full", purpose: "verdict" });
+  const reading = new ScenarioReading(opened, version, { workers: 0, depth: "full", purpose: "verdict" });
   const failure = present(version.compiled.model.failures[0], "the scenario has a failure");
   const witnessed = (name: string) => {
     const placement = [{ of: `deployment/default/${name}`, nodes: ["a-w-0"] }];

@@ -32,7 +32,7 @@ import { type Doubt, doubtsAbout } from "./table.js";
 const RANDOM_ROUNDS_MAX = 20;
 
 /** The scenario as it is written is the reading without any doubt. {@link withWorse} derives the others from it. */
-export class WorseReading {
+export class ScenarioReading {
   readonly files: OpenedScenario;
   readonly version: Version;
   /** The options of every search on this reading. They remember its own runs, so that each is simulated once. */
@@ -52,7 +52,7 @@ export class WorseReading {
   }
 
   /** Returns undefined if the scenario contradicts one of the readings: it becomes invalid, or a NetworkPolicy denies an added call. */
-  withWorse(doubts: readonly Doubt[]): WorseReading | undefined {
+  withWorse(doubts: readonly Doubt[]): ScenarioReading | undefined {
     const { parsed } = this.files;
     const { compiled, objectives } = this.version;
     const scenario = withFields(parsed.scenario, changesBy(doubts, parsed.scenario));
@@ -68,7 +68,7 @@ export class WorseReading {
     };
     // The runs that are known here are not those of the new reading.
     const { known: _known, onTrial: _onTrial, ...options } = this.options;
-    return new WorseReading(files, version, options);
+    return new ScenarioReading(files, version, options);
   }
 
   /** Returns the doubts about this scenario. A worse reading can raise some that the scenario as written does not have. */
