@@ -1,8 +1,8 @@
 /** States what a plan for several clusters relies on, and what it leaves out. */
 import { type Assumption, assumed } from "../base/assumption.js";
-import { type FailureSelector, selectorsText } from "../base/failures/failure-selectors.js";
+import { selectorsText } from "../base/failures/failure-selectors.js";
 import { listText } from "../base/words.js";
-import { SURVIVALS, type Survival } from "../outages/survivals.js";
+import { lossThatTests, SURVIVALS } from "../outages/survivals.js";
 import { selectorsOf } from "../scenario/objectives.js";
 import type { PlanSetup } from "./setup.js";
 import type { Proof } from "./verifier.js";
@@ -51,11 +51,4 @@ function untestedObjectiveAssumptions({ opened, model, cluster }: PlanSetup): As
   const distinct = [...new Map(untested.map((selector) => [JSON.stringify(selector), selector])).values()];
   const option = `--survive ${[...cluster.survive, ...missingLosses].join(" ")}`;
   return [assumed(`the objectives under ${selectorsText(distinct, model.terms)} are not tested`, option)];
-}
-
-function lossThatTests(selector: FailureSelector): Survival | undefined {
-  if (typeof selector === "string") return SURVIVALS.find((loss) => loss === selector);
-  if ("centre" in selector) return "anyCentre";
-  if ("site" in selector) return "anySite";
-  return "cluster" in selector ? "anyCluster" : undefined;
 }

@@ -205,18 +205,23 @@ export async function withoutFailureNames(opened: OpenedScenario): Promise<Objec
   });
 }
 
-/** Without objectives or requirements, no pod may stay Pending. Without failures, there is no recovery to measure. */
+/**
+ * Without objectives or requirements, no pod may stay Pending. Without failures, there is no recovery to measure. An objective
+ * that names its failures stays even then, so that the plan says that it has not tested them.
+ */
 function objectivesOf(
   { objectives = [], plan, requirements }: ScenarioSpec,
   hasFailures: boolean,
 ): ObjectiveInput[] {
-  const own = objectives.filter(
-    ({ metric }) => hasFailures || METRICS.Scenario.find(metric)?.onlyAfterFailure !== true,
-  );
+  const isMeasurable = ({ metric }: ObjectiveInput): boolean =>
+    hasFailures || METRICS.Scenario.find(metric)?.onlyAfterFailure !== true;
+  const kept = objectives.filter((objective) => isMeasurable(objective) || objective.under !== undefined);
   const mayWait =
     [plan?.allowPending, plan?.allowPendingIfEvicted].some((pods) => pods?.length) ||
     requirements !== undefined;
-  return own.length > 0 || mayWait ? own : [{ metric: "podsPendingAtEnd", atMost: 0 }];
+  return objectives.some(isMeasurable) || mayWait
+    ? kept
+    : [...kept, { metric: "podsPendingAtEnd", atMost: 0 }];
 }
 
 /** Returns the opened scenario with its content replaced. */

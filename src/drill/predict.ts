@@ -44,8 +44,8 @@ export async function predict(
     return under.length === 0 ? [] : { ...objective, under };
   });
   const { failures: occurred, ...ofScenario } = objectiveContext(model, result.replications);
-  // A drill rehearses one loss, so it is not expected to test the larger sites too.
-  const context = { ...ofScenario, failures: occurred.map(({ largerSites: _, ...failure }) => failure) };
+  // A drill rehearses one loss, so it is not expected to test the other places too.
+  const context = { ...ofScenario, failures: occurred.map(({ leavesUntested: _, ...failure }) => failure) };
   const verdicts = evaluateObjectives(objectives, result.header.policies, result.summary, context);
   const results = scenarioResultsOf(result, verdicts, "", scenario);
   const facts = present(results.trialFacts, "simulated results have their facts");

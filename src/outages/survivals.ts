@@ -2,6 +2,7 @@
  * Lists the losses that a capacity plan must survive. A loss is a power failure of one node, rack, centre,
  * site or cluster.
  */
+import type { FailureSelector } from "../base/failures/failure-selectors.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Node } from "../kube/api/nodes.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
@@ -68,4 +69,12 @@ export function placeOfLoss(name: string): Pick<NamedLoss, "scope" | "of"> | und
     name.startsWith(lossName(one, "")),
   );
   return scope && { scope, of: name.slice(lossName(scope, "").length) };
+}
+
+/** Returns undefined if no loss of `--survive` is among the failures that the selector names. */
+export function lossThatTests(selector: FailureSelector): Survival | undefined {
+  if (typeof selector === "string") return SURVIVALS.find((loss) => loss === selector);
+  if ("centre" in selector) return "anyCentre";
+  if ("site" in selector) return "anySite";
+  return "cluster" in selector ? "anyCluster" : undefined;
 }

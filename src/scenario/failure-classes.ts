@@ -1,8 +1,8 @@
 /** Classifies failures by their kinds and targets, so that an objective can apply to some of them. */
 
 import { hasTrait } from "../base/failures/failure-kinds.js";
-import type { ClassifiedFailure, FailureClass } from "../base/failures/failure-selectors.js";
-import { FAILURE_CLASSES } from "../base/failures/failure-selectors.js";
+import type { ClassifiedFailure, FailureClass, FailureSelector } from "../base/failures/failure-selectors.js";
+import { FAILURE_CLASSES, selects } from "../base/failures/failure-selectors.js";
 import { type FailureTarget, isMachine } from "../base/failures/targets.js";
 import { namePattern } from "../base/name-pattern.js";
 import { sortTexts } from "../base/units/lists.js";
@@ -29,8 +29,8 @@ export function classifyFailure(failure: FailureModel, topology: Topology): Clas
 }
 
 /**
- * Like {@link classifyFailure}, but also names the larger sites that the scenario leaves out. With `--failure`, the
- * other failures are left out on purpose.
+ * Like {@link classifyFailure}, but for the loss of a site with one centre, it also names the larger sites and their centres
+ * if the scenario loses none of them. With `--failure`, the other failures are left out on purpose.
  */
 export function classifyInScenario(
   failure: FailureModel,
@@ -38,17 +38,25 @@ export function classifyInScenario(
 ): ClassifiedFailure {
   const classified = classifyFailure(failure, topology);
   const isSiteOfOneCentre = classified.site !== undefined && classified.centre !== undefined;
-  if (!isSiteOfOneCentre || onlyFailure !== undefined) return classified;
-  const largerSites = topology.sites
-    .filter(({ id }) => topology.centres.filter(({ site }) => site === id).length > 1)
-    .map(({ name }) => name);
+  const centresOf = (site: number) => topology.centres.filter((centre) => centre.site === site);
+  const largerSites = topology.sites.filter(({ id }) => centresOf(id).length > 1);
+  if (!isSiteOfOneCentre || largerSites.length === 0 || onlyFailure !== undefined) return classified;
+
   // A failure with random times may occur in no run. If it does occur, `untestedSelectors` counts it.
-  const certain = failures.filter(({ occurrence }) => occurrence.kind === "at");
-  const losesLargerSite = certain.some((other) => {
-    const { site } = classifyFailure(other, topology);
-    return site !== undefined && largerSites.includes(site);
-  });
-  return largerSites.length === 0 || losesLargerSite ? classified : { ...classified, largerSites };
+  const certainLosses = failures
+    .filter(({ occurrence }) => occurrence.kind === "at")
+    .map((other) => classifyFailure(other, topology));
+  const losesNone = (places: readonly FailureSelector[]): boolean =>
+    !places.some((place) => certainLosses.some((loss) => selects(place, loss)));
+  const sites = largerSites.map(({ name }) => ({ site: name }));
+  const centres = largerSites.flatMap(({ id }) => centresOf(id)).map(({ name }) => ({ centre: name }));
+  // A failure that names the centre is the user's choice of a centre, which stands for the others like any other choice.
+  const namesSite = failure.targets.some(({ kind }) => kind === "site");
+  const leavesUntested = {
+    ...(losesNone(sites) && { anySite: sites }),
+    ...(namesSite && losesNone(centres) && { anyCentre: centres }),
+  };
+  return Object.keys(leavesUntested).length === 0 ? classified : { ...classified, leavesUntested };
 }
 
 function isOneLink(targets: readonly FailureTarget[]): boolean {

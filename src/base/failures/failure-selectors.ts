@@ -18,10 +18,11 @@ export type FailureClass = (typeof FAILURE_CLASSES)[number];
 /** A class of failures, the loss of one centre, site or cluster, or the failures whose names match a pattern. */
 export type FailureSelector =
   | FailureClass
-  | { readonly centre: string }
-  | { readonly site: string }
+  | CentreOrSiteSelector
   | { readonly cluster: string }
   | NamedFailures;
+
+type CentreOrSiteSelector = { readonly centre: string } | { readonly site: string };
 
 interface NamedFailures {
   readonly name: string;
@@ -41,8 +42,8 @@ export interface ClassifiedFailure {
   readonly site?: string;
   /** Set if the failure is the loss of this cluster, whose centres keep their power. */
   readonly cluster?: string;
-  /** Set if the failure takes a site of one centre, and the scenario is not sure to lose any of these sites, which have several. */
-  readonly largerSites?: readonly string[];
+  /** Set if the failure takes a site of one centre. For a class that it does not test alone, it has the places that would. */
+  readonly leavesUntested?: Readonly<Partial<Record<FailureClass, readonly CentreOrSiteSelector[]>>>;
 }
 
 export function selects(selector: FailureSelector, failure: ClassifiedFailure): boolean {
@@ -58,9 +59,9 @@ export function selects(selector: FailureSelector, failure: ClassifiedFailure): 
 /**
  * Returns what the `selectors` ask for and the `failures` have not tested.
  *
- * One failure of a class stands for the others, with one exception. The loss of a site that has a single centre shows no more
- * than the loss of a centre. With "two sites, three centres", losing each centre in turn must not test `anySite`, because
- * the loss of the site with two centres is the one that takes etcd's quorum.
+ * One failure of a class stands for the others. The loss of a site that has a single centre is in two classes, though, and is
+ * typical of neither. With "two sites, three centres", losing each centre in turn must not test `anySite`, because the loss of
+ * the site with two centres is the one that takes etcd's quorum. Nor must losing each site test `anyCentre`.
  */
 export function untestedSelectors(
   selectors: readonly FailureSelector[],
@@ -69,12 +70,13 @@ export function untestedSelectors(
   return selectors.flatMap((selector): FailureSelector[] => {
     const matching = failures.filter((failure) => selects(selector, failure));
     if (matching.length === 0) return [selector];
-    if (selector !== "anySite" || matching.some(({ largerSites }) => largerSites === undefined)) return [];
-    const named = selectors.flatMap((other) =>
-      typeof other === "object" && "site" in other ? other.site : [],
-    );
-    const sites = new Set(matching.flatMap(({ largerSites = [] }) => largerSites));
-    return [...sites].filter((site) => !named.includes(site)).map((site) => ({ site }));
+    if (typeof selector === "object") return [];
+    const untestedByEach = matching.map(({ leavesUntested }) => leavesUntested?.[selector] ?? []);
+    if (untestedByEach.some((places) => places.length === 0)) return [];
+    const placesByWord = new Map(untestedByEach.flat().map((place) => [selectorWord(place), place]));
+    // A place that has a selector of its own is returned for that one.
+    for (const other of selectors) placesByWord.delete(selectorWord(other));
+    return [...placesByWord.values()];
   });
 }
 

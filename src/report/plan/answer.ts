@@ -82,6 +82,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
     sentences,
     conditions: conditionsOf(plan),
     notes,
+    survive: isOfPools ? plan.report.survive : undefined,
     sentenceOf: (reason: Reason) => planReasonSentence(reason, plan),
   };
   return {

@@ -2,10 +2,10 @@
 
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails, labelOf, planLabelOf } from "../../assessment/label.js";
+import type { FailureSelector } from "../../base/failures/failure-selectors.js";
 import { listText, nameText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import type { Survival } from "../../outages/survivals.js";
-import { SURVIVALS } from "../../outages/survivals.js";
+import { lossThatTests } from "../../outages/survivals.js";
 import type { Note } from "../data/report.js";
 import { decidingSentence } from "../summary/deciding-step.js";
 import { simplificationsAmong } from "../summary/named-reasons.js";
@@ -28,6 +28,8 @@ export interface PlanWording {
   /** The assumptions on which the answer rests. */
   readonly conditions?: readonly string[];
   readonly notes: readonly string[];
+  /** The losses that the plan has tried. It is undefined for a plan of one pool, which has those of `spec.failures`. */
+  readonly survive: readonly FailureSelector[] | undefined;
   /** Returns "" if the answer states the reason, and undefined for the sentence that every command has. */
   readonly sentenceOf: (reason: Reason) => string | undefined;
 }
@@ -36,7 +38,7 @@ export interface PlanWording {
 export function planOpening(
   judgement: Answer["judgement"],
   { placements, omission }: Pick<CapacityPlan, "placements" | "omission">,
-  { sentences: [answer = "", ...details], conditions = [], notes, sentenceOf }: PlanWording,
+  { sentences: [answer = "", ...details], conditions = [], notes, survive, sentenceOf }: PlanWording,
 ): PlanOpening {
   const planSentenceOf = (reason: Reason): string | undefined =>
     sentenceOf(reason) ?? (reason.kind === "atRisk" ? riskSentence(placements) : undefined);
@@ -46,7 +48,7 @@ export function planOpening(
   // The reason that decides the label comes before the rest of the answer. A plan's own sentence includes the next step.
   const [deciding] = worded;
   const decidingTexts = deciding?.text ? [deciding.text] : [];
-  const step = deciding?.isGeneral && !fails(judgement) ? stepFor(deciding.reason) : undefined;
+  const step = deciding?.isGeneral && !fails(judgement) ? stepFor(deciding.reason, survive) : undefined;
   const leading = [...decidingTexts, ...(step ? [step] : []), ...conditions, ...details];
   const [second, ...remarks] = [
     ...leading.map((text): Note => ({ text })),
@@ -86,20 +88,24 @@ function riskSentence(placements: CapacityPlan["placements"]): string | undefine
   return names.size === 0 ? undefined : `The plan is at risk on some placements of ${listText([...names])}.`;
 }
 
-/** A plan gets its failures from `--survive`, and not from `spec.failures`. */
-function stepFor(reason: Reason): string | undefined {
-  const losses = lossesToAdd(reason);
-  return losses.length > 0 ? `Decide it: Add ${losses.join(" ")} to --survive.` : decidingSentence(reason);
+/** A plan that gets its failures from `--survive` ignores `spec.failures`, which the usual step names. */
+function stepFor(reason: Reason, survive: PlanWording["survive"]): string | undefined {
+  const untested = untestedLosses(reason);
+  const losses = [...new Set(untested.flatMap((selector) => lossThatTests(selector) ?? []))];
+  if (survive === undefined || losses.length === 0) return decidingSentence(reason);
+  // anySite also requires the loss of every other site, which the user may not need to survive.
+  const namesSite = untested.some((selector) => typeof selector === "object" && "site" in selector);
+  const mayNeedOnlyCentres = namesSite && ![...survive, ...losses].includes("anyCentre");
+  const alternative = mayNeedOnlyCentres ? "; anyCentre is enough for a site with one centre" : "";
+  return `Decide it: Add ${losses.join(" ")} to --survive${alternative}.`;
 }
 
-function lossesToAdd(reason: Reason): Survival[] {
-  if (reason.kind !== "noSuchFailure" && reason.kind !== "untriedRequirement") return [];
-  const losses = (reason.failures ?? []).flatMap((selector): Survival[] => {
-    if (typeof selector === "object") return "site" in selector ? ["anySite"] : [];
-    // A required class can be in `--survive` already, and be untried because the topology has no such place.
-    return reason.kind === "noSuchFailure" ? SURVIVALS.filter((loss) => loss === selector) : [];
-  });
-  return [...new Set(losses)];
+function untestedLosses(reason: Reason): readonly FailureSelector[] {
+  if (reason.kind === "noSuchFailure") return reason.failures ?? [];
+  // A required class can be in `--survive` already, and be untried because the topology has no such place.
+  return reason.kind === "untriedRequirement"
+    ? reason.failures.filter((selector) => typeof selector === "object")
+    : [];
 }
 
 /** What follows the verdict. */

@@ -71,15 +71,16 @@ export function scenarioVerdict(
     : sentences.map((text) => ({ text, isInTable: inTable.includes(text) }));
   const stated = statedObjectives(objectives).map((objective) => ({ text: objective.sentence, objective }));
   const { objectives: verdicts = [], terms } = policies[0]?.input ?? {};
+  const withCluster = (statement: Statement): Statement =>
+    isOfPlannedClusters(policyTable)
+      ? { ...statement, text: `${OWN_CLUSTER}: ${statement.text}` }
+      : statement;
   const untested = [untestedSentence(verdicts, terms)].flatMap((text) =>
-    text === "" ? [] : { text, isAboutUntested: true },
+    text === "" ? [] : withCluster({ text, isAboutUntested: true }),
   );
-  const explain = (one: Reason): Statement[] =>
-    statementsOf(one).map((own) =>
-      isOfPlannedClusters(policyTable) ? { ...own, text: `${OWN_CLUSTER}: ${own.text}` } : own,
-    );
+  const explain = (reason: Reason): Statement[] =>
+    reason.kind === "noSuchFailure" ? untested : statementsOf(reason).map(withCluster);
   const statementsOf = (one: Reason): Statement[] => {
-    if (one.kind === "noSuchFailure") return untested;
     if (one.kind === "doubt" && one === judgement.reasons[0] && only)
       return [{ text: `Then ${consequenceClause(one)}.` }];
     const own =

@@ -4,6 +4,7 @@
  */
 
 import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
 import { withProgram } from "../../base/command-line.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { counted } from "../../base/text-table.js";
@@ -107,14 +108,22 @@ function reasonSections(
   const risks = all?.filter(({ policy }) => choice?.chosen.includes(policy)) ?? [];
   const layout = { folder, program, width: line, namesPolicy: true, showAll: false, hasTryFixes };
   const [reason] = verdict.status === "warn" ? judgement.reasons : [];
-  const step =
-    reason?.kind === "doubt" || reason?.kind === "simplification" ? decidingSentence(reason) : undefined;
+  const step = reason && stepFor(reason, isOfPlannedClusters(policyTable));
   return [
     growing(NOTE_RANKS, notes.length, false, (count) => wrapped(notes.slice(0, count).join(" "), line, "  ")),
     whole(0, [...wrapped(step ?? "", line, "  "), ...doubtLines(judgement, layout)]),
     whole(0, riskLines(risks, verdict.text, layout)),
     planHint ? hintSection(planHint, width, program) : [],
   ];
+}
+
+/** The step that decides a WARN, if neither the table nor the lines of the risks show it. */
+function stepFor(reason: Reason, hasPlannedClusters: boolean): string | undefined {
+  const lacksFailure = reason.kind === "noSuchFailure" || reason.kind === "untriedRequirement";
+  // The usual step offers --each-failure, which cannot be combined with --survive.
+  if (lacksFailure && hasPlannedClusters) return "Decide it: Add such a failure to spec.failures.";
+  const isAssumed = reason.kind === "doubt" || reason.kind === "simplification";
+  return lacksFailure || isAssumed ? decidingSentence(reason) : undefined;
 }
 
 function hintSection(

@@ -138,7 +138,7 @@ it("a plan names the simplification on which its trials relied, once", () => {
     reasons: [doubt],
   }));
   const reasons = reasonsOfTrials(outcomes, partly<RequiredRecovery>({ except: [] }));
-  const wording = { sentences: [], notes: [], sentenceOf: () => undefined };
+  const wording = { sentences: [], notes: [], survive: [], sentenceOf: () => undefined };
   expect(planOpening({ result: "warn", reasons: reasons }, {}, wording).warnings).toEqual([
     expect.stringContaining("disks move (disks)"),
   ]);
@@ -157,17 +157,19 @@ it.each([
   expect([judgement.result, judgement.reasons.map(({ kind }) => kind)]).toEqual([result, kinds]);
 });
 
-it.each<[FailureSelector, boolean]>([
-  [{ site: "city" }, true],
-  ["anyRack", false],
-])("a plan that has not tried the required recovery from %j advises --survive: %s", (selector, advises) => {
+it.each<[FailureSelector, FailureSelector[] | undefined, boolean]>([
+  [{ site: "city" }, [], true],
+  [{ centre: "a" }, ["anyNode"], true],
+  [{ site: "city" }, undefined, false],
+  ["anyRack", ["anyRack"], false],
+])("a plan that has not tried %j after %j advises --survive: %s", (selector, survive, advises) => {
   const reason = {
     kind: "untriedRequirement",
     about: "recovery",
     of: "cluster",
     failures: [selector],
   } as const;
-  const wording = { sentences: [], notes: [], sentenceOf: () => undefined };
+  const wording = { sentences: [], notes: [], survive, sentenceOf: () => undefined };
   const opening = planOpening({ result: "untested", reasons: [reason] }, {}, wording);
   expect(JSON.stringify(opening).includes("--survive")).toBe(advises);
 });

@@ -133,7 +133,8 @@ describe("a selector of failures", () => {
 
 describe("the selectors that the failures have not tested", () => {
   const remote = { name: "far", classes: ["anyCentre", "anySite"], centre: "far", site: "remote" } as const;
-  const onlyRemote = { ...remote, largerSites: ["city"] };
+  const onlyRemote = { ...remote, leavesUntested: { anySite: [{ site: "city" }] } };
+  const remoteSite = { ...remote, leavesUntested: { anyCentre: [{ centre: "a" }, { centre: "b" }] } };
   const city = { name: "city", classes: ["anySite"], site: "city" } as const;
 
   it.each<[FailureSelector[], ClassifiedFailure[], FailureSelector[]]>([
@@ -144,6 +145,12 @@ describe("the selectors that the failures have not tested", () => {
     [["anySite", { site: "city" }], [onlyRemote], [{ site: "city" }]],
     [["anySite"], [onlyRemote, city], []],
     [[{ site: "remote" }], [onlyRemote], []],
+    [
+      ["anySite", "anyCentre"],
+      [remoteSite, city],
+      [{ centre: "a" }, { centre: "b" }],
+    ],
+    [["anyCentre"], [remoteSite, { name: "a", classes: ["anyCentre"], centre: "a" }], []],
   ])("of %j after %j are %j", (selectors, failures, expected) => {
     expect(untestedSelectors(selectors, failures)).toEqual(expected);
   });
