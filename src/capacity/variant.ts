@@ -206,8 +206,8 @@ export async function withoutFailureNames(opened: OpenedScenario): Promise<Objec
 }
 
 /**
- * Without objectives or requirements, no pod may stay Pending. Without failures, there is no recovery to measure. An objective
- * that names its failures stays even then, so that the plan says that it has not tested them.
+ * Without requirements, or an objective that the runs can measure, no pod may stay Pending. Without failures, there is no
+ * recovery to measure. Such an objective stays nevertheless, so that the plan says that it has not tested it.
  */
 function objectivesOf(
   { objectives = [], plan, requirements }: ScenarioSpec,
@@ -215,13 +215,12 @@ function objectivesOf(
 ): ObjectiveInput[] {
   const isMeasurable = ({ metric }: ObjectiveInput): boolean =>
     hasFailures || METRICS.Scenario.find(metric)?.onlyAfterFailure !== true;
-  const kept = objectives.filter((objective) => isMeasurable(objective) || objective.under !== undefined);
   const mayWait =
     [plan?.allowPending, plan?.allowPendingIfEvicted].some((pods) => pods?.length) ||
     requirements !== undefined;
   return objectives.some(isMeasurable) || mayWait
-    ? kept
-    : [...kept, { metric: "podsPendingAtEnd", atMost: 0 }];
+    ? [...objectives]
+    : [...objectives, { metric: "podsPendingAtEnd", atMost: 0 }];
 }
 
 /** Returns the opened scenario with its content replaced. */

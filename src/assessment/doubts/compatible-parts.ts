@@ -2,18 +2,20 @@
  * Divides doubts whose worse readings cannot be simulated together.
  *
  * Each reading can be possible alone and contradict another, as two calls do that form a cycle. None of them may go untried.
- * Trying each alone is not enough either, because a miss can need a chain of calls. Each part therefore starts with the doubts
- * that no earlier part has, and takes as many of the others as are compatible with them.
+ * Trying each alone is not enough either, because a miss can need a chain of calls. A part therefore starts with the chains of
+ * one workload that has users, and then takes as many other doubts as are compatible. Further parts cover what is left.
  *
- * For example, the calls are `web → cart`, `cart → rates` and `rates → cart`. The first part has the first two. The second
- * starts with `rates → cart`, and takes `web → cart` too.
+ * For example, `web` and `cart` name each other, and `cart` names `rates`. Both `web` and `cart` have users. The first part
+ * has `web → cart` and `cart → rates`, and the second `cart → web` and `cart → rates`.
  */
+
+import type { DoubtReading } from "./row.js";
 
 /**
  * Each part is possible, and keeps the order of `doubts`. A doubt that is impossible even alone is in no part.
  * `isPossible` compiles a scenario, so it is asked about many doubts at a time.
  */
-export function compatibleParts<Doubt>(
+export function compatibleParts<Doubt extends Pick<DoubtReading, "inChainsOf">>(
   doubts: readonly Doubt[],
   isPossible: (doubts: readonly Doubt[]) => boolean,
 ): (readonly Doubt[])[] {
@@ -26,12 +28,20 @@ export function compatibleParts<Doubt>(
   };
 
   const parts: (readonly Doubt[])[] = [];
-  const placed: Doubt[] = [];
-  while (true) {
-    const unplaced = doubts.filter((doubt) => !placed.includes(doubt));
-    const start = withCompatible([], unplaced);
-    if (start.length === 0) return parts;
-    parts.push(withCompatible(start, placed));
-    placed.push(...start);
-  }
+  const unplaced = (): Doubt[] => doubts.filter((doubt) => !parts.some((part) => part.includes(doubt)));
+  const sharePart = (some: readonly Doubt[]): boolean =>
+    some.length === 0 || parts.some((part) => some.every((doubt) => part.includes(doubt)));
+
+  /** Returns false if the possible ones among `first` need no new part. */
+  const addPartWith = (first: readonly Doubt[]): boolean => {
+    const start = sharePart(first) ? [] : withCompatible([], first);
+    if (sharePart(start)) return false;
+    parts.push(withCompatible(start, doubts));
+    return true;
+  };
+
+  for (const entry of new Set(doubts.flatMap(({ inChainsOf = [] }) => inChainsOf)))
+    addPartWith(doubts.filter(({ inChainsOf }) => inChainsOf?.includes(entry)));
+  for (let hasAdded = true; hasAdded; ) hasAdded = addPartWith(unplaced());
+  return parts;
 }

@@ -28,13 +28,20 @@ export function dependencyReadings(name: SimplificationName): DoubtRow["find"] {
 
 /** Returns undefined if no scenario can express the dependency. It then stays a simplification. */
 function readingOf(dependency: HiddenDependency, model: Model): DoubtReading | undefined {
-  const { users, needs, text, worse } = dependency;
+  const { users, needs, text, worse, inChainsOf } = dependency;
   const [of] = users;
   if (worse === undefined || of === undefined) return undefined;
   const fields = changeFor(dependency, model);
   if (fields === undefined) return undefined;
   const needsPods = "workloads" in needs;
-  return { of, use: text, worse, fields, ...(needsPods && { isTriedAlways: true }) };
+  return {
+    of,
+    use: text,
+    worse,
+    fields,
+    ...(needsPods && { isTriedAlways: true }),
+    ...(inChainsOf && { inChainsOf }),
+  };
 }
 
 function changeFor(

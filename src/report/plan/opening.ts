@@ -3,11 +3,12 @@
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails, labelOf, planLabelOf } from "../../assessment/label.js";
 import type { FailureSelector } from "../../base/failures/failure-selectors.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
 import { listText, nameText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { lossThatTests } from "../../outages/survivals.js";
 import type { Note } from "../data/report.js";
-import { decidingSentence } from "../summary/deciding-step.js";
+import { ADD_FAILURE_STEP, decidingSentence } from "../summary/deciding-step.js";
 import { simplificationsAmong } from "../summary/named-reasons.js";
 import { verdictOf } from "../summary/prose.js";
 import { reasonSentence } from "../summary/reason-text.js";
@@ -88,11 +89,20 @@ function riskSentence(placements: CapacityPlan["placements"]): string | undefine
   return names.size === 0 ? undefined : `The plan is at risk on some placements of ${listText([...names])}.`;
 }
 
-/** A plan that gets its failures from `--survive` ignores `spec.failures`, which the usual step names. */
+/** The usual steps offer `--each-failure`, which no plan has, and `spec.failures`, which only a plan of one pool reads. */
 function stepFor(reason: Reason, survive: PlanWording["survive"]): string | undefined {
-  const untested = untestedLosses(reason);
-  const losses = [...new Set(untested.flatMap((selector) => lossThatTests(selector) ?? []))];
-  if (survive === undefined || losses.length === 0) return decidingSentence(reason);
+  if (reason.kind === "unmeasured" && survive?.length === 0 && isOnlyAfterFailure(reason.metric))
+    return "Decide it: Name the losses under which it must hold, such as --survive anyCentre.";
+  if (reason.kind !== "noSuchFailure" && reason.kind !== "untriedRequirement")
+    return decidingSentence(reason);
+  if (survive === undefined) return ADD_FAILURE_STEP;
+
+  const untested = reason.failures ?? [];
+  const needed = new Set(untested.flatMap((selector) => lossThatTests(selector) ?? []));
+  // A class can be in `--survive` already, and be untried because the topology has no such place.
+  const losses = [...needed].filter((loss) => !survive.includes(loss));
+  if (losses.length === 0)
+    return "Decide it: Add such a failure to a copy of the planned scenario, and run that.";
   // anySite also requires the loss of every other site, which the user may not need to survive.
   const namesSite = untested.some((selector) => typeof selector === "object" && "site" in selector);
   const mayNeedOnlyCentres = namesSite && ![...survive, ...losses].includes("anyCentre");
@@ -100,12 +110,8 @@ function stepFor(reason: Reason, survive: PlanWording["survive"]): string | unde
   return `Decide it: Add ${losses.join(" ")} to --survive${alternative}.`;
 }
 
-function untestedLosses(reason: Reason): readonly FailureSelector[] {
-  if (reason.kind === "noSuchFailure") return reason.failures ?? [];
-  // A required class can be in `--survive` already, and be untried because the topology has no such place.
-  return reason.kind === "untriedRequirement"
-    ? reason.failures.filter((selector) => typeof selector === "object")
-    : [];
+function isOnlyAfterFailure(metric: string): boolean {
+  return METRICS.Scenario.find(metric)?.onlyAfterFailure === true;
 }
 
 /** What follows the verdict. */

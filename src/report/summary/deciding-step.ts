@@ -104,4 +104,7 @@ export function decidingSentence(reason: Reason): string | undefined {
   return step && `Decide it: ${step}`;
 }
 
+/** For a command that reads `spec.failures`, but has no `--each-failure`. */
+export const ADD_FAILURE_STEP = "Decide it: Add such a failure to spec.failures.";
+
 const DIAGNOSE = "Give the scenario to seatrial run, which names the cause and a remedy.";

@@ -13,7 +13,7 @@ import { lossesText } from "../plan/words.js";
 import { rankingTable } from "../ranking-table.js";
 import { SERVERS_CAVEAT, SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
-import { decidingSentence } from "../summary/deciding-step.js";
+import { ADD_FAILURE_STEP, decidingSentence } from "../summary/deciding-step.js";
 import { lowerCased, metricTitle } from "../summary/spread.js";
 import type { ObjectiveResult, Summary } from "../summary/types.js";
 import { uncoveredText } from "../uncovered-text.js";
@@ -121,7 +121,7 @@ function reasonSections(
 function stepFor(reason: Reason, hasPlannedClusters: boolean): string | undefined {
   const lacksFailure = reason.kind === "noSuchFailure" || reason.kind === "untriedRequirement";
   // The usual step offers --each-failure, which cannot be combined with --survive.
-  if (lacksFailure && hasPlannedClusters) return "Decide it: Add such a failure to spec.failures.";
+  if (lacksFailure && hasPlannedClusters) return ADD_FAILURE_STEP;
   const isAssumed = reason.kind === "doubt" || reason.kind === "simplification";
   return lacksFailure || isAssumed ? decidingSentence(reason) : undefined;
 }

@@ -15,6 +15,7 @@ import type { WrittenObjects } from "../compile/objects.js";
 import { servicesWithoutEndpoints } from "../compile/unreachable-ports.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { registries, secretStores, storageServers, targetRegistration } from "./add-ons.js";
+import { shortestChains } from "./call-chains.js";
 import { ciliumGateways, egressIps, forwardProxies, meshGateways, natGateways } from "./egress.js";
 import { type Evidence, hostResolver } from "./hosts.js";
 import { inferCalls, runs, withEntries } from "./infer-calls.js";
@@ -57,23 +58,35 @@ export function withHiddenDependencies(
   return hiddenDependencies.length === 0 ? model : { ...model, hiddenDependencies };
 }
 
-/** A call that closes a cycle can be needed too. It comes last, so that the challenge first tries all the others together. */
+/** A call that closes a cycle can be needed too, by the users of another workload. */
 function unlistedCalls({ model, graph }: Evidence): HiddenDependency[] {
   const requested = new Set(model.traffic.flatMap((traffic) => workloadsBehind(traffic, model)));
   const entries = graph.running.filter((workload) => requested.has(subjectOf(workload)));
   const { calls, cyclic } = inferCalls(graph, entries);
-  return withEntries([...calls, ...cyclic]).map(({ from, to, setting, entry: { from: _, ...call } }) => ({
-    name: "unlistedCall",
-    users: [subjectOf(from)],
-    needs: { kind: "somePod", workloads: (graph.backends.get(to) ?? []).map(subjectOf) },
-    ...(setting.isForStart
-      ? { isForStart: true }
-      : {
-          call,
-          worse: `${nameText(subjectOf(from))} needs ${nameText(subjectOf(to))}, which it names in ${setting.name}`,
-        }),
-    text: `${nameText(subjectOf(from))} does not need ${nameText(subjectOf(to))}, which it names in ${setting.name} and which lost its pods`,
+  // A proxy's callback is no upstream, so it takes no share of the requests from the other calls.
+  const all = [...withEntries(calls), ...withEntries([...calls, ...cyclic]).slice(calls.length)];
+  const chains = (cyclic.length === 0 ? [] : entries).map((entry) => ({
+    of: subjectOf(entry),
+    calls: shortestChains(all, [entry], graph.backends).calls,
   }));
+  return all.map((inferred) => {
+    const { from, to, setting } = inferred;
+    const { from: _, ...call } = inferred.entry;
+    const inChainsOf = chains.flatMap((chain) => (chain.calls.has(inferred) ? chain.of : []));
+    return {
+      name: "unlistedCall",
+      users: [subjectOf(from)],
+      needs: { kind: "somePod", workloads: (graph.backends.get(to) ?? []).map(subjectOf) },
+      ...(setting.isForStart
+        ? { isForStart: true }
+        : {
+            call,
+            worse: `${nameText(subjectOf(from))} needs ${nameText(subjectOf(to))}, which it names in ${setting.name}`,
+          }),
+      ...(inChainsOf.length > 0 && { inChainsOf }),
+      text: `${nameText(subjectOf(from))} does not need ${nameText(subjectOf(to))}, which it names in ${setting.name} and which lost its pods`,
+    };
+  });
 }
 
 function multiplexedCalls({ model, graph }: Evidence): HiddenDependency[] {

@@ -8,6 +8,7 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { dataStoreKind, imageName } from "../applications/data-stores.js";
 import { keyOfAny } from "../applications/workloads.js";
 import { type Address, addressesIn } from "./addresses.js";
+import { withoutCycles } from "./call-chains.js";
 import { nameOf, type ServiceGraph } from "./service-graph.js";
 
 export interface InferredCall {
@@ -156,45 +157,4 @@ function rankOf({ selector = {}, metadata, headless }: Service, graph: ServiceGr
   if (keyOfAny(selector, graph.primaryLabels) !== undefined || /-(?:master|primary)$/.test(metadata.name))
     return 0;
   return headless ? 2 : 1;
-}
-
-/**
- * Keeps the calls that lead away from the entries first, so that requests still reach all that they may need, and a callback
- * is what is left out. Then come the calls to the Services with the most callers, because those are the likeliest to be needed.
- */
-function withoutCycles(
-  calls: readonly InferredCall[],
-  entries: readonly WorkloadObject[],
-  backends: ServiceGraph["backends"],
-): Set<InferredCall> {
-  const callers = groupedBy(calls, ({ to }) => to);
-  const callees = new Map<WorkloadObject, WorkloadObject[]>();
-  const kept = new Set<InferredCall>();
-  const byCallerCount = [...callers.values()].sort((a, b) => b.length - a.length).flat();
-  for (const call of nearestFirst(byCallerCount, entries, backends)) {
-    const called = backends.get(call.to) ?? [];
-    const reached = new Set(called);
-    for (const workload of reached) for (const next of callees.get(workload) ?? []) reached.add(next);
-    if (reached.has(call.from)) continue;
-    callees.set(call.from, [...(callees.get(call.from) ?? []), ...called]);
-    kept.add(call);
-  }
-  return kept;
-}
-
-/** Sorts the calls by the number of calls between an entry and their caller. Those that no request reaches come last. */
-function nearestFirst(
-  calls: readonly InferredCall[],
-  entries: readonly WorkloadObject[],
-  backends: ServiceGraph["backends"],
-): InferredCall[] {
-  const byCaller = groupedBy(calls, ({ from }) => from);
-  const distances = new Map(entries.map((entry) => [entry, 0]));
-  // The loop also visits what it adds, so this is a breadth-first search.
-  for (const [caller, distance] of distances) {
-    const callees = (byCaller.get(caller) ?? []).flatMap(({ to }) => backends.get(to) ?? []);
-    for (const callee of callees) if (!distances.has(callee)) distances.set(callee, distance + 1);
-  }
-  const distanceOf = ({ from }: InferredCall): number => distances.get(from) ?? distances.size;
-  return calls.toSorted((a, b) => distanceOf(a) - distanceOf(b));
 }

@@ -255,3 +255,20 @@ it.each([
 ])("a proxy with %j stops before its application: %s", (fields, isEarly) => {
   expect(found(web(withProxy(fields))).some(({ name }) => name === "earlyProxy")).toBe(isEarly);
 });
+
+describe("a gateway that calls back", () => {
+  const gateway = app("pay-gateway", 1, {
+    pod: pod("pay", { BANK_URL: "http://bank", WEB_URL: "http://web" }),
+  });
+  const objects = [...gateway, ...web(pod("web", { PAY_URL: "http://pay-gateway" })), ...app("bank", 1)];
+  const callToBank = (entry: string) => {
+    const traffic = [{ service: `default/${entry}`, from: { city: "10/s" } }];
+    const dependencies = found(objects, {}, { defaultTraffic: undefined, traffic });
+    return dependencies.find(({ call }) => call?.to === "default/bank")?.call;
+  };
+
+  it("passes every request on, unless its callback leads to a second upstream", () => {
+    expect(callToBank("web")).toEqual({ to: "default/bank" });
+    expect(callToBank("pay-gateway")).toEqual({ to: "default/bank", fraction: 0.5 });
+  });
+});

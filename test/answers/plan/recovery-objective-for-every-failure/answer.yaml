@@ -1,0 +1,7 @@
+arguments: scenario.yaml --no-challenge
+calculation: >
+  Four pods of 2 CPUs need two nodes. Without --survive nothing fails, so no RTO is measured, and the plan must say so.
+exitCode: 0
+label: WARN
+figures:
+  doubts[0].metric: rto
