@@ -92,7 +92,7 @@ function riskSentence(placements: CapacityPlan["placements"]): string | undefine
 /** The usual steps offer `--each-failure`, which no plan has, and `spec.failures`, which only a plan of one pool reads. */
 function stepFor(reason: Reason, survive: PlanWording["survive"]): string | undefined {
   if (reason.kind === "unmeasured" && survive?.length === 0 && isOnlyAfterFailure(reason.metric))
-    return "Decide it: Name the losses under which it must hold, such as --survive anyCentre.";
+    return "Decide it: Name a loss to test, for example with --survive anyCentre.";
   if (reason.kind !== "noSuchFailure" && reason.kind !== "untriedRequirement")
     return decidingSentence(reason);
   if (survive === undefined) return ADD_FAILURE_STEP;
