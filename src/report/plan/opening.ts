@@ -93,6 +93,8 @@ function riskSentence(placements: CapacityPlan["placements"]): string | undefine
 function stepFor(reason: Reason, survive: PlanWording["survive"]): string | undefined {
   if (reason.kind === "unmeasured" && survive?.length === 0 && isOnlyAfterFailure(reason.metric))
     return "Decide it: Name a loss to test, for example with --survive anyCentre.";
+  if (reason.kind === "noFailure" || reason.kind === "lateHarm")
+    return "Decide it: Give the failures in spec.failures fixed times, with at.";
   if (reason.kind !== "noSuchFailure" && reason.kind !== "untriedRequirement")
     return decidingSentence(reason);
   if (survive === undefined) return ADD_FAILURE_STEP;

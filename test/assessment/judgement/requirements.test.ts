@@ -173,3 +173,10 @@ it.each<[FailureSelector, FailureSelector[] | undefined, boolean]>([
   const opening = planOpening({ result: "untested", reasons: [reason] }, {}, wording);
   expect(JSON.stringify(opening).includes("--survive")).toBe(advises);
 });
+
+it("a plan whose random failures never occurred advises no flag that it lacks", () => {
+  const wording = { sentences: [], notes: [], survive: undefined, sentenceOf: () => undefined };
+  const reasons = [{ kind: "noFailure", of: "cluster" }] as const;
+  const opening = JSON.stringify(planOpening({ result: "untested", reasons }, {}, wording));
+  expect([opening.includes("spec.failures"), opening.includes("--each-failure")]).toEqual([true, false]);
+});
