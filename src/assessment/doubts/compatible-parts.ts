@@ -29,19 +29,19 @@ export function compatibleParts<Doubt extends Pick<DoubtReading, "inChainsOf">>(
 
   const parts: (readonly Doubt[])[] = [];
   const unplaced = (): Doubt[] => doubts.filter((doubt) => !parts.some((part) => part.includes(doubt)));
-  const sharePart = (some: readonly Doubt[]): boolean =>
+  const fitInOnePart = (some: readonly Doubt[]): boolean =>
     some.length === 0 || parts.some((part) => some.every((doubt) => part.includes(doubt)));
 
-  /** Returns false if the possible ones among `first` need no new part. */
+  /** Adds a part that has as many of `first` as possible. Returns false if an earlier part has those already. */
   const addPartWith = (first: readonly Doubt[]): boolean => {
-    const start = sharePart(first) ? [] : withCompatible([], first);
-    if (sharePart(start)) return false;
+    const start = fitInOnePart(first) ? [] : withCompatible([], first);
+    if (fitInOnePart(start)) return false;
     parts.push(withCompatible(start, doubts));
     return true;
   };
 
-  for (const entry of new Set(doubts.flatMap(({ inChainsOf = [] }) => inChainsOf)))
-    addPartWith(doubts.filter(({ inChainsOf }) => inChainsOf?.includes(entry)));
+  for (const frontEnd of new Set(doubts.flatMap(({ inChainsOf = [] }) => inChainsOf)))
+    addPartWith(doubts.filter(({ inChainsOf }) => inChainsOf?.includes(frontEnd)));
   for (let hasAdded = true; hasAdded; ) hasAdded = addPartWith(unplaced());
   return parts;
 }

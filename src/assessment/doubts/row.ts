@@ -39,7 +39,7 @@ export interface DoubtReading extends Omit<DoubtScope, "name"> {
    * reading has the call, the search for placements has no reason to try those that lose them.
    */
   readonly isTriedAlways?: true;
-  /** For a call, if calls form a cycle: the workloads with users whose chains have it. Each chain is simulated whole. */
+  /** It is that of the `HiddenDependency`. The calls that list the same workload are simulated together. */
   readonly inChainsOf?: readonly string[];
   readonly fields: ReadingChange;
 }

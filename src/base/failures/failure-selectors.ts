@@ -61,7 +61,7 @@ export function selects(selector: FailureSelector, failure: ClassifiedFailure): 
  *
  * One failure of a class stands for the others. The loss of a site that has a single centre is in two classes, though, and is
  * typical of neither. With "two sites, three centres", losing each centre in turn must not test `anySite`, because the loss of
- * the site with two centres is the one that takes etcd's quorum. Nor must losing each site test `anyCentre`.
+ * the site with two centres is the one that takes etcd's quorum. Likewise, losing each site does not test `anyCentre`.
  */
 export function untestedSelectors(
   selectors: readonly FailureSelector[],

@@ -27,7 +27,7 @@ export interface HiddenDependency {
   readonly worse?: string;
   /** For a call: the Service as `namespace/name`, and the fraction of the requests that make it. */
   readonly call?: { readonly to: string; readonly fraction?: number };
-  /** For a call, if calls form a cycle: the workloads with users from which a shortest chain of calls has it. */
+  /** Set if inferred calls form a cycle. It lists the workloads with users from which a shortest chain leads through this call. */
   readonly inChainsOf?: readonly string[];
   /** Set if it is the address of the API. */
   readonly isApi?: true;

@@ -1,4 +1,4 @@
-/** Follows inferred calls from the *entries*, which are the workloads at which requests arrive, and breaks their cycles. */
+/** Follows inferred calls from the *front ends*, which are the workloads at which requests arrive, and breaks their cycles. */
 
 import { groupedBy } from "../../base/units/lists.js";
 import type { Service } from "../../kube/api/services.js";
@@ -13,19 +13,19 @@ interface Edge {
 type Backends = ServiceGraph["backends"];
 
 /**
- * Keeps the calls that lead away from the entries first, so that requests still reach all that they may need, and a callback
+ * Keeps the calls that lead away from the front ends first, so that requests still reach all that they may need, and a callback
  * is what is left out. Then come the calls to the Services with the most callers, because those are the likeliest to be needed.
  */
 export function withoutCycles<Call extends Edge>(
   calls: readonly Call[],
-  entries: readonly WorkloadObject[],
+  frontEnds: readonly WorkloadObject[],
   backends: Backends,
 ): Set<Call> {
   const callers = groupedBy(calls, ({ to }) => to);
   const callees = new Map<WorkloadObject, WorkloadObject[]>();
   const kept = new Set<Call>();
   const byCallerCount = [...callers.values()].sort((a, b) => b.length - a.length).flat();
-  const { distances } = shortestChains(byCallerCount, entries, backends);
+  const { distances } = shortestChains(byCallerCount, frontEnds, backends);
   const distanceOf = ({ from }: Call): number => distances.get(from) ?? distances.size;
   for (const call of byCallerCount.sort((a, b) => distanceOf(a) - distanceOf(b))) {
     const called = backends.get(call.to) ?? [];
@@ -38,14 +38,14 @@ export function withoutCycles<Call extends Edge>(
   return kept;
 }
 
-/** Returns the number of calls from an entry to each workload that requests reach, and the calls that first reach one. */
+/** Returns the number of calls from a front end to each workload that requests reach, and the calls that first reach one. */
 export function shortestChains<Call extends Edge>(
   calls: readonly Call[],
-  entries: readonly WorkloadObject[],
+  frontEnds: readonly WorkloadObject[],
   backends: Backends,
 ): { readonly distances: ReadonlyMap<WorkloadObject, number>; readonly calls: ReadonlySet<Call> } {
   const byCaller = groupedBy(calls, ({ from }) => from);
-  const distances = new Map(entries.map((entry) => [entry, 0]));
+  const distances = new Map(frontEnds.map((frontEnd) => [frontEnd, 0]));
   const reaching = new Set<Call>();
   // The loop also visits what it adds, so this is a breadth-first search.
   for (const [caller, distance] of distances) {

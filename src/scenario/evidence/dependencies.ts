@@ -61,13 +61,13 @@ export function withHiddenDependencies(
 /** A call that closes a cycle can be needed too, by the users of another workload. */
 function unlistedCalls({ model, graph }: Evidence): HiddenDependency[] {
   const requested = new Set(model.traffic.flatMap((traffic) => workloadsBehind(traffic, model)));
-  const entries = graph.running.filter((workload) => requested.has(subjectOf(workload)));
-  const { calls, cyclic } = inferCalls(graph, entries);
+  const frontEnds = graph.running.filter((workload) => requested.has(subjectOf(workload)));
+  const { calls, cyclic } = inferCalls(graph, frontEnds);
   // A proxy's callback is no upstream, so it takes no share of the requests from the other calls.
   const all = [...withEntries(calls), ...withEntries([...calls, ...cyclic]).slice(calls.length)];
-  const chains = (cyclic.length === 0 ? [] : entries).map((entry) => ({
-    of: subjectOf(entry),
-    calls: shortestChains(all, [entry], graph.backends).calls,
+  const chains = (cyclic.length === 0 ? [] : frontEnds).map((frontEnd) => ({
+    of: subjectOf(frontEnd),
+    calls: shortestChains(all, [frontEnd], graph.backends).calls,
   }));
   return all.map((inferred) => {
     const { from, to, setting } = inferred;

@@ -47,8 +47,8 @@ interface NamedAddress extends Address {
   readonly setting: Setting;
 }
 
-/** `entries` are the workloads at which requests arrive. By default, they are those that the manifests expose. */
-export function inferCalls(graph: ServiceGraph, entries = exposedWorkloads(graph)): InferredCalls {
+/** `frontEnds` are the workloads at which requests arrive. By default, they are those that the manifests expose. */
+export function inferCalls(graph: ServiceGraph, frontEnds = exposedWorkloads(graph)): InferredCalls {
   const hard: InferredCall[] = [];
   const soft: InferredCall[] = [];
   for (const [from, settings] of graph.settings) {
@@ -79,7 +79,7 @@ export function inferCalls(graph: ServiceGraph, entries = exposedWorkloads(graph
       (needed === undefined ? soft : hard).push(call);
     }
   }
-  const kept = withoutCycles(hard, entries, graph.backends);
+  const kept = withoutCycles(hard, frontEnds, graph.backends);
   const cyclic = hard.filter((call) => !kept.has(call));
   return { calls: hard.filter((call) => kept.has(call)), leftOut: [...soft, ...cyclic], cyclic };
 }

@@ -26,7 +26,7 @@ describe("doubts that cannot be simulated together", () => {
     expect(partsOf("abcd", "ac", "bd")).toEqual(["ab", "cd"]);
   });
 
-  it("keep the chains of each entry in one part, which another entry can share", () => {
+  it("keep the chains of each front end in one part, which another can share", () => {
     expect(partsWithChains("abcd", ["ad", "d"], ["ac", "bd"])).toEqual(["ad", "bc"]);
     expect(partsWithChains("abcd", ["abd"], ["b", "ac"])).toEqual(["ad", "cd"]);
   });
