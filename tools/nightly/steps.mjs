@@ -118,6 +118,7 @@ export function nightlySteps(seed) {
     placements: tests(
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
       "laws/same-verdict.slow",
+      "laws/same-verdict-calls.slow",
       "laws/uncovered-failure.slow",
       "assessment/challenge/plain-runs.slow",
     ),
