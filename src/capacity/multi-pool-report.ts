@@ -24,6 +24,7 @@ import type { ReplicasByWorkload } from "./scaling.js";
 import type { ChangedFiles, SecondPlan } from "./second-plan.js";
 import type { SizeAnswer } from "./sizes.js";
 import type { Autoscaled } from "./sizing.js";
+import type { UnappliedObjectives } from "./unapplied-objectives.js";
 import type { Proof } from "./verifier.js";
 
 /** The cheapest nodes for a variation of the question, by placement only. */
@@ -113,6 +114,7 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, ReportedVerif
 export interface MultiPoolPlan extends PlanResult<"multiPool", MultiPoolReport> {
   /** They are drawn in the report, and are not part of plan.json. */
   readonly trials: readonly CheckedCounts[];
+  readonly unapplied?: UnappliedObjectives | undefined;
   /** The files of `report.withChanges`. */
   readonly changedFiles?: ChangedFiles | undefined;
 }

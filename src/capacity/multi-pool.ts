@@ -39,6 +39,7 @@ import { withSecondPlan } from "./second-plan.js";
 import { type PlanSetup, setUpPlan } from "./setup.js";
 import { sizesOf } from "./sizes.js";
 import type { Autoscaled } from "./sizing.js";
+import { unappliedObjectivesOf } from "./unapplied-objectives.js";
 import { verified } from "./verified-search.js";
 
 /** In a plan by month, the cheapest nodes for today are only context, and get this part of the search budget. */
@@ -176,6 +177,7 @@ export async function planMultiPool(
     },
     inputs: inputsOf(setup.opened, setup.task.now, setup.model.seed),
     trials: planner.trials(),
+    unapplied: await unappliedObjectivesOf(setup.opened, setup.cluster.survive),
     terms: setup.model.terms,
     planned: chosen && (await unlessInvalid(plannedOf(chosen, folder.path), execution)),
   };

@@ -51,7 +51,7 @@ function hasNodes({ isFeasible, planned }: SinglePoolPlan | MultiPoolPlan): bool
   return isFeasible || planned !== undefined;
 }
 
-function gapsOfPools({ report, isFeasible }: MultiPoolPlan): PlanGaps {
+function gapsOfPools({ report, isFeasible, unapplied }: MultiPoolPlan): PlanGaps {
   const { byMonth, simulated, uncounted, blockedDrains = [], autoscaled } = report;
   const { setAside = [], outagesAsToday = [] } = byMonth ?? report;
   const isSimulated = byMonth ? byMonth.simulated.length > 0 : simulated;
@@ -60,6 +60,7 @@ function gapsOfPools({ report, isFeasible }: MultiPoolPlan): PlanGaps {
     hasLateNodes: byMonth?.months.some(({ missing }) => missing !== undefined) === true,
     hasUncountedPods: uncounted !== undefined,
     hasBlockedDrain: blockedDrains.length > 0,
+    hasUnappliedObjectives: isSimulated === true && unapplied !== undefined,
     hasSetAside: setAside.length > 0,
     outagesAsToday: outagesAsToday.map(({ of }) => of),
     atMinReplicas: autoscaled.flatMap(({ today, workload }) =>

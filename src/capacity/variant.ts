@@ -21,7 +21,8 @@ import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { ObjectiveInput, PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 import { busiestUs } from "./peak-traffic.js";
 
-type PlaceSelector = Exclude<FailureSelector, { name: string }>;
+type NameSelector = Extract<FailureSelector, { name: string }>;
+type PlaceSelector = Exclude<FailureSelector, NameSelector>;
 type WrittenCentre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
 
 /**
@@ -186,8 +187,25 @@ export function failuresOf(
 /** The file's failures are replaced, so an objective that names one of them gets the same loss by its place instead. */
 export async function withoutFailureNames(opened: OpenedScenario): Promise<ObjectiveInput[]> {
   const { objectives = [] } = opened.parsed.scenario.spec;
-  const isName = (selector: FailureSelector) => typeof selector === "object" && "name" in selector;
-  if (!objectives.some((objective) => selectorsOf(objective)?.some(isName))) return objectives;
+  if (!objectives.some((objective) => selectorsOf(objective)?.some(isByName))) return objectives;
+  const lossesOf = await lossesByName(opened);
+  return objectives.flatMap((objective) => {
+    const under = selectorsOf(objective)?.flatMap((selector) =>
+      isByName(selector) ? lossesOf(selector) : selector,
+    );
+    if (under === undefined) return objective;
+    return under.length === 0 ? [] : { ...objective, under: [...new Set(under)] };
+  });
+}
+
+export function isByName(selector: FailureSelector): selector is NameSelector {
+  return typeof selector === "object" && "name" in selector;
+}
+
+/** Returns a function that gives the places or classes of the losses which a name selects among the file's failures. */
+export async function lossesByName(
+  opened: OpenedScenario,
+): Promise<(selector: NameSelector) => PlaceSelector[]> {
   const { failures, topology } = (await compileAndValidate(opened)).compiled.model;
   // A failure without a key is repaired after a fixed time, unlike a loss.
   const losses = failures.map((one) => classifyFailure(one, topology)).filter(({ key }) => key !== undefined);
@@ -196,18 +214,13 @@ export async function withoutFailureNames(opened: OpenedScenario): Promise<Objec
     if (site !== undefined) return [{ site }];
     return cluster === undefined ? classes.slice(0, 1) : [{ cluster }];
   };
-  return objectives.flatMap((objective) => {
-    const under = selectorsOf(objective)?.flatMap((one) =>
-      isName(one) ? losses.filter((loss) => selects(one, loss)).flatMap(placeOf) : one,
-    );
-    if (under === undefined) return objective;
-    return under.length === 0 ? [] : { ...objective, under: [...new Set(under)] };
-  });
+  return (selector) => losses.filter((loss) => selects(selector, loss)).flatMap(placeOf);
 }
 
 /**
  * Without requirements, or an objective that the runs can measure, no pod may stay Pending. Without failures, there is no
- * recovery to measure. Such an objective stays nevertheless, so that the plan says that it has not tested it.
+ * recovery to measure. An objective with `under` stays even then, so that the plan names the loss that it has not tested.
+ * unapplied-objectives.ts reports the others.
  */
 function objectivesOf(
   { objectives = [], plan, requirements }: ScenarioSpec,
@@ -215,12 +228,13 @@ function objectivesOf(
 ): ObjectiveInput[] {
   const isMeasurable = ({ metric }: ObjectiveInput): boolean =>
     hasFailures || METRICS.Scenario.find(metric)?.onlyAfterFailure !== true;
+  const kept = objectives.filter((objective) => isMeasurable(objective) || objective.under !== undefined);
   const mayWait =
     [plan?.allowPending, plan?.allowPendingIfEvicted].some((pods) => pods?.length) ||
     requirements !== undefined;
   return objectives.some(isMeasurable) || mayWait
-    ? [...objectives]
-    : [...objectives, { metric: "podsPendingAtEnd", atMost: 0 }];
+    ? kept
+    : [...kept, { metric: "podsPendingAtEnd", atMost: 0 }];
 }
 
 /** Returns the opened scenario with its content replaced. */

@@ -38,7 +38,7 @@ export interface PlanGaps {
   readonly hasBlockedDrain?: boolean;
   /** An objective is missed, as it is today (excuses.ts). */
   readonly hasSetAside?: boolean;
-  /** A search for designs has not applied some of the file's objectives. */
+  /** The plan has not applied some of the file's objectives. */
   readonly hasUnappliedObjectives?: boolean;
   readonly outagesAsToday?: readonly string[];
   /** The autoscaled workloads that are counted with their `minReplicas`. */

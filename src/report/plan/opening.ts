@@ -3,7 +3,6 @@
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails, labelOf, planLabelOf } from "../../assessment/label.js";
 import type { FailureSelector } from "../../base/failures/failure-selectors.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
 import { listText, nameText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { lossThatTests } from "../../outages/survivals.js";
@@ -91,10 +90,8 @@ function riskSentence(placements: CapacityPlan["placements"]): string | undefine
 
 /** The usual steps offer `--each-failure`, which no plan has, and `spec.failures`, which only a plan of one pool reads. */
 function stepFor(reason: Reason, survive: PlanWording["survive"]): string | undefined {
-  if (reason.kind === "unmeasured" && survive?.length === 0 && isOnlyAfterFailure(reason.metric))
-    return "Decide it: Name a loss to test, for example with --survive anyCentre.";
   if (reason.kind === "noFailure" || reason.kind === "lateHarm")
-    return "Decide it: Give the failures in spec.failures fixed times, with at.";
+    return "Decide it: Give the failures in spec.failures fixed times (at) and separateRuns: true.";
   if (reason.kind !== "noSuchFailure" && reason.kind !== "untriedRequirement")
     return decidingSentence(reason);
   if (survive === undefined) return ADD_FAILURE_STEP;
@@ -110,10 +107,6 @@ function stepFor(reason: Reason, survive: PlanWording["survive"]): string | unde
   const mayNeedOnlyCentres = namesSite && ![...survive, ...losses].includes("anyCentre");
   const alternative = mayNeedOnlyCentres ? "; anyCentre is enough for a site with one centre" : "";
   return `Decide it: Add ${losses.join(" ")} to --survive${alternative}.`;
-}
-
-function isOnlyAfterFailure(metric: string): boolean {
-  return METRICS.Scenario.find(metric)?.onlyAfterFailure === true;
 }
 
 /** What follows the verdict. */

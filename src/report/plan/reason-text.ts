@@ -14,9 +14,10 @@ import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { PHASE_TEXTS } from "../../capacity/plan-phases.js";
 import { unpricedGroups } from "../../capacity/pools.js";
+import type { UnappliedObjectives } from "../../capacity/unapplied-objectives.js";
 import { objectiveSubject } from "../data/objective-matrix.js";
 import { outagesText } from "../phrases/harms.js";
-import { lowerCased } from "../summary/spread.js";
+import { lowerCased, metricTitle } from "../summary/spread.js";
 import { podsToday } from "./autoscalers.js";
 import { monthName } from "./months.js";
 import { conditionText } from "./risks.js";
@@ -34,7 +35,7 @@ const TOO_SMALL = "The plan may be too small, because it";
 
 function poolsSentence(
   { kind, of }: Reason,
-  { report, terms, placements, omission }: MultiPoolPlan,
+  { report, terms, placements, omission, unapplied }: MultiPoolPlan,
 ): string | undefined {
   const { byMonth, unfinished = "search", uncounted = [], blockedDrains = [] } = report;
   const { setAside = [], outagesAsToday = [] } = byMonth ?? report;
@@ -54,6 +55,8 @@ function poolsSentence(
         : "This result is based on placement only; drop --no-simulate to test it.";
     case "setAside":
       return `The plan misses ${setAsideText(setAside, terms)}, as do today's nodes and twice the nodes; a run of planned.yaml shows what happens.`;
+    case "unappliedObjectives":
+      return unapplied && unappliedText(unapplied);
     case "lateNodes":
       return byMonth && lateText(byMonth);
     case "uncountedPods":
@@ -76,6 +79,13 @@ function poolsSentence(
       // This also stands for the other reasons that the trials have about the subject of such an outage.
       return outageAsTodayText(of, outagesAsToday, terms);
   }
+}
+
+function unappliedText({ metrics, failures }: UnappliedObjectives): string {
+  if (failures.length > 0)
+    return `The objectives under ${listText(failures)} were not tested, because a plan tries only lasting losses; in under, name a class such as anyCentre, and pass it to --survive.`;
+  const titles = metrics.map((metric) => lowerCased(metricTitle({ metric, of: "cluster" })));
+  return `The plan has not tested the ${listText(titles)}, because nothing failed; name a loss, for example with --survive anyCentre.`;
 }
 
 type OutagesAsToday = NonNullable<MultiPoolPlan["report"]["outagesAsToday"]>;

@@ -4,4 +4,4 @@ calculation: >
 exitCode: 0
 label: WARN
 figures:
-  doubts[0].metric: rto
+  plan.search.cost: 2
