@@ -188,10 +188,10 @@ export function failuresOf(
 export async function withoutFailureNames(opened: OpenedScenario): Promise<ObjectiveInput[]> {
   const { objectives = [] } = opened.parsed.scenario.spec;
   if (!objectives.some((objective) => selectorsOf(objective)?.some(isByName))) return objectives;
-  const lossesOf = await lossesByName(opened);
+  const failures = await classifiedFailuresOf(opened);
   return objectives.flatMap((objective) => {
     const under = selectorsOf(objective)?.flatMap((selector) =>
-      isByName(selector) ? lossesOf(selector) : selector,
+      isByName(selector) ? failures.filter((one) => selects(selector, one)).flatMap(placesOf) : selector,
     );
     if (under === undefined) return objective;
     return under.length === 0 ? [] : { ...objective, under: [...new Set(under)] };
@@ -202,19 +202,18 @@ export function isByName(selector: FailureSelector): selector is NameSelector {
   return typeof selector === "object" && "name" in selector;
 }
 
-/** Returns a function that gives the places or classes of the losses which a name selects among the file's failures. */
-export async function lossesByName(
-  opened: OpenedScenario,
-): Promise<(selector: NameSelector) => PlaceSelector[]> {
+export async function classifiedFailuresOf(opened: OpenedScenario): Promise<ClassifiedFailure[]> {
   const { failures, topology } = (await compileAndValidate(opened)).compiled.model;
+  return failures.map((failure) => classifyFailure(failure, topology));
+}
+
+/** Returns the place or the class that stands for a failure in a plan, or nothing if it has neither. */
+export function placesOf({ key, centre, site, cluster, classes }: ClassifiedFailure): PlaceSelector[] {
   // A failure without a key is repaired after a fixed time, unlike a loss.
-  const losses = failures.map((one) => classifyFailure(one, topology)).filter(({ key }) => key !== undefined);
-  const placeOf = ({ centre, site, cluster, classes }: ClassifiedFailure): PlaceSelector[] => {
-    if (centre !== undefined) return [{ centre }];
-    if (site !== undefined) return [{ site }];
-    return cluster === undefined ? classes.slice(0, 1) : [{ cluster }];
-  };
-  return (selector) => losses.filter((loss) => selects(selector, loss)).flatMap(placeOf);
+  if (key === undefined) return [];
+  if (centre !== undefined) return [{ centre }];
+  if (site !== undefined) return [{ site }];
+  return cluster === undefined ? classes.slice(0, 1) : [{ cluster }];
 }
 
 /**

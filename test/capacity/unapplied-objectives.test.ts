@@ -6,18 +6,14 @@ import { app } from "../outages/company.js";
 
 const DB = "statefulset/default/db";
 const RPO = { metric: "rpo", of: DB, atMost: "0s" };
-const failures = [
-  { name: "fire", kind: "power", scope: { centre: "a" }, at: "3m", separateRuns: true },
-  { name: "blackout", kind: "power", scope: { centre: "b" }, at: "3m", for: "4m", separateRuns: true },
+const PENDING = { metric: "podsPendingAtEnd", atMost: 0 };
+const FAILURES = [
+  { name: "site-fire", kind: "power", scope: { centre: "a" }, at: "3m", separateRuns: true },
+  { name: "site-blackout", kind: "power", scope: { centre: "b" }, at: "3m", for: "4m", separateRuns: true },
 ];
+const BLACKOUT = { metrics: [], failures: ["site-blackout"] };
 
-it.each<[object, Survival[], object | undefined]>([
-  [RPO, [], { metrics: ["rpo"], failures: [] }],
-  [RPO, ["anyNode"], undefined],
-  [{ metric: "podsPendingAtEnd", atMost: 0 }, [], undefined],
-  [{ ...RPO, under: "fire" }, [], undefined],
-  [{ ...RPO, under: ["fire", "blackout"] }, ["anyCentre"], { metrics: [], failures: ["blackout"] }],
-])("a plan for %j that survives %j leaves out %j", async (objective, survive, expected) => {
+async function unapplied(objective: object, survive: Survival[], failures: object[]) {
   const spec = specOf(app("db", 3, { kind: "StatefulSet" }), {
     applications: { rules: [{ of: DB, profile: "patroni" }] },
     data: [{ of: DB, writes: "10/s" }],
@@ -25,5 +21,25 @@ it.each<[object, Survival[], object | undefined]>([
     objectives: [objective],
   });
   const { opened } = await openedOf(spec, false);
-  expect(await unappliedObjectivesOf(opened, survive)).toEqual(expected);
+  return unappliedObjectivesOf(opened, survive);
+}
+
+it.each<[object, Survival[], object | undefined]>([
+  [RPO, [], { metrics: ["rpo"], failures: [] }],
+  [RPO, ["anyNode"], undefined],
+  [PENDING, [], { metrics: ["podsPendingAtEnd"], failures: [] }],
+  [{ metric: "writesStopped", of: DB, atMost: "5s" }, [], { metrics: ["writesStopped"], failures: [] }],
+  [{ metric: "writeLatency", of: DB, atMost: "5ms" }, [], undefined],
+  [{ ...RPO, under: "site-fire" }, [], undefined],
+  [{ ...RPO, under: ["site-fire", "site-blackout"] }, ["anyCentre"], BLACKOUT],
+  [{ ...RPO, under: "site-*" }, ["anyCentre"], BLACKOUT],
+])("of a file with failures, a plan for %j that survives %j omits %j", async (objective, survive, expected) => {
+  expect(await unapplied(objective, survive, FAILURES)).toEqual(expected);
+});
+
+it.each<[object, object | undefined]>([
+  [RPO, { metrics: ["rpo"], failures: [] }],
+  [PENDING, undefined],
+])("of a file in which nothing fails, a plan for %j omits %j", async (objective, expected) => {
+  expect(await unapplied(objective, [], [])).toEqual(expected);
 });

@@ -101,6 +101,8 @@ export interface MetricDefinition {
    * for it.
    */
   readonly onlyAfterFailure?: true;
+  /** True if the metric is measured while nothing has failed, so that no failure can change it. */
+  readonly onlyBeforeFailure?: true;
 }
 
 /** Labels a metric that is a statistic, such as the `mean`, of a quantity. */

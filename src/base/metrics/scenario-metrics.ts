@@ -126,6 +126,7 @@ const WHOLE_RUN_METRICS = {
       "The mean time that the network and commits add to a request just before the first failure, or else at the end of the run. It has the same parts as `latencyP50`. It is measured when layouts are compared or planned, or if an objective, `primary` or `also` names it.",
     better: "lower",
     needs: "normalLatency",
+    onlyBeforeFailure: true,
   },
   fullCapacity: {
     unit: "s",
@@ -190,6 +191,7 @@ const WHOLE_RUN_METRICS = {
     description:
       "The mean time for which an application's primary waits for its replicas to confirm a write, until the first failure. It counts only the round trips between centres, and is 0 for asynchronous replication.",
     better: "lower",
+    onlyBeforeFailure: true,
   },
   writeLatencyMax: {
     unit: "ms",
@@ -208,6 +210,7 @@ const WHOLE_RUN_METRICS = {
       "The median time of an etcd write while nothing has failed, for a client beside the first member, which is the leader. It takes a simulation of its own, so it is measured only if an objective, `primary` or `also` names it, or if traffic was rerouted.",
     better: "lower",
     needs: "etcdWriteLatency",
+    onlyBeforeFailure: true,
   },
   reroutedWriteLatency: {
     unit: "ms",

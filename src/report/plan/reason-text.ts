@@ -83,9 +83,9 @@ function poolsSentence(
 
 function unappliedText({ metrics, failures }: UnappliedObjectives): string {
   if (failures.length > 0)
-    return `The objectives under ${listText(failures)} were not tested, because a plan tries only lasting losses; in under, name a class such as anyCentre, and pass it to --survive.`;
+    return `The objectives under ${listText(failures)} were not tested, because a plan tries only the losses of --survive; test them in a copy of planned.yaml.`;
   const titles = metrics.map((metric) => lowerCased(metricTitle({ metric, of: "cluster" })));
-  return `The plan has not tested the ${listText(titles)}, because nothing failed; name a loss, for example with --survive anyCentre.`;
+  return `The plan has not tested the ${listText(titles)} under any failure; name a loss, for example with --survive anyCentre.`;
 }
 
 type OutagesAsToday = NonNullable<MultiPoolPlan["report"]["outagesAsToday"]>;
