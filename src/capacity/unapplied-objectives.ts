@@ -7,20 +7,22 @@
  * runs, so a single node meets that bound. The objective has been measured, but not tested.
  */
 
-import { selects } from "../base/failures/failure-selectors.js";
+import { type ClassifiedFailure, selects } from "../base/failures/failure-selectors.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import type { Survival } from "../outages/survivals.js";
+import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { selectorsOf } from "../scenario/objectives.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import { classifiedFailuresOf, isByName, placesOf } from "./variant.js";
+import { classifiedFailuresOf, isByName, type NameSelector, placesOf } from "./variant.js";
 
 export interface UnappliedObjectives {
   /** The metrics of the objectives that are meant to hold under a failure, if the plan has no loss. */
   readonly metrics: readonly string[];
   /** The failures that an `under` names and that no loss stands for, such as one that is repaired. */
   readonly failures: readonly string[];
+  /** The losses that come closest to the file's failures, and would test the objectives on `metrics`. */
+  readonly advisedLosses: readonly Survival[];
 }
 
 /** Returns undefined if there are none. */
@@ -28,10 +30,16 @@ export async function unappliedObjectivesOf(
   opened: OpenedScenario,
   survive: readonly Survival[],
 ): Promise<UnappliedObjectives | undefined> {
+  const { spec } = opened.parsed.scenario;
   const hasLosses = survive.length > 0 || opened.options.eachFailure === true;
-  const metrics = hasLosses ? [] : metricsUnderFailures(opened.parsed.scenario.spec);
-  const failures = await namedFailuresWithoutLoss(opened);
-  return metrics.length + failures.length === 0 ? undefined : { metrics, failures };
+  const metrics = hasLosses ? [] : metricsUnderFailures(spec);
+  const named = (spec.objectives ?? []).flatMap((objective) => selectorsOf(objective) ?? []).filter(isByName);
+  if (metrics.length + named.length === 0) return undefined;
+
+  const ownFailures = await classifiedFailuresOf(opened);
+  const failures = [...new Set(named.flatMap((selector) => namesWithoutLoss(selector, ownFailures)))];
+  if (metrics.length + failures.length === 0) return undefined;
+  return { metrics, failures, advisedLosses: lossesLike(ownFailures) };
 }
 
 /** An objective without `under` applies to all failures of its file. */
@@ -46,12 +54,15 @@ function metricsUnderFailures({ objectives = [], failures = [] }: ScenarioSpec):
   return [...new Set(metrics)].filter(isUnderFailures);
 }
 
-async function namedFailuresWithoutLoss(opened: OpenedScenario): Promise<string[]> {
-  const { objectives = [] } = opened.parsed.scenario.spec;
-  const selectors = objectives.flatMap((objective) => selectorsOf(objective) ?? []).filter(isByName);
-  if (selectors.length === 0) return [];
-  return (await classifiedFailuresOf(opened))
-    .filter((failure) => selectors.some((selector) => selects(selector, failure)))
-    .filter((failure) => placesOf(failure).length === 0)
-    .map(({ name }) => name);
+/** A name is returned as the user wrote it, unless it is a pattern that also matches a failure which the plan does try. */
+function namesWithoutLoss(selector: NameSelector, failures: readonly ClassifiedFailure[]): string[] {
+  const matching = failures.filter((failure) => selects(selector, failure));
+  const untried = matching.filter((failure) => placesOf(failure).length === 0);
+  return untried.length === matching.length ? [selector.name] : untried.map(({ name }) => name);
+}
+
+/** Without a failure of their classes in the file, it is the loss of a node, which every cluster can have. */
+function lossesLike(failures: readonly ClassifiedFailure[]): Survival[] {
+  const losses = SURVIVALS.filter((loss) => failures.some(({ classes }) => classes[0] === loss));
+  return losses.length > 0 ? losses : ["anyNode"];
 }

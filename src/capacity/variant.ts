@@ -21,7 +21,7 @@ import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { ObjectiveInput, PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 import { busiestUs } from "./peak-traffic.js";
 
-type NameSelector = Extract<FailureSelector, { name: string }>;
+export type NameSelector = Extract<FailureSelector, { name: string }>;
 type PlaceSelector = Exclude<FailureSelector, NameSelector>;
 type WrittenCentre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
 

@@ -11,7 +11,12 @@ const FAILURES = [
   { name: "site-fire", kind: "power", scope: { centre: "a" }, at: "3m", separateRuns: true },
   { name: "site-blackout", kind: "power", scope: { centre: "b" }, at: "3m", for: "4m", separateRuns: true },
 ];
-const BLACKOUT = { metrics: [], failures: ["site-blackout"] };
+const BLACKOUT = { metrics: [], failures: ["site-blackout"], advisedLosses: ["anyCentre"] };
+const onMetric = (metric: string, loss: Survival) => ({
+  metrics: [metric],
+  failures: [],
+  advisedLosses: [loss],
+});
 
 async function unapplied(objective: object, survive: Survival[], failures: object[]) {
   const spec = specOf(app("db", 3, { kind: "StatefulSet" }), {
@@ -25,11 +30,12 @@ async function unapplied(objective: object, survive: Survival[], failures: objec
 }
 
 it.each<[object, Survival[], object | undefined]>([
-  [RPO, [], { metrics: ["rpo"], failures: [] }],
+  [RPO, [], onMetric("rpo", "anyCentre")],
   [RPO, ["anyNode"], undefined],
-  [PENDING, [], { metrics: ["podsPendingAtEnd"], failures: [] }],
-  [{ metric: "writesStopped", of: DB, atMost: "5s" }, [], { metrics: ["writesStopped"], failures: [] }],
+  [PENDING, [], onMetric("podsPendingAtEnd", "anyCentre")],
+  [{ metric: "writesStopped", of: DB, atMost: "5s" }, [], onMetric("writesStopped", "anyCentre")],
   [{ metric: "writeLatency", of: DB, atMost: "5ms" }, [], undefined],
+  [{ metric: "costBeforeFailure", atMost: 100 }, [], undefined],
   [{ ...RPO, under: "site-fire" }, [], undefined],
   [{ ...RPO, under: ["site-fire", "site-blackout"] }, ["anyCentre"], BLACKOUT],
   [{ ...RPO, under: "site-*" }, ["anyCentre"], BLACKOUT],
@@ -38,8 +44,21 @@ it.each<[object, Survival[], object | undefined]>([
 });
 
 it.each<[object, object | undefined]>([
-  [RPO, { metrics: ["rpo"], failures: [] }],
+  [RPO, onMetric("rpo", "anyNode")],
   [PENDING, undefined],
 ])("of a file in which nothing fails, a plan for %j omits %j", async (objective, expected) => {
   expect(await unapplied(objective, [], [])).toEqual(expected);
+});
+
+it("calls a repaired failure of each node by the name of its entry", async () => {
+  const reboot = {
+    name: "reboot",
+    kind: "power",
+    scope: { eachNode: true },
+    at: "3m",
+    for: "2m",
+    separateRuns: true,
+  };
+  const found = await unapplied({ ...RPO, under: "reboot" }, ["anyNode"], [reboot]);
+  expect(found).toEqual({ metrics: [], failures: ["reboot"], advisedLosses: ["anyNode"] });
 });

@@ -50,7 +50,8 @@ export function definitionsBeforeFailure(
     const { unit, subjects, better } = whole[name as Improvable];
     const scale = CUMULATIVE_UNITS.includes(unit) ? ", scaled to the length of the run" : "";
     const description = `The value of \`${name}\` before the first failure${scale}. It is measured when policies are compared, or if an objective, \`primary\` or \`also\` names it.`;
-    return [name + SUFFIX, { unit, subjects, better, label, description, needs: "beforeFailure" }];
+    const definition = { unit, subjects, better, label, description };
+    return [name + SUFFIX, { ...definition, needs: "beforeFailure", onlyBeforeFailure: true }];
   });
   return Object.fromEntries(entries);
 }

@@ -17,7 +17,7 @@ import { unpricedGroups } from "../../capacity/pools.js";
 import type { UnappliedObjectives } from "../../capacity/unapplied-objectives.js";
 import { objectiveSubject } from "../data/objective-matrix.js";
 import { outagesText } from "../phrases/harms.js";
-import { lowerCased, metricTitle } from "../summary/spread.js";
+import { lowerCased } from "../summary/spread.js";
 import { podsToday } from "./autoscalers.js";
 import { monthName } from "./months.js";
 import { conditionText } from "./risks.js";
@@ -81,11 +81,12 @@ function poolsSentence(
   }
 }
 
-function unappliedText({ metrics, failures }: UnappliedObjectives): string {
-  if (failures.length > 0)
-    return `The objectives under ${listText(failures)} were not tested, because a plan tries only the losses of --survive; test them in a copy of planned.yaml.`;
-  const titles = metrics.map((metric) => lowerCased(metricTitle({ metric, of: "cluster" })));
-  return `The plan has not tested the ${listText(titles)} under any failure; name a loss, for example with --survive anyCentre.`;
+function unappliedText({ metrics, failures, advisedLosses }: UnappliedObjectives): string {
+  const subjects = listText(metrics.map((metric) => lowerCased(objectiveSubject({ metric, of: "cluster" }))));
+  const objectives = metrics.length === 1 ? "objective" : "objectives";
+  const withoutLoss = `No failure has tested the ${objectives} for ${subjects}; add --survive ${advisedLosses.join(" ")}.`;
+  const underOwn = `The objectives under ${listText(failures)} were not tested, because a plan tries only the losses of --survive; add them and their failures to a copy of planned.yaml.`;
+  return [...(metrics.length > 0 ? [withoutLoss] : []), ...(failures.length > 0 ? [underOwn] : [])].join(" ");
 }
 
 type OutagesAsToday = NonNullable<MultiPoolPlan["report"]["outagesAsToday"]>;
