@@ -14,12 +14,12 @@ import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { selectorsOf } from "../scenario/objectives.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import { classifiedFailuresOf, isByName, type NameSelector, placesOf } from "./variant.js";
+import { classifiedFailuresOf, isByName, type NameSelector, selectorsInPlan } from "./variant.js";
 
 export interface UnappliedObjectives {
   /** The metrics of the objectives that are meant to hold under a failure, if the plan has no loss. */
   readonly metrics: readonly string[];
-  /** The failures that an `under` names and that no loss stands for, such as one that is repaired. */
+  /** The file's failures that have objectives and that `--survive` cannot try, such as one that is repaired. */
   readonly failures: readonly string[];
   /** The losses that come closest to the file's failures, and would test the objectives on `metrics`. */
   readonly advisedLosses: readonly Survival[];
@@ -47,7 +47,7 @@ function metricsUnderFailures({ objectives = [], failures = [] }: ScenarioSpec):
   const isUnderFailures = (metric: string): boolean => {
     const definition = METRICS.Scenario.find(metric);
     if (failures.length > 0) return definition?.onlyBeforeFailure !== true;
-    // Even a file without failures means a failure by these: without one, there is no RTO, and the RPO is 0.
+    // These need a failure even if the file lists none. A run in which nothing fails has no RTO, and its RPO is 0.
     return definition?.onlyAfterFailure === true || DATA_METRICS.includes(metric);
   };
   const metrics = objectives.filter(({ under }) => under === undefined).map(({ metric }) => metric);
@@ -57,7 +57,7 @@ function metricsUnderFailures({ objectives = [], failures = [] }: ScenarioSpec):
 /** A name is returned as the user wrote it, unless it is a pattern that also matches a failure which the plan does try. */
 function namesWithoutLoss(selector: NameSelector, failures: readonly ClassifiedFailure[]): string[] {
   const matching = failures.filter((failure) => selects(selector, failure));
-  const untried = matching.filter((failure) => placesOf(failure).length === 0);
+  const untried = matching.filter((failure) => selectorsInPlan(failure).length === 0);
   return untried.length === matching.length ? [selector.name] : untried.map(({ name }) => name);
 }
 

@@ -191,7 +191,9 @@ export async function withoutFailureNames(opened: OpenedScenario): Promise<Objec
   const failures = await classifiedFailuresOf(opened);
   return objectives.flatMap((objective) => {
     const under = selectorsOf(objective)?.flatMap((selector) =>
-      isByName(selector) ? failures.filter((one) => selects(selector, one)).flatMap(placesOf) : selector,
+      isByName(selector)
+        ? failures.filter((failure) => selects(selector, failure)).flatMap(selectorsInPlan)
+        : selector,
     );
     if (under === undefined) return objective;
     return under.length === 0 ? [] : { ...objective, under: [...new Set(under)] };
@@ -207,8 +209,8 @@ export async function classifiedFailuresOf(opened: OpenedScenario): Promise<Clas
   return failures.map((failure) => classifyFailure(failure, topology));
 }
 
-/** Returns the place or the class that stands for a failure in a plan, or nothing if it has neither. */
-export function placesOf({ key, centre, site, cluster, classes }: ClassifiedFailure): PlaceSelector[] {
+/** Returns the place or the class by which a plan selects the same failure. A repaired failure has none, nor has one without a class. */
+export function selectorsInPlan({ key, centre, site, cluster, classes }: ClassifiedFailure): PlaceSelector[] {
   // A failure without a key is repaired after a fixed time, unlike a loss.
   if (key === undefined) return [];
   if (centre !== undefined) return [{ centre }];

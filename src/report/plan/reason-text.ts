@@ -83,10 +83,14 @@ function poolsSentence(
 
 function unappliedText({ metrics, failures, advisedLosses }: UnappliedObjectives): string {
   const subjects = listText(metrics.map((metric) => lowerCased(objectiveSubject({ metric, of: "cluster" }))));
-  const objectives = metrics.length === 1 ? "objective" : "objectives";
-  const withoutLoss = `No failure has tested the ${objectives} for ${subjects}; add --survive ${advisedLosses.join(" ")}.`;
-  const underOwn = `The objectives under ${listText(failures)} were not tested, because a plan tries only the losses of --survive; add them and their failures to a copy of planned.yaml.`;
-  return [...(metrics.length > 0 ? [withoutLoss] : []), ...(failures.length > 0 ? [underOwn] : [])].join(" ");
+  const objectivesWere =
+    metrics.length === 1 ? `objective for ${subjects} was` : `objectives for ${subjects} were`;
+  const aboutMetrics = `The ${objectivesWere} not tested, because nothing failed; add --survive ${advisedLosses.join(" ")}.`;
+  const aboutFailures = `The objectives under ${listText(failures)} were not tested, because a plan tries only the losses of --survive; add them and their failures to a copy of planned.yaml.`;
+  return [
+    ...(metrics.length > 0 ? [aboutMetrics] : []),
+    ...(failures.length > 0 ? [aboutFailures] : []),
+  ].join(" ");
 }
 
 type OutagesAsToday = NonNullable<MultiPoolPlan["report"]["outagesAsToday"]>;
