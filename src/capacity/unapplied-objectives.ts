@@ -36,10 +36,13 @@ export async function unappliedObjectivesOf(
   const named = (spec.objectives ?? []).flatMap((objective) => selectorsOf(objective) ?? []).filter(isByName);
   if (metrics.length + named.length === 0) return undefined;
 
-  const ownFailures = await classifiedFailuresOf(opened);
-  const failures = [...new Set(named.flatMap((selector) => namesWithoutLoss(selector, ownFailures)))];
-  if (metrics.length + failures.length === 0) return undefined;
-  return { metrics, failures, advisedLosses: lossesLike(ownFailures) };
+  const fileFailures = await classifiedFailuresOf(opened);
+  const advisedLosses = lossesLike(fileFailures);
+  // Any other loss would end the warning without testing what the file asks for, such as a cut link.
+  if (metrics.length > 0 && advisedLosses.length === 0)
+    return { metrics: [], failures: fileFailures.map(({ name }) => name), advisedLosses };
+  const failures = [...new Set(named.flatMap((selector) => namesWithoutLoss(selector, fileFailures)))];
+  return metrics.length + failures.length === 0 ? undefined : { metrics, failures, advisedLosses };
 }
 
 /** An objective without `under` applies to all failures of its file. */
@@ -61,8 +64,8 @@ function namesWithoutLoss(selector: NameSelector, failures: readonly ClassifiedF
   return untried.length === matching.length ? [selector.name] : untried.map(({ name }) => name);
 }
 
-/** Without a failure of their classes in the file, it is the loss of a node, which every cluster can have. */
+/** Returns the losses of the failures' classes. For a file without failures, it returns the loss that every cluster can have. */
 function lossesLike(failures: readonly ClassifiedFailure[]): Survival[] {
-  const losses = SURVIVALS.filter((loss) => failures.some(({ classes }) => classes[0] === loss));
-  return losses.length > 0 ? losses : ["anyNode"];
+  if (failures.length === 0) return ["anyNode"];
+  return SURVIVALS.filter((loss) => failures.some(({ classes }) => classes[0] === loss));
 }

@@ -62,3 +62,8 @@ it("calls a repaired failure of each node by the name of its entry", async () =>
   const found = await unapplied({ ...RPO, under: "reboot" }, ["anyNode"], [reboot]);
   expect(found).toEqual({ metrics: [], failures: ["reboot"], advisedLosses: ["anyNode"] });
 });
+
+it("offers no loss in place of an isolated centre", async () => {
+  const cut = { name: "cut", kind: "isolate", scope: { centre: "a" }, at: "3m" };
+  expect(await unapplied(RPO, [], [cut])).toEqual({ metrics: [], failures: ["cut"], advisedLosses: [] });
+});
