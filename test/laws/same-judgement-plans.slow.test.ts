@@ -13,7 +13,7 @@ import { RandomStreams } from "../../src/engine/random.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { Workspace } from "../app/cli/harness.js";
 import { CITY, rto, searchOf, TIMES } from "../capacity/designs/support.js";
-import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
 import { type Finding, testLaw } from "./law.js";
 
 const workspace = new Workspace();
@@ -85,6 +85,41 @@ testLaw("plan and run agree on node counts", {
         };
       }),
     ]);
+  },
+});
+
+testLaw("the nodes of a plan with a PASS meet the objectives under the file's failure", {
+  seeds: [1, 2],
+  decidedFractionMin: 0.3,
+  async check(seed) {
+    const oneOf = chooser(seed);
+    const objective = oneOf<object>(
+      { metric: "availability", of: "service/default/web", atLeast: "50%" },
+      { metric: "podsPendingAtEnd", atMost: 0 },
+      { metric: "rto", of: "deployment/default/web", atMost: "8m" },
+    );
+    const repair = oneOf({}, {}, { for: "15m" });
+    const pools = [nodePool("app", 2)];
+    const file = writeScenario(workspace, { a: pools, b: pools }, [], {
+      horizon: "20m",
+      workload: {
+        objects: [workloadOf("web", oneOf(3, 4, 6)), serviceOf("web")],
+        traffic: [{ service: "default/web", from: { metro: "1/s" } }],
+      },
+      failures: [{ name: "fire", kind: "power", scope: { centre: "a" }, at: "2m", ...repair }],
+      objectives: [{ ...objective, ...oneOf({}, {}, { under: "fire" }, { under: "anyCentre" }) }],
+    });
+    const reruns = [];
+    for (const survive of [[], ["anyCentre"]] as const) {
+      const options = { out: `${file}-plan-${survive.length}`, survive: [...survive], challenge: false };
+      const plan = await findPlan(file, options, { workers: 0 });
+      if (plan.kind !== "multiPool" || planAnswer(plan).verdict.status !== "pass") continue;
+      const counts = Object.entries(present(plan.report.plan.search.counts, "a plan that passes has nodes"));
+      const nodes = counts.flatMap(([pool, count]) => ["--nodes", `${pool}=${count}`]);
+      const { code, stdout, stderr } = await workspace.inFolder("run", file, ...nodes, "--no-challenge");
+      reruns.push({ code, survive, nodes, stdout, stderr });
+    }
+    return { isDecided: reruns.length > 0, violations: reruns.filter(({ code }) => code !== 0) };
   },
 });
 
