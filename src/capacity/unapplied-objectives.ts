@@ -19,9 +19,9 @@ import { classifiedFailuresOf, isByName, type NameSelector, selectorsInPlan } fr
 export interface UnappliedObjectives {
   /** The metrics of the objectives that are meant to hold under a failure, if the plan has no loss. */
   readonly metrics: readonly string[];
-  /** The file's failures that have objectives and that `--survive` cannot try, such as one that is repaired. */
+  /** The failures that an `under` names and that `--survive` cannot try, such as one that is repaired. */
   readonly failures: readonly string[];
-  /** The losses that come closest to the file's failures, and would test the objectives on `metrics`. */
+  /** The losses that come closest to the file's failures. It is empty if none resembles them, as with a cut link. */
   readonly advisedLosses: readonly Survival[];
 }
 
@@ -37,12 +37,9 @@ export async function unappliedObjectivesOf(
   if (metrics.length + named.length === 0) return undefined;
 
   const fileFailures = await classifiedFailuresOf(opened);
-  const advisedLosses = lossesLike(fileFailures);
-  // Any other loss would end the warning without testing what the file asks for, such as a cut link.
-  if (metrics.length > 0 && advisedLosses.length === 0)
-    return { metrics: [], failures: fileFailures.map(({ name }) => name), advisedLosses };
   const failures = [...new Set(named.flatMap((selector) => namesWithoutLoss(selector, fileFailures)))];
-  return metrics.length + failures.length === 0 ? undefined : { metrics, failures, advisedLosses };
+  if (metrics.length + failures.length === 0) return undefined;
+  return { metrics, failures, advisedLosses: closestLosses(fileFailures) };
 }
 
 /** An objective without `under` applies to all failures of its file. */
@@ -64,8 +61,8 @@ function namesWithoutLoss(selector: NameSelector, failures: readonly ClassifiedF
   return untried.length === matching.length ? [selector.name] : untried.map(({ name }) => name);
 }
 
-/** Returns the losses of the failures' classes. For a file without failures, it returns the loss that every cluster can have. */
-function lossesLike(failures: readonly ClassifiedFailure[]): Survival[] {
+/** For a file without failures, it returns the loss of a node, which every cluster can have. */
+function closestLosses(failures: readonly ClassifiedFailure[]): Survival[] {
   if (failures.length === 0) return ["anyNode"];
   return SURVIVALS.filter((loss) => failures.some(({ classes }) => classes[0] === loss));
 }

@@ -209,7 +209,7 @@ export async function classifiedFailuresOf(opened: OpenedScenario): Promise<Clas
   return failures.map((failure) => classifyFailure(failure, topology));
 }
 
-/** Returns the place or the class by which a plan selects the same failure. A repaired failure has none, nor has one without a class. */
+/** Returns the place or the class by which a plan selects the same failure. A failure with a fixed duration has none. */
 export function selectorsInPlan({ key, centre, site, cluster, classes }: ClassifiedFailure): PlaceSelector[] {
   // A failure without a key is repaired after a fixed time, unlike a loss.
   if (key === undefined) return [];

@@ -65,5 +65,5 @@ it("calls a repaired failure of each node by the name of its entry", async () =>
 
 it("offers no loss in place of an isolated centre", async () => {
   const cut = { name: "cut", kind: "isolate", scope: { centre: "a" }, at: "3m" };
-  expect(await unapplied(RPO, [], [cut])).toEqual({ metrics: [], failures: ["cut"], advisedLosses: [] });
+  expect(await unapplied(RPO, [], [cut])).toEqual({ metrics: ["rpo"], failures: [], advisedLosses: [] });
 });

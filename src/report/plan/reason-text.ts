@@ -85,8 +85,12 @@ function unappliedText({ metrics, failures, advisedLosses }: UnappliedObjectives
   const subjects = listText(metrics.map((metric) => lowerCased(objectiveSubject({ metric, of: "cluster" }))));
   const objectivesWere =
     metrics.length === 1 ? `objective for ${subjects} was` : `objectives for ${subjects} were`;
-  const aboutMetrics = `The ${objectivesWere} not tested, because nothing failed; add --survive ${advisedLosses.join(" ")}.`;
-  const aboutFailures = `The objectives under ${listText(failures)} were not tested, because a plan tries only the losses of --survive; add them and their failures to a copy of planned.yaml.`;
+  const step =
+    advisedLosses.length > 0
+      ? `add --survive ${advisedLosses.join(" ")}`
+      : "add the file's failures to a copy of planned.yaml, with any objective that it lacks";
+  const aboutMetrics = `The ${objectivesWere} not tested, because the plan simulated no failure; ${step}.`;
+  const aboutFailures = `The objectives under ${listText(failures)} were not tested, because a plan tries only the losses of --survive; add these objectives and failures to a copy of planned.yaml.`;
   return [
     ...(metrics.length > 0 ? [aboutMetrics] : []),
     ...(failures.length > 0 ? [aboutFailures] : []),
