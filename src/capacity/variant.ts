@@ -206,7 +206,13 @@ export function isByName(selector: FailureSelector): selector is NameSelector {
 
 export async function classifiedFailuresOf(opened: OpenedScenario): Promise<ClassifiedFailure[]> {
   const { failures, topology } = (await compileAndValidate(opened)).compiled.model;
-  return failures.map((failure) => classifyFailure(failure, topology));
+  return failures.map((failure) => {
+    const classified = classifyFailure(failure, topology);
+    // The loss of a rack with one node is also the loss of a node, but only until the plan adds nodes to that rack.
+    const losesRack =
+      classified.classes.includes("anyRack") && failure.targets.some(({ kind }) => kind === "rack");
+    return losesRack ? { ...classified, classes: ["anyRack"] } : classified;
+  });
 }
 
 /** Returns the place or the class by which a plan selects the same failure. A failure with a fixed duration has none. */
