@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { unappliedObjectivesOf } from "../../src/capacity/unapplied-objectives.js";
+import { withoutFailureNames } from "../../src/capacity/variant.js";
 import type { Survival } from "../../src/outages/survivals.js";
 import { openedOf, specOf } from "../assessment/challenge/support.js";
 import { app } from "../outages/company.js";
@@ -66,4 +67,16 @@ it("calls a repaired failure of each node by the name of its entry", async () =>
 it("offers no loss in place of an isolated centre", async () => {
   const cut = { name: "cut", kind: "isolate", scope: { centre: "a" }, at: "3m" };
   expect(await unapplied(RPO, [], [cut])).toEqual({ metrics: ["rpo"], failures: [], advisedLosses: [] });
+});
+
+it("keeps the loss of a rack with one node a loss of a rack", async () => {
+  const nodePools = [{ name: "w", count: 3, allocatable: { cpu: "8", memory: "32Gi" } }];
+  const spec = specOf(app("web", 3), {
+    topology: { sites: [{ name: "city", centres: [{ name: "a", racks: 3, nodePools }] }] },
+    failures: [{ name: "fire", kind: "power", scope: { eachRack: true }, at: "3m", separateRuns: true }],
+    objectives: [PENDING, { ...PENDING, under: "fire" }],
+  });
+  const { opened } = await openedOf(spec, false);
+  expect(await unappliedObjectivesOf(opened, [])).toEqual(onMetric("podsPendingAtEnd", "anyRack"));
+  expect((await withoutFailureNames(opened)).map(({ under }) => under)).toEqual([undefined, ["anyRack"]]);
 });

@@ -3,8 +3,8 @@ kind: Scenario
 metadata: { name: shop }
 spec:
   replications: 1
-  warmUp: 2m
-  horizon: 10m
+  warmUp: 30s
+  horizon: 1m
   controlPlane: { managed: true }
   topology:
     sites:
@@ -16,7 +16,7 @@ spec:
         centres:
           - { name: far, nodePools: [{ name: app, count: 1, allocatable: { cpu: "4", memory: 16Gi } }] }
   objectives: [{ metric: rto, of: deployment/default/web, atMost: 3m, over: worst, under: blackout }]
-  failures: [{ name: blackout, kind: power, scope: { centre: a }, at: 3m, for: 5m }]
+  failures: [{ name: blackout, kind: power, scope: { centre: a }, at: 40s, for: 10s }]
   workload:
     objects:
       - apiVersion: apps/v1

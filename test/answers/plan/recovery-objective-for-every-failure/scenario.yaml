@@ -3,8 +3,8 @@ kind: Scenario
 metadata: { name: shop }
 spec:
   replications: 1
-  warmUp: 2m
-  horizon: 10m
+  warmUp: 30s
+  horizon: 1m
   controlPlane: { managed: true }
   topology:
     sites:
