@@ -234,10 +234,40 @@ describe("The fast parser", () => {
     );
   const text = fc.array(line, { minLength: 1, maxLength: 5 }).map((lines) => `${lines.join("\n")}\n`);
 
-  it("never returns a different result than the full parser", () => {
+  const flowWord = fc.oneof(
+    word,
+    fc.constantFrom("a", "b", "-1", "$a", "a/b:1", "a  b", "5%", ".inf", '"a, b"'),
+  );
+  const space = fc.constantFrom("", " ");
+  const comma = fc.constantFrom(", ", ", ", ",", " , ", ",,", " ");
+  const { collection } = fc.letrec<{ value: string; collection: string }>((tie) => {
+    const pair = fc
+      .tuple(flowWord, fc.constantFrom(": ", ": ", ": ", " : ", ":", ""), tie("value"))
+      .map((parts) => parts.join(""));
+    const between = (open: string, close: string, item: fc.Arbitrary<string>) =>
+      fc
+        .tuple(space, fc.array(item, { maxLength: 2 }), comma)
+        .map(([pad, items, separator]) => `${open}${pad}${items.join(separator)}${pad}${close}`);
+    return {
+      value: fc.oneof({ maxDepth: 2 }, flowWord, flowWord, tie("collection")),
+      collection: fc.oneof(between("[", "]", tie("value")), between("{", "}", pair), between("[", "]", pair)),
+    };
+  });
+  const flowText = fc
+    .tuple(
+      fc.constantFrom("a: ", "- ", "- a: ", "a:\n  "),
+      collection,
+      fc.constantFrom("", "", " # c", "#c", ": 1", " x", "\n  x", "\nb: 1"),
+    )
+    .map((parts) => `${parts.join("")}\n`);
+
+  it.each([
+    ["block style", text, 4_000],
+    ["flow style", flowText, 1_500],
+  ])("never returns a different result than the full parser, in %s", (_, sources, numRuns) => {
     let plain = 0;
     fc.assert(
-      fc.property(text, (source) => {
+      fc.property(sources, (source) => {
         const fast = readPlainYaml(source);
         if (fast === undefined) return;
         plain += 1;
@@ -247,9 +277,17 @@ describe("The fast parser", () => {
         expect(problems.list().map(formatProblem), source).toEqual([]);
         expect(full?.data ?? null, source).toEqual(fast.data);
       }),
-      { numRuns: 4_000 },
+      { numRuns },
     );
     expect(plain).toBeGreaterThan(100);
+  });
+
+  it("handles flow collections on one line without falling back", () => {
+    const source = `- { name: web, image: r.example/web:1, ports: [80, "a, b", []], 'on': yes }  # one\n- [-1]\n`;
+    expect(readPlainYaml(source)?.data).toEqual([
+      { name: "web", image: "r.example/web:1", ports: [80, "a, b", []], on: true },
+      [-1],
+    ]);
   });
 
   it("handles kubectl's style, including block scalars, without falling back", () => {

@@ -3,8 +3,9 @@
  * cluster has millions of lines, and a full syntax tree with comments and positions costs thirty times the
  * time and memory.
  *
- * The parser gives up on anything that it does not support: flow collections, anchors, tags, folded or
- * multi-line scalars, duplicate keys and syntax errors. The full parser in yaml.ts then reads the text.
+ * It also reads flow collections that fit on one line, such as `{ name: web, ports: [80] }`, which most scenarios have.
+ * It gives up on anything that it does not support: other flow collections, anchors, tags, folded or multi-line
+ * scalars, duplicate keys and syntax errors. The full parser in yaml.ts then reads the text.
  *
  * Invariant: whenever this parser returns a value, the full parser returns the same value. A property test
  * checks this.
@@ -35,6 +36,8 @@ const SINGLE_QUOTE = 39;
 const DASH = 45;
 const COLON = 58;
 const NEWLINE = 10;
+const OPEN_BRACKET = 91;
+const OPEN_BRACE = 123;
 
 /**
  * Characters that have, or may have, a special meaning at the start of a YAML scalar. An unquoted scalar that
@@ -45,6 +48,11 @@ const DOUBLE_QUOTED = /"(?:[^"\\]|\\["\\/bfnrt]|\\u[0-9A-Fa-f]{4})*"/y;
 const SINGLE_QUOTED = /'(?:[^']|'')*'/y;
 const AFTER_VALUE = / *(?: #.*)?$/y;
 const BLOCK_HEADER = /^\|([-+]?)$/;
+/** An unquoted scalar in a flow collection. It has only characters that mean nothing to YAML in their position. */
+const FLOW_WORD = /(?:[\w/$]|\.(?=[./])|-(?=\d))(?:[\w./$@=+%-]|:(?=[\w/])| +(?=\w))*/y;
+const FLOW_SCALARS: Readonly<Record<string, RegExp>> = { '"': DOUBLE_QUOTED, "'": SINGLE_QUOTED };
+/** Deeper collections are left to the full parser, which reports a stack overflow as an error in the file. */
+const FLOW_DEPTH_MAX = 32;
 
 class PlainReader {
   readonly #text: string;
@@ -115,7 +123,7 @@ class PlainReader {
         items.push(this.#indent > indent ? this.#node() : null);
       } else if (this.#isItem(rest)) {
         throw NOT_PLAIN;
-      } else if (this.#colonOf(rest) >= 0) {
+      } else if (!opensFlow(this.#text.charCodeAt(rest)) && this.#colonOf(rest) >= 0) {
         this.#indent += rest - this.#start;
         this.#start = rest;
         items.push(this.#mapping(this.#indent));
@@ -190,6 +198,7 @@ class PlainReader {
     const first = this.#text.charCodeAt(at);
     let value: unknown;
     if (first === DOUBLE_QUOTE || first === SINGLE_QUOTE) value = this.#quoted(at, first);
+    else if (opensFlow(first)) value = new FlowReader(this.#text.slice(at, this.#end)).line();
     else {
       const word = this.#word(at);
       const block = BLOCK_HEADER.exec(word);
@@ -216,9 +225,7 @@ class PlainReader {
     if (found === null) throw NOT_PLAIN;
     AFTER_VALUE.lastIndex = pattern.lastIndex;
     if (!AFTER_VALUE.test(line)) throw NOT_PLAIN;
-    const written = found[0];
-    if (quote === SINGLE_QUOTE) return written.slice(1, -1).replaceAll("''", "'");
-    return written.includes("\\") ? String(JSON.parse(written)) : written.slice(1, -1);
+    return unquoted(found[0]);
   }
 
   /** Parses a literal block scalar (`|`) and removes the common indentation from its lines. */
@@ -257,6 +264,84 @@ class PlainReader {
   }
 }
 
+/** Parses the rest of a line that begins with `{` or `[`. */
+class FlowReader {
+  readonly #line: string;
+  #at = 0;
+
+  constructor(line: string) {
+    this.#line = line;
+  }
+
+  line(): unknown {
+    const value = this.#value(0);
+    AFTER_VALUE.lastIndex = this.#at;
+    if (!AFTER_VALUE.test(this.#line)) throw NOT_PLAIN;
+    return value;
+  }
+
+  #value(depth: number): unknown {
+    if (depth > FLOW_DEPTH_MAX) throw NOT_PLAIN;
+    if (this.#skip("[")) return this.#sequence(depth);
+    if (this.#skip("{")) return this.#mapping(depth);
+    const written = this.#scalar();
+    return written.charAt(0) in FLOW_SCALARS ? unquoted(written) : readWord(written);
+  }
+
+  #sequence(depth: number): unknown[] {
+    const items: unknown[] = [];
+    if (this.#skip("]")) return items;
+    do items.push(this.#value(depth + 1));
+    while (this.#skip(","));
+    if (!this.#skip("]")) throw NOT_PLAIN;
+    return items;
+  }
+
+  #mapping(depth: number): Record<string, unknown> {
+    const object: Record<string, unknown> = {};
+    if (this.#skip("}")) return object;
+    do {
+      const key = readKey(this.#scalar());
+      if (key in object || !this.#skip(": ")) throw NOT_PLAIN;
+      object[key] = this.#value(depth + 1);
+    } while (this.#skip(","));
+    if (!this.#skip("}")) throw NOT_PLAIN;
+    return object;
+  }
+
+  /** Returns the next scalar as it is written, with its quotes. */
+  #scalar(): string {
+    this.#skipSpaces();
+    const pattern = FLOW_SCALARS[this.#line.charAt(this.#at)] ?? FLOW_WORD;
+    pattern.lastIndex = this.#at;
+    const found = pattern.exec(this.#line);
+    if (found === null) throw NOT_PLAIN;
+    this.#at = pattern.lastIndex;
+    return found[0];
+  }
+
+  /** Moves past `token` if it comes next, after any spaces. */
+  #skip(token: string): boolean {
+    this.#skipSpaces();
+    if (!this.#line.startsWith(token, this.#at)) return false;
+    this.#at += token.length;
+    return true;
+  }
+
+  #skipSpaces(): void {
+    while (this.#line.charCodeAt(this.#at) === SPACE) this.#at += 1;
+  }
+}
+
+function opensFlow(code: number): boolean {
+  return code === OPEN_BRACKET || code === OPEN_BRACE;
+}
+
+function unquoted(written: string): string {
+  if (written.charCodeAt(0) === SINGLE_QUOTE) return written.slice(1, -1).replaceAll("''", "'");
+  return written.includes("\\") ? String(JSON.parse(written)) : written.slice(1, -1);
+}
+
 function chomp(lines: string[], chomping: string): string {
   if (chomping === "+") return `${lines.join("\n")}\n`;
   while (lines.length > 0 && lines[lines.length - 1] === "") lines.pop();
@@ -288,8 +373,6 @@ function ownKey(key: string): string {
 }
 
 function readWord(word: string): unknown {
-  if (word === "{}") return {};
-  if (word === "[]") return [];
   if (INDICATORS.has(word.charAt(0)) && word !== "~") throw NOT_PLAIN;
   if (word.endsWith(":") || word.includes(": ") || word === "-" || word.startsWith("- ")) throw NOT_PLAIN;
   const value = resolvePlain(word);
