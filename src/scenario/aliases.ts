@@ -5,6 +5,7 @@
  */
 import { z } from "zod";
 import type { TopologyTerms } from "../base/topology-terms.js";
+import { oncePerObject } from "../base/units/once-per-object.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import { alternativesOf, fieldsOf, mapData, type Schemas, schemasBelow } from "./schema-walk.js";
 import { replaceWord, storedKey, storedValue } from "./spellings.js";
@@ -91,11 +92,11 @@ export function pathInData(schema: z.ZodType, data: unknown, path: YamlPath): Ya
   });
 }
 
-function valuesOf(schemas: Schemas): string[] {
-  return schemas
+const valuesOf = oncePerObject((schemas: Schemas): readonly string[] =>
+  schemas
     .flatMap((schema): unknown[] => {
       if (schema instanceof z.ZodEnum) return schema.options;
       return schema instanceof z.ZodLiteral ? [...schema.values] : [];
     })
-    .filter((value) => typeof value === "string");
-}
+    .filter((value) => typeof value === "string"),
+);

@@ -1,38 +1,56 @@
-/** Walks plain data together with the zod schema that describes it. */
+/**
+ * Walks plain data together with the zod schema that describes it. A search validates and compiles hundreds of variants
+ * of one scenario, and zod's `instanceof` is slow, so each schema is inspected only once.
+ */
 import { z } from "zod";
+import { oncePerObject } from "../base/units/once-per-object.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import { storedKey } from "./spellings.js";
 
 export type Schemas = readonly z.core.$ZodType[];
 
 /** The schemas that a value of `schema` may match: itself, or the options of a union. */
-export function alternativesOf(schema: z.core.$ZodType): Schemas {
+export const alternativesOf: (schema: z.core.$ZodType) => Schemas = oncePerObject((schema) => {
   if (schema instanceof z.ZodOptional) return alternativesOf(schema.unwrap());
   if (schema instanceof z.ZodUnion) return schema.options.flatMap(alternativesOf);
   return [schema];
-}
+});
 
 /**
  * Returns the field names that these object schemas declare. A record schema contributes none, because the
  * user chooses its keys.
  */
-export function fieldsOf(schemas: Schemas): string[] {
-  return schemas.flatMap((schema) => (schema instanceof z.ZodObject ? Object.keys(schema.shape) : []));
-}
+export const fieldsOf = oncePerObject((schemas: Schemas): readonly string[] =>
+  schemas.flatMap((schema) => (schema instanceof z.ZodObject ? Object.keys(schema.shape) : [])),
+);
 
 /**
  * Returns the schemas of the child that `step` selects: an object field (in any accepted spelling), a list
  * item or a record entry.
  */
 export function schemasBelow(schemas: Schemas, step: string | number): Schemas {
-  return schemas.flatMap((schema) => {
-    if (schema instanceof z.ZodArray) return alternativesOf(schema.element);
-    if (schema instanceof z.ZodRecord) return alternativesOf(schema.valueType);
-    if (!(schema instanceof z.ZodObject)) return [];
-    const key = storedKey(String(step), Object.keys(schema.shape));
-    return key === undefined ? [] : alternativesOf(schema.shape[key] as z.core.$ZodType);
-  });
+  const [first] = schemas;
+  // With one schema, the result is the same list each time, so what is known about that list is used again.
+  if (first !== undefined && schemas.length === 1) return childrenOf(first)(step);
+  return schemas.flatMap((schema) => childrenOf(schema)(step));
 }
+
+const childrenOf = oncePerObject((schema: z.core.$ZodType): ((step: string | number) => Schemas) => {
+  if (schema instanceof z.ZodArray) return () => alternativesOf(schema.element);
+  if (schema instanceof z.ZodRecord) return () => alternativesOf(schema.valueType);
+  if (!(schema instanceof z.ZodObject)) return () => [];
+  const { shape } = schema;
+  const fields = Object.keys(shape);
+  return (step) => {
+    const key = storedKey(String(step), fields);
+    return key === undefined ? [] : alternativesOf(shape[key] as z.core.$ZodType);
+  };
+});
+
+const collectionsAmong = oncePerObject((schemas: Schemas) => ({
+  lists: schemas.filter((schema) => schema instanceof z.ZodArray),
+  mappings: schemas.filter((schema) => schema instanceof z.ZodObject || schema instanceof z.ZodRecord),
+}));
 
 /** Returns the schemas of the value at `path`, or an empty list if the schema has no such path. */
 export function schemasAt(schema: z.core.$ZodType, path: YamlPath): Schemas {
@@ -51,9 +69,8 @@ export function mapData(schema: z.core.$ZodType, data: unknown, mapper: DataMapp
     if (typeof value === "string") return mapper.text(value, schemas, path);
     if (typeof value !== "object" || value === null) return value;
     const isList = Array.isArray(value);
-    const matching = schemas.filter((one) =>
-      isList ? one instanceof z.ZodArray : one instanceof z.ZodObject || one instanceof z.ZodRecord,
-    );
+    const { lists, mappings } = collectionsAmong(schemas);
+    const matching: Schemas = isList ? lists : mappings;
     if (matching.length === 0) return value;
     const below = (child: unknown, step: string | number): unknown =>
       visit(child, schemasBelow(matching, step), [...path, step]);

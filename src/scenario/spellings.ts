@@ -48,6 +48,8 @@ export const FORMER_VALUES: readonly FormerName[] = [
  */
 export const SYNONYMS = { centre: ["zone", "center"], site: ["region"] } as const;
 
+const ANY_SYNONYM = new RegExp(Object.values(SYNONYMS).flat().join("|"), "i");
+
 /** Returns the former names of a key or a value. See {@link FormerName} for what counts as `near` it. */
 export function formerNames(table: readonly FormerName[], name: string, near: readonly unknown[]): string[] {
   return table
@@ -84,9 +86,12 @@ function storedName<Name extends string>(
   stored: readonly Name[],
   near: readonly unknown[],
 ): Name | undefined {
-  return (
-    stored.find((name) => name === written) ??
-    stored.find((name) => [...currentSpellings(name), ...formerNames(table, name, near)].includes(written))
+  const exact = stored.find((name) => name === written);
+  if (exact !== undefined) return exact;
+  // Most other names are the user's own, such as those of labels. They need not be compared with every spelling.
+  if (!ANY_SYNONYM.test(written) && !table.some(([former]) => former === written)) return undefined;
+  return stored.find((name) =>
+    [...currentSpellings(name), ...formerNames(table, name, near)].includes(written),
   );
 }
 

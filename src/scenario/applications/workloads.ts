@@ -100,9 +100,17 @@ function portLines({ selector = {}, ports }: Service, labels: Labels): string[] 
   return ports.map(({ port, targetPort }) => `port ${typeof targetPort === "number" ? targetPort : port}`);
 }
 
+/** Each compilation of a scenario tries the patterns of all profiles on every workload. */
+const COMPILED_PATTERNS = new Map<string, RegExp>();
+
 /** Patterns ignore case, and `^` and `$` match at every line. */
 export function search(pattern: string, text: string): RegExpExecArray | null {
-  return new RegExp(pattern, "im").exec(text);
+  let compiled = COMPILED_PATTERNS.get(pattern);
+  if (compiled === undefined) {
+    compiled = new RegExp(pattern, "im");
+    COMPILED_PATTERNS.set(pattern, compiled);
+  }
+  return compiled.exec(text);
 }
 
 export function hasImage({ images }: Workload, pattern: string): boolean {
