@@ -7,7 +7,11 @@
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
 
 const SHORTCUTS = ["grouped", "nodeLabelsAsked", "podFactsAsked"] as const;
-const owners = new WeakMap<object, PluginFactory>();
+/**
+ * Each sampled placement creates all plugins anew. A WeakMap with so many short-lived keys would be slow, so the owner is
+ * a hidden property of the member.
+ */
+const OWNER = Symbol("owner");
 
 /**
  * Wraps the factory of a built-in plugin. For each plugin that it creates, the wrapper records that this
@@ -18,8 +22,8 @@ export function markBuiltIn(factory: PluginFactory): PluginFactory {
     ...factory,
     create: (args, context) => {
       const plugin = factory.create(args, context);
-      for (const name of SHORTCUTS) if (plugin[name] !== undefined) owners.set(plugin[name], owner);
-      if (plugin.postFilter !== undefined) owners.set(plugin.postFilter, owner);
+      for (const name of SHORTCUTS) if (plugin[name] !== undefined) setOwner(plugin[name], owner);
+      if (plugin.postFilter !== undefined) setOwner(plugin.postFilter, owner);
       return plugin;
     },
   };
@@ -32,7 +36,7 @@ export function markBuiltIn(factory: PluginFactory): PluginFactory {
  */
 export function withOwnShortcuts(plugin: Plugin, factory: PluginFactory): Plugin {
   const inherited = SHORTCUTS.filter(
-    (name) => plugin[name] !== undefined && (owners.get(plugin[name]) ?? factory) !== factory,
+    (name) => plugin[name] !== undefined && (ownerOf(plugin[name]) ?? factory) !== factory,
   );
   if (inherited.length === 0) return plugin;
   return Object.create(
@@ -46,5 +50,14 @@ export function withOwnShortcuts(plugin: Plugin, factory: PluginFactory): Plugin
  * one with different nodes or filters, so it must not get the shortcuts of dry-run-shortcuts.ts.
  */
 export function hasBuiltInPostFilter({ postFilter }: Plugin): boolean {
-  return postFilter !== undefined && owners.has(postFilter);
+  return postFilter !== undefined && ownerOf(postFilter) !== undefined;
+}
+
+/** The property is not enumerable, so a copy of the member does not get it. */
+function setOwner(member: object, owner: PluginFactory): void {
+  Object.defineProperty(member, OWNER, { value: owner, configurable: true });
+}
+
+function ownerOf(member: object): PluginFactory | undefined {
+  return Object.hasOwn(member, OWNER) ? (member as Record<typeof OWNER, PluginFactory>)[OWNER] : undefined;
 }
