@@ -9,11 +9,15 @@ import { parse as parseCsv } from "csv-parse/sync";
 import { afterAll } from "vitest";
 import { parse, stringify } from "yaml";
 import { Workspace } from "../app/cli/harness.js";
+import { limitSamples } from "../assessment/challenge/few-samples.js";
 import { type OperatedWorkload, operatedClusterOf } from "../remedies/operated-clusters.js";
 import { testLaw } from "./law.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+
+// The seeds below get the same patches with a few sampled placements as with all. The nightly's new seeds take all.
+if (process.env.SEATRIAL_SEED === undefined) limitSamples(10, { afterHistory: 5 });
 
 type Row = Readonly<Record<string, string>>;
 

@@ -12,7 +12,7 @@ const SKIPPED = partly<Rehearsal>({ isStuck: true, started: { scalesUp: true, mo
 /**
  * Lets the challenges of a test file, or of a `describe`, take only their first random samples: `inNewCluster` of a new
  * cluster, and `afterHistory` of each kind of history. Sampling takes about half the time of a small challenge, and
- * challenge.slow.test.ts, the answers and the laws take all samples.
+ * challenge.slow.test.ts, the answers and the laws about verdicts take all samples.
  */
 export function limitSamples(inNewCluster: number, { afterHistory = 0 } = {}): void {
   const isSkipped = (seed = ""): boolean => {
