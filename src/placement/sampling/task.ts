@@ -32,6 +32,9 @@ export interface SamplingResult {
   readonly policyError?: Pick<PolicyRunError, "file" | "line" | "message" | "stack">;
 }
 
+/** Each call of `blocking` may start a thread that watches for Ctrl-C, which is slow beside one step on a small cluster. */
+const STEPS_PER_BLOCK = 20;
+
 export async function runJob(
   { from, ...task }: SamplingTask,
   job: number,
@@ -54,8 +57,11 @@ export async function runJob(
         true);
     const steps = await blocking(() => samplingSteps(started, { ...options, ...from, needsShortage }));
     const samples = new Map<number, SampledPlacement[]>();
-    for (const [index, step] of steps.entries())
-      if (index % parts === job) samples.set(index, await blocking(step));
+    const ofJob = [...steps.entries()].filter(([index]) => index % parts === job);
+    for (let first = 0; first < ofJob.length; first += STEPS_PER_BLOCK)
+      await blocking(() => {
+        for (const [index, step] of ofJob.slice(first, first + STEPS_PER_BLOCK)) samples.set(index, step());
+      });
     return { samples };
   } catch (error) {
     if (!(error instanceof PolicyRunError)) throw error;
