@@ -1,5 +1,6 @@
 /** Applies the rules for PodDisruptionBudgets to a snapshot, and follows their status as pods are evicted and replaced. */
 
+import { shortLived } from "../base/units/short-lived.js";
 import type { PodDisruptionBudget } from "../kube/api/disruptions.js";
 import { intOrPercentText } from "../kube/api/int-or-percent.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
@@ -86,7 +87,7 @@ class TrackedBudget {
     const matches = compileLabelSelector(object.selector);
     this.name = `${namespace}/${name}`;
     this.unhealthyPodEvictionPolicy = object.unhealthyPodEvictionPolicy;
-    this.selects = ({ metadata }) => metadata.namespace === namespace && matches(metadata.labels);
+    this.selects = shortLived(({ metadata }) => metadata.namespace === namespace && matches(metadata.labels));
     const selected = pods.filter(this.selects);
     this.#object = object;
     this.#expectedScale = expectedScale(selected, scalable);

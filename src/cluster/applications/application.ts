@@ -1,6 +1,8 @@
 /** The state of one application during a run: its leader, the pods that serve, and the leader's label. */
+
 import type { CauseName } from "../../base/metrics/conditions.js";
 import { measurement } from "../../base/metrics/metric-table.js";
+import { shortLived } from "../../base/units/short-lived.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
@@ -99,7 +101,7 @@ export class Application {
     this.#rivals = new Rivals(core, model, members, replication);
     const leadership = new Leadership(core, model, members, election, replication, this.#rivals);
     this.#replication = replication;
-    members.onEmptyStart = () => replication.startEmpty();
+    members.onEmptyStart = shortLived(() => replication.startEmpty());
     this.#leadership = leadership;
     this.steps = new DataSteps(core, model, { members, election, replication, leadership });
     this.#removals = model.removal && new Removals(core, model, this.members);

@@ -12,6 +12,7 @@ import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
 import type { StorageFault } from "../../base/metrics/storage-faults.js";
 import { everyPair } from "../../base/units/lists.js";
+import { shortLived } from "../../base/units/short-lived.js";
 import type { Micros } from "../../base/units/time.js";
 import type { VolumeTable } from "../../policies/framework/volumes.js";
 import { clusterOfCentre } from "../../topology/topology.js";
@@ -372,20 +373,22 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
       stores,
     );
     application.isHung = this.#volumes && ((pod) => this.#serving.isHung(pod));
-    application.steps.storageFaultOf = (pod) => this.#volumes?.obstacleOf(pod);
+    application.steps.storageFaultOf = shortLived((pod) => this.#volumes?.obstacleOf(pod));
     // What the storage itself has lost is added by `volumeLosses`.
-    application.members.keepsData = ({ pod, node, ranIn = pod }) =>
-      node >= 0 &&
-      ((this.#serving.isHung(pod) && this.#core.network.isNodePowered(pod.node)) ||
-        dataSurvives(
-          this.#core,
-          this.#kubelets,
-          this.#tableOf(ranIn),
-          application.members.storageOf(ranIn),
-          ranIn,
-          hasOneCopy(model),
-          this.#regainsPower,
-        ));
+    application.members.keepsData = shortLived(
+      ({ pod, node, ranIn = pod }) =>
+        node >= 0 &&
+        ((this.#serving.isHung(pod) && this.#core.network.isNodePowered(pod.node)) ||
+          dataSurvives(
+            this.#core,
+            this.#kubelets,
+            this.#tableOf(ranIn),
+            application.members.storageOf(ranIn),
+            ranIn,
+            hasOneCopy(model),
+            this.#regainsPower,
+          )),
+    );
     const idOf = ({ namespace, name }: ApplicationService): number | undefined =>
       ids.get(`${namespace}/${name}`);
     const services = new Map(

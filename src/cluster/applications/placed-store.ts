@@ -2,6 +2,7 @@
  * A store outside the cluster. It replicates, fails over and obeys runbooks as an application does. Each member is a
  * process that has the form of a bare pod, with its centre in the place of a node (hosts.ts). No API knows these records.
  */
+import { shortLived } from "../../base/units/short-lived.js";
 import { emptyPodSpec } from "../../kube/api/pods.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
@@ -56,8 +57,9 @@ export class PlacedStore {
     this.#machines = machines;
     this.model = model;
     this.application = new Application(core, ruleOf(model), isRunning, () => {}, shares, []);
-    this.application.members.keepsData = ({ pod }) =>
-      this.#hasHost(pod, (node) => core.network.isNodePowered(node));
+    this.application.members.keepsData = shortLived(({ pod }) =>
+      this.#hasHost(pod, (node) => core.network.isNodePowered(node)),
+    );
     let count = 0;
     const add = (centre: number, role: Role, cluster = 0): void =>
       this.application.add(processOf(model.name, count++, centre, cluster), role);

@@ -1,6 +1,8 @@
 /** Compares what the users of one Service saw in a run with its paired runs, which are simulated as they are needed. */
+
 import { present } from "../../base/assert.js";
 import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.js";
+import { shortLived } from "../../base/units/short-lived.js";
 import type { Micros } from "../../base/units/time.js";
 import type { UserRecord } from "../paired-runs.js";
 import {
@@ -42,8 +44,9 @@ export class Comparisons {
     rules: OutageRules,
   ) {
     const views = new Map<UserRecord, UserView>();
-    this.viewOf = (one) =>
-      views.get(one) ?? present(views.set(one, viewOf(one)).get(one), "the view was stored");
+    this.viewOf = shortLived(
+      (one) => views.get(one) ?? present(views.set(one, viewOf(one)).get(one), "the view was stored"),
+    );
     this.own = viewOf(record);
     this.outages = outagesIn(this.own.history, rules);
     this.#suspects = suspects;

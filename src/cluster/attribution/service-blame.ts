@@ -5,10 +5,12 @@
  * show which of them a part needed. A run is skipped if its answer is certain: the runs are identical until a failure, so
  * a drop at its very instant is its own. What the failures leave unexplained is then tried on the steps of runbooks.
  */
+
 import { present } from "../../base/assert.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { isDown } from "../../base/metrics/down.js";
 import type { Attribution, OutageRow } from "../../base/metrics/outages.js";
+import { shortLived } from "../../base/units/short-lived.js";
 import type { Micros } from "../../base/units/time.js";
 import type { UserRecord } from "../paired-runs.js";
 import { type AddedOutage, CHANCE_US } from "./added-outages.js";
@@ -70,11 +72,11 @@ export class ServiceBlame {
   constructor(record: UserRecord, viewOf: (record: UserRecord) => UserView, context: BlameContext) {
     this.#compared = new Comparisons(record, viewOf, context.suspects, context.rules);
     const byTrial = new Map<StepTrial, Comparisons>();
-    this.#comparedWith = (trial) => {
+    this.#comparedWith = shortLived((trial) => {
       const compared = byTrial.get(trial) ?? new Comparisons(record, viewOf, trial.steps, context.rules);
       byTrial.set(trial, compared);
       return compared;
-    };
+    });
     this.#context = context;
     this.own = this.#compared.own;
     this.outages = this.#compared.outages.map((outage) => this.#blame(outage));

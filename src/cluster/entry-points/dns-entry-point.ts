@@ -5,6 +5,7 @@
  * therefore move to the new centre at a constant rate over one TTL. That movement is simulated in steps.
  */
 
+import { shortLived } from "../../base/units/short-lived.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { Topology } from "../../topology/topology.js";
 import type { CentreFraction, EntryPoint, EntryPointContext } from "./entry-point.js";
@@ -114,7 +115,7 @@ export class DnsEntryPoint implements EntryPoint {
       return { ...candidates, ...caches, answer, latest, outdatedBy: new Map(), stepsLeft: 0 };
     });
     const stepUs = Math.max(1, Math.round(model.ttlUs / STEPS));
-    this.#step = () => schedule("entry-point-dns", core.sim.now + stepUs);
+    this.#step = shortLived(() => schedule("entry-point-dns", core.sim.now + stepUs));
   }
 
   handles(): boolean {

@@ -8,6 +8,7 @@
  */
 
 import { present, unreachable } from "../../base/assert.js";
+import { shortLived } from "../../base/units/short-lived.js";
 import type { Micros } from "../../base/units/time.js";
 import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
@@ -146,7 +147,7 @@ export class EntryPointChain {
     this.#hasTargetGroups = this.#entryPoints.some(({ hasTargetGroups }) => hasTargetGroups);
     this.choosesPods = this.#hasTargetGroups || this.#retries?.ejectsPods === true;
     if (this.#hasTargetGroups || models.some(({ kind }) => kind === "ingress"))
-      outcomes.selection.userGroups = (service, centre) => this.#groupsAt(service, centre);
+      outcomes.selection.userGroups = shortLived((service, centre) => this.#groupsAt(service, centre));
     this.handlers = {
       "entry-point-view": () => {
         this.#pendingChanges = new Map();

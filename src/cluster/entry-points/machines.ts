@@ -2,6 +2,7 @@
  * Tracks which machines are up. After its power returns, a machine must boot first, whether it is a dedicated
  * entry point host or a cluster node.
  */
+import { shortLived } from "../../base/units/short-lived.js";
 import { quantile } from "../../engine/variates.js";
 import { clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore } from "../core.js";
@@ -28,10 +29,10 @@ export class Machines {
   constructor(core: ClusterCore, views: DelayedViews, changed: () => void) {
     this.#core = core;
     this.#views = views;
-    this.#changed = () => {
+    this.#changed = shortLived(() => {
       this.#findLiveClusters();
       changed();
-    };
+    });
     if (core.model.clusters === undefined) return;
     // The change is announced in an event of its own, because the store is in the middle of a write.
     const announcement = views.add(this.#changed);

@@ -20,6 +20,7 @@
 
 import type { CentreLoss, InjectedFailure, StageName } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { shortLived } from "../../base/units/short-lived.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import { isActive } from "../controllers/pods.js";
@@ -96,11 +97,12 @@ export class RecoveryTracker {
         .flatMap(({ services }) => services)
         .flatMap(({ namespace, name, endpoints }) => (endpoints === "all" ? [] : `${namespace}/${name}`)),
     );
-    this.#becomesEndpoint = ({ services }) =>
+    this.#becomesEndpoint = shortLived(({ services }) =>
       services.some((id) => {
         const { namespace, name, publishNotReadyAddresses } = store.service(id);
         return !publishNotReadyAddresses && (byRole.size === 0 || !byRole.has(`${namespace}/${name}`));
-      });
+      }),
+    );
   }
 
   /** Starts tracking an occurrence of a failure, and records the pods on the affected nodes as lost. */

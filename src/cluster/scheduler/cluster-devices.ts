@@ -3,8 +3,6 @@ import type { SchedulerCache } from "../../policies/framework/cache.js";
 import type { ClusterCore } from "../core.js";
 import type { Model } from "../model/model.js";
 
-const byStore = new WeakMap<object, ClusterDevices>();
-
 /**
  * The cluster's devices and allocations. ResourceClaims are not in the simulated object store: the leading
  * scheduler's cache holds the allocations, and the next leader and the node autoscalers start from them.
@@ -21,9 +19,8 @@ export class ClusterDevices {
   }
 
   static of({ store, model }: ClusterCore): ClusterDevices {
-    const devices = byStore.get(store) ?? new ClusterDevices(model);
-    byStore.set(store, devices);
-    return devices;
+    store.devices ??= new ClusterDevices(model);
+    return store.devices;
   }
 
   /** Makes an empty cache allocate devices. Bound pods that are added to it keep the devices that they have. */

@@ -12,6 +12,7 @@ import type { Micros } from "../../base/units/time.js";
 import { BudgetCounts } from "../controllers/budget-counts.js";
 import { mayEvict } from "../controllers/pod-disruption-budget.js";
 import type { RevisionDefect } from "../model/workload.js";
+import type { ClusterDevices } from "../scheduler/cluster-devices.js";
 import { ChangeLog } from "./changes.js";
 import type { ExactPlacement } from "./exact-placement.js";
 import { NodeStorage } from "./nodes.js";
@@ -53,6 +54,8 @@ export class ClusterStore {
 
   /** Set with the initial objects, if the model has an exact placement. */
   exact: ExactPlacement | undefined;
+  /** Set by `ClusterDevices.of`. In a WeakMap, it would keep the whole cluster alive until a full garbage collection. */
+  devices: ClusterDevices | undefined;
   readonly faults = new PodFaults();
   readonly pods: readonly PodRecord[] = this.#tables.pods;
   readonly nodes: readonly NodeRecord[] = this.#tables.nodes;

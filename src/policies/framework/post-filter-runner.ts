@@ -170,7 +170,7 @@ export class PostFilterRunner {
       cachedShortcuts ??= this.#shortcuts.of(pod, filters.activeIn(preFilter.cycle));
       return cachedShortcuts;
     };
-    return {
+    const context: ContextWithoutBudgets = {
       view: cache,
       refusedAsWhole: preFilter.kind === "rejected",
       mayHaveVictims: () => cache.hasPodBelow(pod.shape.priority),
@@ -190,14 +190,32 @@ export class PostFilterRunner {
       removePod: (overlay, cycle, filtered, removed, node) =>
         filters.removePod(overlay, cycle, filtered, removed, node),
       below: (bound) => Math.floor(this.#random.uniform(podNumber(pod), nth++) * bound),
-      // The budgets are fetched lazily, because most unschedulable pods have no pod to preempt.
-      get podDisruptionBudgets() {
+      [BUDGETS]: () => {
         budgets ??= inputs.podDisruptionBudgets();
         return budgets;
       },
     };
+    return Object.defineProperty(context, "podDisruptionBudgets", LAZY_BUDGETS) as typeof context &
+      PostFilterContext;
   }
 }
+
+const BUDGETS = Symbol("budgets");
+
+type ContextWithoutBudgets = Omit<PostFilterContext, "podDisruptionBudgets"> & {
+  readonly [BUDGETS]: () => readonly DisruptionBudget[];
+};
+
+/**
+ * The budgets are fetched lazily, because most unschedulable pods have no pod to preempt. All contexts share the getter:
+ * one in an object literal would keep the whole cluster alive until a full garbage collection.
+ */
+const LAZY_BUDGETS = {
+  enumerable: true,
+  get(this: ContextWithoutBudgets) {
+    return this[BUDGETS]();
+  },
+};
 
 /** Returns the decision for a cluster without nodes. */
 export function noNodes(): Decision {

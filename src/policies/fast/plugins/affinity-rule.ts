@@ -7,6 +7,7 @@
  * is computed once for each such group of equivalent nodes. Only a term whose topology key is the hostname
  * can give two equivalent nodes different results. The nodes that such a term affects are flagged.
  */
+import { shortLived } from "../../../base/units/short-lived.js";
 import { LABEL_HOSTNAME } from "../../../topology/topology.js";
 import type { InterPodAffinityArgs } from "../../args.js";
 import type { Rejection } from "../../framework/decision.js";
@@ -139,7 +140,7 @@ export class GroupedAffinityRule implements GroupedRule {
     // If no existing pod matches the required affinity terms but the incoming pod matches them itself, it may
     // go to any node that has the terms' topology keys.
     const isFirst = matchesOwnAffinity && affinityDomains.every(({ isEmpty }) => isEmpty);
-    this.#verdictOf = (group, mark) => {
+    this.#verdictOf = shortLived((group, mark) => {
       let podsExist = true;
       for (const { hasKey, isIn } of affinityDomains) {
         if (!hasKey(group)) return REQUIRED_AFFINITY;
@@ -149,7 +150,7 @@ export class GroupedAffinityRule implements GroupedRule {
       for (const { isIn } of antiAffinityDomains) if (isIn(group, mark)) return REQUIRED_ANTI_AFFINITY;
       for (const { isIn } of existingDomains) if (isIn(group, mark)) return EXISTING_ANTI_AFFINITY;
       return undefined;
-    };
+    });
     for (let group = 0; group < groups.nodes.count; group++)
       this.#groupVerdicts[group] = this.#verdictOf(group, 0);
   }
