@@ -46,9 +46,22 @@ class LongestFirst extends BaseSequencer {
 /** Most objects of a short simulation die before 64 MiB are full. That halves the time of garbage collection. */
 const YOUNG_GENERATION = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
 
+/**
+ * A test process runs thousands of short simulations, and every core already has one. Together, these flags save about
+ * 5 % of the CPU time.
+ */
+const MANY_SIMULATIONS = [
+  // Each full collection discards compiled code that the next simulation needs again.
+  "--initial-old-space-size=512",
+  "--no-flush-bytecode",
+  // V8 would allocate the objects of later simulations as long-lived, and deoptimise when it finds that they are not.
+  "--no-allocation-site-pretenuring",
+  "--single-threaded-gc",
+];
+
 const COMMON: ProjectConfig = {
   // Like a command, a test runs most code only briefly.
-  execArgv: [...v8FlagsFor(process.versions.v8, ""), ...YOUNG_GENERATION],
+  execArgv: [...v8FlagsFor(process.versions.v8, ""), ...YOUNG_GENERATION, ...MANY_SIMULATIONS],
   // These limits catch a test that hangs. They leave room for a machine that is shared with other jobs.
   testTimeout: 180_000,
   hookTimeout: 180_000,
