@@ -1,10 +1,10 @@
 /**
- * `reference-job.mjs` repeats a fixed job until it is stopped, and prints the CPU seconds of each repetition. The
- * budgets of the tests are multiples of that time. A shared machine changes its speed from minute to minute, so the job
- * is sampled for as long as the tests run.
+ * `reference-job.mjs` repeats a fixed job until it is stopped, and prints the CPU seconds and the end (in Unix
+ * time) of each repetition. The budgets of the tests are multiples of that CPU time. A shared machine changes its speed
+ * from minute to minute, so the job is sampled for as long as the tests run.
  *
  * Like a simulation, the job allocates small objects, looks them up and sorts them. It uses no code of the project.
- * Changing it changes every budget.
+ * Changing it changes every budget. So does changing the pause: after 3 s instead of 10 s, the job takes a quarter less.
  */
 import { setTimeout } from "node:timers/promises";
 
@@ -16,7 +16,7 @@ for (;;) {
   const start = process.cpuUsage();
   job();
   const { user, system } = process.cpuUsage(start);
-  console.log(((user + system) / 1e6).toFixed(3));
+  console.log(`${((user + system) / 1e6).toFixed(3)}\t${(Date.now() / 1000).toFixed(2)}`);
   await setTimeout(PAUSE_MS);
 }
 

@@ -10,11 +10,11 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Returns the exit code and the subject of each failure. Every kind of test has a file of one second. */
 function checked(
   text: string,
-  reference = "0.5\n1.5\n",
+  reference = "0.5\t990\n1.5\t1010\n",
   others = ["x.test.ts", "x.slow.test.ts", "x.answers.ts"],
 ) {
   const files = {
-    times: `cpuSeconds\twallSeconds\tfile\n${others.map((file) => line(1, file)).join("")}${text}`,
+    times: `cpuSeconds\twallSeconds\tendUnixSeconds\tfile\n${others.map((file) => line(1, file)).join("")}${text}`,
     reference,
   };
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
@@ -23,8 +23,8 @@ function checked(
   return [status, ...(stdout.match(/(?<=failed: ).*?(?= took| recorded)/g) ?? [])];
 }
 
-/** The long wall time must not matter. */
-const line = (seconds: number, file: string): string => `${seconds}\t90000\t${file}\n`;
+/** The long wall time is no cost. It only selects the samples of the reference job. */
+const line = (seconds: number, file: string, end = 1000): string => `${seconds}\t500\t${end}\t${file}\n`;
 
 it("names each file that exceeds the budget of its kind, unless the machine is that much slower", () => {
   const files = [
@@ -34,7 +34,13 @@ it("names each file that exceeds the budget of its kind, unless the machine is t
     line(1000, "test/docs/commands.slow.test.ts"),
   ].join("");
   expect(checked(files)).toEqual([1, "a.test.ts", "c.slow.test.ts"]);
-  expect(checked(files, "10\n")).toEqual([0]);
+  expect(checked(files, "10\t1000\n")).toEqual([0]);
+});
+
+it("compares a file with the reference job of the time in which it ran", () => {
+  const slowerLater = "1\t1000\n10\t4600\n";
+  const files = line(100, "early.test.ts") + line(100, "late.test.ts", 5000);
+  expect(checked(files, slowerLater)).toEqual([1, "early.test.ts"]);
 });
 
 it("fails if many cheap files exceed the total", () => {
@@ -43,5 +49,6 @@ it("fails if many cheap files exceed the total", () => {
 
 it("fails if a time is missing", () => {
   expect(checked("", "")).toEqual([1, "the reference job"]);
-  expect(checked("", "1\n", ["x.test.ts", "x.answers.ts"])).toEqual([1, "no file of the project slow"]);
+  expect(checked(line(1, "late.test.ts", 5000))).toEqual([1, "the reference job"]);
+  expect(checked("", "1\t1000\n", ["x.test.ts", "x.answers.ts"])).toEqual([1, "no file of the project slow"]);
 });
