@@ -41,6 +41,7 @@ const STEP_KINDS = {
   scale: ["routine", "ambiguous", "interrupts"],
   scaleUp: ["ambiguous"],
   rolloutUndo: ["routine", "ambiguous", "interrupts"],
+  rolloutRestart: ["routine", "returning", "ambiguous", "interrupts"],
   reconfigure: ["routine", "ambiguous"],
   addMember: ["returning"],
   promote: [],

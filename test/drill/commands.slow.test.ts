@@ -177,6 +177,27 @@ describe.skipIf(!hasApiServer)("the commands for kubectl", () => {
     }
   });
 
+  it("rollout restart changes the template of each workload", async () => {
+    const kinds = ["deployment", "statefulset", "daemonset"];
+    const collectionOf = (kind: string): string => `/apis/apps/v1/namespaces/default/${kind}s`;
+    for (const kind of kinds) {
+      const labels = { restarted: kind };
+      await server.call("POST", collectionOf(kind), {
+        metadata: { name: "web" },
+        spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } },
+      });
+    }
+    await succeeds(
+      command(
+        "restart",
+        kinds.map((kind) => `${kind}/web`),
+        "default",
+      ),
+    );
+    for (const kind of kinds)
+      expect(JSON.stringify(await specOf(`${collectionOf(kind)}/web`))).toContain("restartedAt");
+  });
+
   it("show and save the state of the cluster", async () => {
     await addPod("seen", "n4");
     await started(["sh", "-c", `exec ${typed(command("watchNodes"))}`], "n4", env());

@@ -26,7 +26,7 @@ const STEPS = keysOf<ActorStep["kind"]>({
   inService: 0, deleteNode: 0, addNodes: 0, deletePods: 0, scale: 0, scaleUp: 0, rolloutUndo: 0, reconfigure: 0, addMember: 0,
   promote: 0, removeMember: 0, backup: 0, fenceEtcd: 0, forceNewCluster: 0, restore: 0, deleteKeys: 0, compact: 0, defragment: 0,
   disarm: 0, fence: 0, promoteReplica: 0, relaxReplication: 0, restoreReplication: 0, forceQuorum: 0, restoreData: 0,
-  rebuildReplica: 0, switchover: 0,
+  rebuildReplica: 0, switchover: 0, rolloutRestart: 0,
 });
 // biome-ignore format: a list of names
 const STAGES = keysOf<Exclude<StageKind, "step" | "failure">>({
@@ -65,6 +65,7 @@ function stepSheets(): Sheet[] {
   const fields = {
     ...size,
     sizes: [size],
+    workloads: [{ kind: "Deployment", namespace: "shop", name: "web" }],
     of: DB,
     centres: [0],
     member: 0,

@@ -34,6 +34,7 @@ export const TESTED_COMMANDS: readonly RegExp[] = [
   ...["deployment", "statefulset", "replicaset", "replicationcontroller"].map(
     (kind) => String.raw`kubectl scale ${kind}/[\w.-]+ -n [\w-]+ --replicas=\d+`,
   ),
+  String.raw`kubectl rollout restart(?: (?:deployment|statefulset|daemonset)/[\w.-]+)+ -n [\w-]+`,
   filter(
     "type ipv4_addr; flags interval",
     "OTHER_ADDRESSES",

@@ -73,6 +73,9 @@ export class ClusterSteps {
       case "rolloutUndo":
         kubectl.undoRollout(this.#workloadOf(step.workload ?? "Deployment", step).id, next);
         return;
+      case "rolloutRestart":
+        inParallel(step.workloads, (workload, done) => kubectl.restartRollout(workload, done), next);
+        return;
       case "forceNewCluster":
         etcdctl.forceNewCluster(step.member, name, done);
         return;

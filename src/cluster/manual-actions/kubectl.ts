@@ -3,15 +3,17 @@
  * waits for its pods as `kubectl drain` does.
  */
 
+import { present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { SlotTable } from "../../engine/slots.js";
 import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
 import { centreWithApi } from "../api-servers/api-access.js";
 import { blockingBudgets, isDrained, podsBlockedByBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ApiClient, ClusterCore, RequestOutcome } from "../core.js";
+import type { RestartedWorkload } from "../model/manual-actions.js";
 import type { ConditionFact } from "../observer.js";
 import type { PodRecord } from "../store/records.js";
-import type { ScaleTarget } from "../store/scale-targets.js";
+import { findRecord, type ScaleTarget, workloadRecords } from "../store/scale-targets.js";
 import type { ApiWrite } from "../store/writes.js";
 
 /** The assumed time after which an operator retries a request that got no response. */
@@ -109,6 +111,13 @@ export class Kubectl {
   undoRollout(deployment: number, done: Done): void {
     const from = this.#core.store.deployment(deployment).revision;
     this.#submitWithRetry({ type: "undoRollout", deployment, from }, done);
+  }
+
+  /** Runs `kubectl rollout restart`, which returns once the template has changed. A retry starts no second rollout. */
+  restartRollout({ kind, ...metadata }: RestartedWorkload, done: Done): void {
+    const record = findRecord(workloadRecords(this.#core.store, kind), kind, metadata);
+    const { id, revision: from } = present(record, "a manual action names a workload of the model");
+    this.#submitWithRetry({ type: "restartRollout", kind, id, from }, done);
   }
 
   /**

@@ -8,6 +8,8 @@ import type { Topology } from "../../topology/topology.js";
 import type { ActorStep, AwaitedState, MemberTarget } from "../model/manual-actions.js";
 import type { Model } from "../model/model.js";
 
+const RESTARTS_NAMED_MAX = 3;
+
 export function stepText(step: ActorStep, model: Model): string {
   const cluster = model.clusters?.[step.cluster ?? -1];
   const text = actionText(step, cluster?.model ?? model);
@@ -51,6 +53,8 @@ function actionText(step: ActorStep, { topology, controlPlane }: Model): string 
       return `scale up ${countText(step.sizes.length, "workload")}`;
     case "rolloutUndo":
       return `roll back ${workloadText(step)}`;
+    case "rolloutRestart":
+      return `restart ${listText(step.workloads.map(workloadText), RESTARTS_NAMED_MAX)}`;
     case "addMember":
       return `add ${member(step.member)}`;
     case "promote":
@@ -98,6 +102,10 @@ function actionText(step: ActorStep, { topology, controlPlane }: Model): string 
 
 /** Returns the workload that a step names, as `NAMESPACE/NAME`. */
 export function stepWorkload(step: ActorStep): string | undefined {
+  if (step.kind === "rolloutRestart") {
+    const [only, second] = step.workloads;
+    return only && second === undefined ? `${only.namespace}/${only.name}` : undefined;
+  }
   if ("namespace" in step) return `${step.namespace}/${step.name}`;
   return "of" in step && step.of?.startsWith("pod/") === false ? qualifiedName(step.of) : undefined;
 }

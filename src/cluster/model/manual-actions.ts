@@ -48,6 +48,7 @@ type Action =
       readonly namespace: string;
       readonly name: string;
     }
+  | { readonly kind: "rolloutRestart"; readonly workloads: readonly RestartedWorkload[] }
   | { readonly kind: "addMember" | "promote" | "removeMember"; readonly member: MemberTarget }
   | { readonly kind: "forceNewCluster" | "backup"; readonly member: number }
   | { readonly kind: "fenceEtcd"; readonly centres: readonly number[]; readonly members: readonly number[] }
@@ -80,6 +81,12 @@ export interface WorkloadSize {
   readonly namespace: string;
   readonly name: string;
   readonly replicas: number;
+}
+
+export interface RestartedWorkload {
+  readonly kind: "Deployment" | "StatefulSet" | "DaemonSet";
+  readonly namespace: string;
+  readonly name: string;
 }
 
 export interface ServiceName {
@@ -141,6 +148,22 @@ export interface ActorModel {
   readonly steps: readonly ActorStep[];
   /** For a paired run: the number of steps after which each execution changes nothing more. Further executions have 0. */
   readonly stepLimits?: readonly number[];
+}
+
+/** The loss of a whole site, which moves pods to the others, and a repair that the scenario states. */
+export interface SiteRepair {
+  /** The name of the site. */
+  readonly site: string;
+  readonly centres: readonly number[];
+  /** The name of the cluster, if there are several. */
+  readonly cluster?: string;
+  /** The time from which the nodes are NotReady until the repair. Without it, the loss outlasts every finite toleration. */
+  readonly notReadyForUs?: Micros;
+  /** The steps that people take before the site's nodes are Ready again, and afterwards. */
+  readonly whileDown: readonly ActorStep[];
+  readonly afterRepair: readonly ActorStep[];
+  /** The name of the runbook that has the way back. */
+  readonly runbook?: string;
 }
 
 /** An etcd member, those that triggered the actor, or each voting member in turn. */

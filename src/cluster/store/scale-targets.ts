@@ -1,6 +1,8 @@
 /** Finds the record of a workload that has replicas, for `kubectl scale` and HorizontalPodAutoscalers. */
 import { subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import type { DaemonSetRecord, DeploymentRecord, ReplicaSetRecord, StatefulSetRecord } from "./records.js";
 import type { ClusterStore } from "./store.js";
+import type { ScalableKind } from "./writes.js";
 
 export interface ScaleTarget {
   /** The workload's controller, which determines the table that `id` indexes. */
@@ -25,6 +27,22 @@ export function findScaleTarget(
   };
   const found = findRecord<NamedRecord>(tables[controller], kind, metadata);
   return found && { kind: controller, id: found.id, workload: found.workload };
+}
+
+export function workloadRecords(
+  store: ClusterStore,
+  kind: ScalableKind,
+): readonly (DeploymentRecord | StatefulSetRecord | DaemonSetRecord | ReplicaSetRecord)[] {
+  switch (kind) {
+    case "Deployment":
+      return store.deployments;
+    case "StatefulSet":
+      return store.statefulSets;
+    case "DaemonSet":
+      return store.daemonSets;
+    case "ReplicaSet":
+      return store.replicaSets;
+  }
 }
 
 interface NamedRecord {

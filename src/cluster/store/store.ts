@@ -227,6 +227,8 @@ export class ClusterStore {
         return this.#workloads.newRevision(operation.kind, operation.id, operation.defect);
       case "undoRollout":
         return this.#workloads.undoRollout(operation.deployment, operation.from);
+      case "restartRollout":
+        return this.#workloads.restartRollout(operation);
       case "noop": {
         const { progress } = operation;
         return progress === undefined ? "ok" : this.#workloads.setProgress(progress.deployment, progress.is);

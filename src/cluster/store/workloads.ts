@@ -108,6 +108,14 @@ export class WorkloadStorage {
     return "ok";
   }
 
+  /** The new template differs only in the annotation `restartedAt`, so a broken revision stays broken. */
+  restartRollout({ kind, id, from }: Extract<ApiWrite, { type: "restartRollout" }>): ApplyOutcome {
+    const { deployments, statefulSets, daemonSets } = this.#tables;
+    const record = { Deployment: deployments, StatefulSet: statefulSets, DaemonSet: daemonSets }[kind][id];
+    if (record?.revision !== from) return "conflict";
+    return this.newRevision(kind, id, this.defects.get(`${record.workload}/${from}`));
+  }
+
   setProgress(deployment: number, progress: RolloutProgress | undefined): ApplyOutcome {
     this.#deployment(deployment).progress = progress;
     return "ok";

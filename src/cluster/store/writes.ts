@@ -130,6 +130,13 @@ export type ApiWrite =
     }
   /** `kubectl rollout undo`. It fails with a conflict unless the Deployment is still at revision `from`. */
   | { readonly type: "undoRollout"; readonly deployment: number; readonly from: number }
+  /** `kubectl rollout restart`. It fails with a conflict unless the workload is still at revision `from`. */
+  | {
+      readonly type: "restartRollout";
+      readonly kind: Exclude<ScalableKind, "ReplicaSet">;
+      readonly id: number;
+      readonly from: number;
+    }
   | { readonly type: "createReplicaSet"; readonly deployment: number; readonly replicas: number }
   | {
       readonly type: "scaleReplicaSet";

@@ -2,11 +2,9 @@
 import { assert } from "../../base/assert.js";
 import { SECOND } from "../../base/units/time.js";
 import { centreWithApi } from "../api-servers/api-access.js";
-import type { RolloutRecord } from "../controllers/sync-result.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { RolloutModel } from "../model/workload.js";
-import type { ReplicaSetRecord } from "../store/records.js";
-import { findRecord } from "../store/scale-targets.js";
+import { findRecord, workloadRecords } from "../store/scale-targets.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiWrite } from "../store/writes.js";
 
@@ -47,7 +45,7 @@ export class Rollouts {
     const operation = this.#operations[index];
     assert(operation !== undefined, `rollout ${index} exists`);
     if (operation.type === "newRevision" && this.#targetRevisions[index] === undefined) {
-      const record = recordsOf(store, operation.kind)[operation.id];
+      const record = workloadRecords(store, operation.kind)[operation.id];
       if (record !== undefined && !("deployment" in record)) observer.rolloutRequested(index, record);
     }
     if (this.#isDone(index, operation)) return;
@@ -66,29 +64,13 @@ export class Rollouts {
 }
 
 function operationOf(store: ClusterStore, { kind, namespace, name, change }: RolloutModel): ApiWrite {
-  const record = findRecord(recordsOf(store, kind), kind, { namespace, name });
+  const record = findRecord(workloadRecords(store, kind), kind, { namespace, name });
   assert(record !== undefined, `${kind} ${namespace}/${name} of a rollout exists`);
   return change.kind === "scale"
     ? { type: "scale", kind, id: record.id, replicas: change.replicas }
     : { type: "newRevision", kind, id: record.id, ...(change.defect && { defect: change.defect }) };
 }
 
-function recordsOf(
-  store: ClusterStore,
-  kind: RolloutModel["kind"],
-): readonly (RolloutRecord | ReplicaSetRecord)[] {
-  switch (kind) {
-    case "Deployment":
-      return store.deployments;
-    case "StatefulSet":
-      return store.statefulSets;
-    case "DaemonSet":
-      return store.daemonSets;
-    case "ReplicaSet":
-      return store.replicaSets;
-  }
-}
-
 function revisionOf(store: ClusterStore, kind: RolloutModel["kind"], id: number): number {
-  return recordsOf(store, kind)[id]?.revision ?? 0;
+  return workloadRecords(store, kind)[id]?.revision ?? 0;
 }

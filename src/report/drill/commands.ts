@@ -33,6 +33,8 @@ const COMMANDS = {
   untaint: (nodes: Nodes) => `kubectl taint nodes ${nodeWords(nodes)} ${OUT_OF_SERVICE}-`,
   scale: (workload: string, namespace: string, replicas: number) =>
     `kubectl scale ${quoted(workload)} -n ${quoted(namespace)} --replicas=${replicas}`,
+  restart: (workloads: readonly string[], namespace: string) =>
+    `kubectl rollout restart ${workloads.map(quoted).join(" ")} -n ${quoted(namespace)}`,
   isolate: (filter: Filter) =>
     dropping(filter, "type ipv4_addr; flags interval", "OTHER_ADDRESSES", {
       prerouting: "iif != lo ip saddr @s",

@@ -5,6 +5,7 @@ import { percentText } from "../../base/metrics/metric-text.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { isStep } from "../../base/step-kinds.js";
 import { durationText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import { bytesText, listText, nameText } from "../../base/words.js";
 import type { DataStep } from "../../cluster/applications/rules/model.js";
@@ -14,6 +15,7 @@ import type {
   ActorStep,
   AwaitedState,
   MemberTarget,
+  RestartedWorkload,
   WorkloadSize,
 } from "../../cluster/model/manual-actions.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -230,6 +232,8 @@ function clusterInstructions(
       return {
         how: `Roll ${step.namespace}/${step.name} back to its previous revision. See ${LINKS.rollBack}`,
       };
+    case "rolloutRestart":
+      return { how: `Run ${restartCommands(step.workloads).join(", ")}.` };
     case "reconfigure":
       return {
         how: `Change the setting of each instance, and restart one at a time. See ${LINKS.reconfigure}`,
@@ -355,6 +359,18 @@ function awaitInstruction(state: AwaitedState): string {
 
 function scaleCommand({ workload, namespace, name, replicas }: WorkloadSize): string {
   return command("scale", `${workload.toLowerCase()}/${name}`, namespace, replicas);
+}
+
+function restartCommands(workloads: readonly RestartedWorkload[]): string[] {
+  return Array.from(
+    groupedBy(workloads, ({ namespace }) => namespace),
+    ([namespace, inNamespace]) =>
+      command(
+        "restart",
+        inNamespace.map(({ kind, name }) => `${kind.toLowerCase()}/${name}`),
+        namespace,
+      ),
+  );
 }
 
 function replicasOf({ workload, namespace, name }: WorkloadSize, { objects }: Model): number {

@@ -9,6 +9,7 @@ import type {
   ActorModel,
   ActorStep,
   AwaitedState,
+  RestartedWorkload,
   ServiceName,
   TriggerKind,
   WorkloadSize,
@@ -328,6 +329,8 @@ function stepOf(
       const found = scalableOf(input, "Deployment", cluster.loaded, place, "rolloutUndo", problems);
       return found && { kind: "rolloutUndo", ...found };
     }
+    case "rolloutRestart":
+      return { kind: key, workloads: restartedWorkloads(step[key] ?? [], cluster.loaded, place, problems) };
     case "upgrade": {
       const { nodes = "observed", duration, concurrency, maxSurge, drainTimeout } = step.upgrade ?? {};
       const isByProvider = cluster.provider !== undefined && concurrency === undefined;
@@ -377,6 +380,32 @@ function stepOf(
       return { kind: key, nodes: nodeTargets(scope ?? {}, cluster, placeBelow(place, key), problems) };
     }
   }
+}
+
+/** kubectl restarts only these three kinds, and refuses a paused Deployment (polymorphichelpers/objectrestarter.go). */
+function restartedWorkloads(
+  input: string | readonly string[],
+  { objects, complete }: ScenarioObjects,
+  place: Place,
+  problems: Problems,
+): RestartedWorkload[] {
+  const restartable = objects.filter(
+    (object) => object.kind === "Deployment" || object.kind === "StatefulSet" || object.kind === "DaemonSet",
+  );
+  const references = [input].flat().map(fullReference);
+  return references.flatMap((value, nth): RestartedWorkload | [] => {
+    const path = typeof input === "string" ? ["rolloutRestart"] : ["rolloutRestart", nth];
+    const found = restartable.find((object) => subjectOf(object) === value);
+    if (found === undefined) {
+      const [what, known] = ["a Deployment, StatefulSet or DaemonSet", restartable.map(subjectOf)];
+      if (complete) addUnknown(place, path, { what, value, known }, problems);
+      return [];
+    }
+    if (found.kind === "Deployment" && found.paused)
+      addProblem(place, path, { message: "expected a Deployment that is not paused", value }, problems);
+    const { namespace, name } = found.metadata;
+    return references.indexOf(value) === nth ? { kind: found.kind, namespace, name } : [];
+  });
 }
 
 function etcdFenceOf(value: string, cluster: OperatedCluster, place: Place, problems: Problems): ActorStep {

@@ -105,6 +105,14 @@ const actions = {
       "Rolls a Deployment back to its previous revision (kubectl rollout undo). Give it as `deployment/namespace/name`.",
     )
     .optional(),
+  rolloutRestart: z
+    .union([workload, z.array(workload).min(1)], {
+      error: "expected a workload as kind/namespace/name, or a list of them",
+    })
+    .describe(
+      "Replaces the pods of Deployments, StatefulSets or DaemonSets by their update strategy (kubectl rollout restart). The step does not wait for the rollouts. After a repair, it spreads the pods again if it follows `waitUntil: {nodesReady}`.",
+    )
+    .optional(),
   shiftTrafficFrom: locationName
     .describe(
       "Moves traffic away from a centre or site, as a zonal shift does. Users enter at the other centres, and Services stop using the pods there unless they have no others. The pods keep running.",

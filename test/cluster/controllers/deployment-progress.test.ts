@@ -106,6 +106,16 @@ describe("a rollout whose new pod does not fit", () => {
     expect(conditions.find(({ condition }) => condition === "rollOut")?.cause).toBe("undone");
   });
 
+  it("is replaced by a third revision after rolloutRestart", () => {
+    const { cluster, stateAt } = stuck(
+      "{ name: ops, at: 6m, do: [{ rolloutRestart: [deployment/web, deployment/web] }] }",
+    );
+    expect(stateAt(8).revisions).toEqual([1, 1, 1, 1, 3]);
+    expect(cluster.store.apply({ type: "restartRollout", kind: "Deployment", id: 0, from: 2 }, 0)).toBe(
+      "conflict",
+    );
+  });
+
   it("cannot be undone if there is no previous revision", () => {
     const { stateAt } = stuck("{ name: early, at: 2m, do: [{ rolloutUndo: deployment/web }] }");
     expect(stateAt(4)).toMatchObject({ revisions: [1, 1, 1, 1], ready: 4 });

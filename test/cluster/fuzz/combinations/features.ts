@@ -800,6 +800,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     return { do: [{ shiftTrafficFrom: centre }, { wait: "2m" }, { restoreTrafficTo: centre }] };
   }),
   brokenPods: { chance: 0.08, apply: addBrokenPods },
+  ...actor("restart", () => ({ do: [{ rolloutRestart: WEB }] })),
   ...actor("undo", () => ({ do: [{ rolloutUndo: WEB }] })),
   ...actor(
     "force-new-cluster",
