@@ -32,9 +32,12 @@ export function mostCrowded(
 ): { workloads: string[]; ratio: number } | undefined {
   const servingPods = survivors.filter(({ workload }) => sizes.workloads.has(workload));
   const podsByWorkload = groupedBy(servingPods, ({ workload }) => workload);
+  // A sum of fractions depends on the order of the pods. A run would then fail to clear the very sample that it has simulated.
   const workOf = ({ workload }: PodLayout[number]): number =>
-    present(sizes.workloads.get(workload), "a serving workload has a size") /
-    present(podsByWorkload.get(workload), "a pod is among its workload's pods").length;
+    Math.round(
+      present(sizes.workloads.get(workload), "a serving workload has a size") /
+        present(podsByWorkload.get(workload), "a pod is among its workload's pods").length,
+    );
   const crowdedNodes = [...groupedBy(servingPods, ({ node }) => node)].flatMap(([node, pods]) => {
     const ratio = sum(pods, workOf) / present(sizes.nodes.get(node), "a pod's node is in the topology");
     if (pods.length < 2 || ratio <= 1) return [];

@@ -26,3 +26,27 @@ it.each([
   });
   expect(mostCrowded(layout, SIZES)).toEqual(expected);
 });
+
+it("gives the same ratio in every order of the pods", () => {
+  const workloads = new Map([
+    ["x", 1000],
+    ["y", 2000],
+    ["z", 2300],
+  ]);
+  const sizes = {
+    workloads,
+    nodes: new Map([
+      ["shared", 1000],
+      ["x", 8000],
+      ["y", 8000],
+      ["z", 8000],
+    ]),
+  };
+  const ratioIn = (order: string) => {
+    const layout = [...order].flatMap((workload) =>
+      ["shared", workload, workload].map((node) => ({ pod: "", workload, node })),
+    );
+    return mostCrowded(layout, sizes)?.ratio;
+  };
+  expect(["xyz", "xzy", "yzx"].map(ratioIn)).toEqual([1.767, 1.767, 1.767]);
+});
