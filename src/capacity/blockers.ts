@@ -1,7 +1,7 @@
 /** Finds what the last nodes of a plan are for: the pods that stay Pending on one node fewer, and their constraints. */
 import type { ReasonCode } from "../base/metrics/pending-reasons.js";
 import { topControllers } from "../kube/rules/snapshot/workloads.js";
-import { subjectOf } from "../kube/rules/workload-kinds.js";
+import { subjectOf, workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
 import { podKey } from "../placement/cluster.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { DemandClass } from "../placement/pools/demand.js";
@@ -15,8 +15,8 @@ import { groupsOf } from "./search/space.js";
 export interface Blocker {
   /** The workload, such as `deployment/shop/web`. */
   readonly of: string;
-  /** With `size`, no node has a gap that is large enough. */
-  readonly cause: "size" | "spread" | "antiAffinity";
+  /** With `size`, no node has a gap that is large enough. With `preemptible`, a DaemonSet's pod has lost its node. */
+  readonly cause: "size" | "preemptible" | "spread" | "antiAffinity";
 }
 
 const CAUSES: Readonly<Partial<Record<ReasonCode, Blocker["cause"]>>> = {
@@ -40,10 +40,14 @@ export function blockersOf(planner: Planner, counts: Counts, owned: Counts): Blo
     }
     return [];
   });
-  const blockers = left.flatMap(({ pod, reasons }) => {
+  const blockers = left.flatMap(({ pod, reasons }): Blocker | Blocker[] => {
     const constraint = reasons && constraintOf(reasons);
     const cause = constraint && CAUSES[constraint.code];
     if (cause === undefined) return [];
+    const owner = subjects.get(pod);
+    // It can use only one node, so its size says nothing about the gaps.
+    if (cause === "size" && owner !== undefined && workloadKindOfSubject(owner)?.size === "nodes")
+      return { of: owner, cause: "preemptible" };
     const pods = cause === "size" ? [pod, ...atLeastAsLarge(pod, cluster)] : [pod];
     return pods.flatMap((one) => subjects.get(one) ?? []).map((of) => ({ of, cause }));
   });

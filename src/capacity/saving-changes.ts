@@ -57,7 +57,7 @@ export interface Excess {
 
 export interface SavingChange extends Omit<Change, "of">, Pick<Blocker, "of"> {
   /** With `preemptible`, the change only protects a DaemonSet from another one. */
-  readonly cause: Blocker["cause"] | "preemptible";
+  readonly cause: Blocker["cause"];
 }
 
 export interface Saving extends Sized {
@@ -98,6 +98,8 @@ const ROUND_EFFORT = 0.1;
 /** For each cause, the mildest first. */
 const REMEDIES: Readonly<Record<Blocker["cause"], readonly Remedy[]>> = {
   size: [aboveItsClass, higherPriority],
+  // A DaemonSet is protected only together with a class that a change has raised.
+  preemptible: [],
   spread: [honorTaints, dropMinDomains],
   antiAffinity: [relaxAntiAffinity],
 };
@@ -120,7 +122,8 @@ export async function excessOf(
   );
   if (!isFar || nodesOf(counts) < nodesOf(bound) + EXCESS_NODES) return undefined;
   const blockers = blockersOf(planner, counts, owned).map((one) => {
-    const rule = one.cause === "size" ? undefined : placementRuleOf(setup.model, one.of);
+    const rule =
+      one.cause === "size" || one.cause === "preemptible" ? undefined : placementRuleOf(setup.model, one.of);
     return rule ? { ...one, rule: rule.name } : one;
   });
   return blockers.length > 0 ? { boundNodes: nodesOf(bound), blockers } : undefined;

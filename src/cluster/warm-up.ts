@@ -31,6 +31,8 @@ const IS_CARRIED_OVER: Readonly<Record<Feature, boolean>> = {
   nodeUpgrades: true,
   placement: true,
   exactPlacement: true,
+  updatedDaemonSets: true,
+  siteRepairs: true,
   discovery: true,
   applications: true,
   placedStores: true,

@@ -1,7 +1,26 @@
 /** How a placement of pods came about, and what it puts in one place. The challenge finds these, and the remedies address them. */
 
-/** How a cluster gets a placement. `several` is a series of the other events. */
-export type PlacementHistory = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" | "several";
+/** How a cluster gets a placement. `several` is a series of upgrades, rollouts and losses of nodes and centres. */
+export type PlacementHistory =
+  | "new"
+  | "upgrade"
+  | "rollout"
+  | "daemonUpdate"
+  | "nodeLoss"
+  | "centreLoss"
+  | "siteLoss"
+  | "several";
+
+/** The site of the history `siteLoss`. */
+export interface RepairedSite {
+  readonly site: string;
+  /** In the user's terms, such as `site city` or `region eu`. */
+  readonly place: string;
+  /** The name of the cluster, if there are several. */
+  readonly cluster?: string;
+  /** The runbook that has the way back, if one runs. */
+  readonly runbook?: string;
+}
 
 /**
  * What a place holds:
@@ -13,6 +32,7 @@ export type PlacementHistory = "new" | "upgrade" | "rollout" | "nodeLoss" | "cen
  * - `standby`: a synchronous standby, and `syncCopies`: the primary with all of them
  * - `operator`: the primary, and every pod of the operator that would replace it
  * - `unplaced`: pods for which the other nodes have no free capacity
+ * - `preempted`: pods whose replacements preempt those of a DaemonSet, which cannot use another node
  * - `crowded`: pods whose work goes to others that share a node, maybe with a `dependent` workload
  */
 export type ExposureKind =
@@ -28,4 +48,5 @@ export type ExposureKind =
   | "syncCopies"
   | "operator"
   | "unplaced"
+  | "preempted"
   | "crowded";

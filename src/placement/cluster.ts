@@ -335,6 +335,12 @@ export class PlacementCluster {
     this.#insertPod({ key: podKey(object), object, info: updated, node });
   }
 
+  /** Sets the start time by which preemption ranks a bound pod. The pod becomes the last of its node. */
+  setStartTime(key: string, startTimeUs: number): void {
+    const pod = this.removePod(key);
+    this.#insertPod({ ...pod, info: { ...pod.info, id: this.#podIds++, startTimeUs } });
+  }
+
   /**
    * Undoes changes in a copy of `original`. The nodes, the pods and the disruption budgets return to their state there.
    * `pods` are pods of `original`, and must include all that it has on these nodes.

@@ -16,8 +16,10 @@ const HISTORIES: Readonly<Record<PlacementHistory, string>> = {
   new: "in a new cluster",
   upgrade: "after a node upgrade",
   rollout: "after a rollout",
+  daemonUpdate: "after an update of a DaemonSet",
   nodeLoss: "after an earlier node failure",
   centreLoss: "after an earlier outage",
+  siteLoss: "after the loss and repair of a site",
   several: "after upgrades, rollouts and outages",
 };
 
@@ -27,7 +29,10 @@ const PENDING_REMEDY =
 
 /** For example `after a node upgrade, 2 of 3 members of shop/zk can be in centre a`. */
 export function riskClause(risk: RiskPlacement): string {
-  return `${HISTORIES[risk.history]}, ${placementClause(risk)}`;
+  const { history, repaired, kind, of } = risk;
+  if (kind === "preempted") return `after an update of DaemonSet ${nameText(of)}, ${placementClause(risk)}`;
+  const after = repaired === undefined ? HISTORIES[history] : `after the loss and repair of ${repaired}`;
+  return `${after}, ${placementClause(risk)}`;
 }
 
 function placementClause({ of, kind, count, size, place, dependent = "" }: RiskPlacement): string {
@@ -62,6 +67,8 @@ function placementClause({ of, kind, count, size, place, dependent = "" }: RiskP
       return `${place} can have no pod of ${name}`;
     case "crowded":
       return `the pods of ${name}${dependent && ` and ${nameText(dependent)}`} outside ${place} can share a node`;
+    case "preempted":
+      return `the replacements for ${place} can preempt ${count} of its pods, which cannot use another node`;
     case "unplaced":
       if (of !== "cluster")
         return `${part("only running pod", "running pods")} of ${name} ${where}, while no other node could take ${count === 1 ? "it" : "them"}`;

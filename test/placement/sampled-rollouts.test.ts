@@ -26,6 +26,7 @@ it.each([
       delete: () => steps.push("-"),
       schedule: () => steps.push("."),
     }),
+    0,
   );
   expect(steps.join("")).toBe(expected);
   expect(failedOver.sort()).toEqual(["0", "1", "2"]);

@@ -221,6 +221,12 @@ export const FIX_CASES: Readonly<Record<FixName, Cases>> = {
       },
     ),
   },
+  daemonPriority: {
+    "a DaemonSet below a preemptor": web(
+      [urgent, workload("web", 2, { pod: { priorityClassName: "urgent" } }), ofKind("DaemonSet")],
+      { subject: "daemonset/default/web" },
+    ),
+  },
   budget: {
     "one pod without a probe": web([workload("web", 1, { container: NO_PROBE })]),
     "a budget that allows all": design(DESIGNS.budgetAllowsAll),
@@ -418,6 +424,11 @@ export const FIX_CASES: Readonly<Record<FixName, Cases>> = {
       DB,
       { outage: "noCandidate" },
     ),
+  },
+  restart: {
+    "no way back": web([workload("web", 2)], {
+      risk: { history: "siteLoss", topologyKeys: [ZONE], repair: { site: "eu", place: "region eu" } },
+    }),
   },
   parallelSteps: {
     "two stores": disaster("dr", [PROMOTE, { promoteReplica: { of: EXTERNAL, in: "far" }, duration: "2m" }], {

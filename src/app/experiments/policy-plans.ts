@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { type AssessOptions, assess } from "../../assessment/assess.js";
 import { Assessment } from "../../assessment/assessment.js";
-import type { WitnessFile } from "../../assessment/challenge/risks.js";
+import { type Witnessed, withWitnessFile } from "../../assessment/choice/candidates.js";
 import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
 import { planLabelOf } from "../../assessment/label.js";
 import { compactRun } from "../../assessment/own-runs.js";
@@ -134,11 +134,15 @@ async function plannedResults(
   if (assessed === undefined) return undefined;
   const { findings, chosenRuns } = present(assessed.challenge, "the placements were challenged");
   const { risks, untried, settled = [], deciding = [], open = [] } = placements ?? findings;
-  const inFolder = <Found extends { readonly witness: WitnessFile }>(one: Found): Found => ({
-    ...one,
-    witness: { ...one.witness, file: `${folder}/${one.witness.file}` },
-  });
-  const ofPlan = { risks: risks.map(inFolder), untried, settled, deciding: deciding.map(inFolder), open };
+  const inFolder = <Found extends Witnessed>(finding: Found): Found =>
+    withWitnessFile(finding, (file) => `${folder}/${file}`);
+  const ofPlan = {
+    risks: risks.map(inFolder),
+    untried: untried.map(inFolder),
+    settled,
+    deciding: deciding.map(inFolder),
+    open,
+  };
   const challenge = { findings: { ...findings, ...ofPlan }, chosenRuns };
   return new Assessment(assessed.scenario, () => assessed.ownRuns, challenge).results;
 }

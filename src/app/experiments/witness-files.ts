@@ -21,6 +21,11 @@ export function witnessFiles(
       ...one,
       question: `${capitalised(riskClause(one))}. What happens then?`,
     })),
+    ...(findings?.untried ?? []).flatMap(({ placement, witness, ...untried }) =>
+      placement && witness
+        ? { ...untried, witness, question: `${capitalised(riskClause(placement))}. What happens then?` }
+        : [],
+    ),
     ...(findings?.deciding ?? []).map((one) => ({ ...one, question: `What happens if ${one.worse}?` })),
   ];
   for (const file of folder.recordedIn(WITNESS_FOLDER))

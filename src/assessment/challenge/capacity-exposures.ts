@@ -47,7 +47,7 @@ export function shortageExposures(
   cluster: ScreenedCluster,
   shortages: readonly LossShortage[],
 ): PlaceExposure[] {
-  return shortages.flatMap(({ pendingPods, stopped, ...loss }) => {
+  return shortages.flatMap(({ pendingPods, daemons = [], stopped, ...loss }) => {
     const place = placeOfLoss(loss, cluster.division);
     if (place === undefined) return [];
     const unplaced = (of: string) =>
@@ -64,10 +64,25 @@ export function shortageExposures(
         isRace,
       };
     });
-    if (!cluster.countsPods) return ofWorkloads;
+    const ofDaemons = daemons.map(
+      ({ workload: of, count }): PlaceExposure => ({
+        ...cluster.locate(`${of} preempted`, place),
+        of,
+        // Its Pending pods also count against an objective of the whole cluster.
+        workloads: [of, "cluster"],
+        kind: "preempted",
+        count,
+        size: count,
+        amount: count,
+        weight: WEIGHTS.role,
+        isRace: true,
+      }),
+    );
+    if (!cluster.countsPods || pendingPods === 0) return [...ofWorkloads, ...ofDaemons];
     const size = cluster.layout.length;
     return [
       ...ofWorkloads,
+      ...ofDaemons,
       { ...unplaced("cluster"), count: pendingPods, size, amount: pendingPods, weight: WEIGHTS.role },
     ];
   });

@@ -82,7 +82,7 @@ export async function challengeScenario(
     const challenge = await challengeWithDoubts(opened, version, options);
     if (challenge === undefined) return undefined;
     const { chosenRuns, ...findings } = challenge;
-    const hasWitness = findings.risks.length > 0 || (findings.deciding ?? []).length > 0;
+    const hasWitness = [...findings.risks, ...findings.untried, ...(findings.deciding ?? [])].length > 0;
     const bases = hasWitness ? witnessBases(opened, version.compiled.model.terms) : {};
     return { ...emptyRecord, findings, chosenRuns, bases };
   } catch (error) {

@@ -43,7 +43,13 @@ function firstFix(evidence: RiskEvidence, files: EditedFiles): RiskFix | null {
   for (const need of rankedNeeds(evidence))
     for (const alternative of FIXES[need.fix].alternatives) {
       const candidate = new ChangeSet(files).with(need, alternative);
-      if (candidate?.isPatchable()) return describedFix(candidate, evidence.risk.of);
+      if (!candidate?.isPatchable()) continue;
+      const fix = describedFix(candidate, evidence.risk.of);
+      // A descheduler does the work of a restart, but no edit can install one.
+      const hasAlternative = need.fix === "restart" && need.model.descheduler === undefined;
+      return hasAlternative
+        ? { ...fix, changes: fix.changes.map((change) => `${change}, or run a descheduler`) }
+        : fix;
     }
   return hasOnlyMovedRoles(evidence) ? SWITCH_BACK : null;
 }

@@ -19,7 +19,7 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
@@ -37,6 +37,7 @@ import type { Challenge, PlacementFindings, Risk } from "./risks.js";
 import { stepFamilies } from "./step-families.js";
 import type { TrialUse } from "./trial-simulator.js";
 import { FailureTrials, type TrialOptions, trialUseFor } from "./trials.js";
+import { untriedPlacements } from "./untried-placements.js";
 import { mergedRisks, type RiskEvidence, witnessedRisks } from "./witnessed-risks.js";
 import { worseRuns } from "./worse-runs.js";
 
@@ -115,7 +116,7 @@ export async function searchPlacements(
     samples: sumOf(byStartTime, ({ sampleCount }) => sampleCount),
     simulations: sumOf(byStartTime, ({ trials }) => trials.simulations),
     risks: mergedRisks(byStartTime.flatMap(({ risks }) => risks.map(({ risk }) => risk))),
-    untried: byStartTime.flatMap((search) => untriedSubjects(search, policy)),
+    untried: byStartTime.flatMap((search) => untriedPlacements(files, search, witnessFiles)),
     searches: [{ policy, ...leftOut }],
   };
   return { files, findings, byStartTime };
@@ -170,13 +171,4 @@ async function objectivesMissedAlready(
     for (const objective of byFailure.flat()) missed.add(objective);
   }
   return [...missed];
-}
-
-/** Lists each subject once, unless it has a risk, which already says that its placement matters. */
-function untriedSubjects({ untried, risks }: StartTimeSearch, policy: string): PlacementFindings["untried"] {
-  const withoutRisk = untried.filter(({ of }) => !risks.some(({ risk }) => risk.of === of));
-  return Array.from(groupedBy(withoutRisk, ({ of }) => of).values(), ([first]) => ({
-    ...present(first, "a group is not empty"),
-    policy,
-  }));
 }

@@ -4,13 +4,19 @@
  */
 
 import { type ReportedDoubt, reportedDoubt } from "../doubts/findings.js";
-import type { PlacementFindings, Risk, WitnessFile } from "./risks.js";
+import type { Reason } from "../judgement/reasons.js";
+import type { PlacementFindings, Risk, UntriedPlacement, WitnessFile } from "./risks.js";
 
 export interface ReportedRisk extends Omit<Risk, "witness" | "needs"> {
   readonly witness: WitnessFile;
 }
 
-export interface ReportedFindings extends Pick<PlacementFindings, "samples" | "simulations" | "untried"> {
+export interface ReportedUntried extends Omit<UntriedPlacement, "witness"> {
+  readonly witness?: WitnessFile;
+}
+
+export interface ReportedFindings extends Pick<PlacementFindings, "samples" | "simulations"> {
+  readonly untried: readonly ReportedUntried[];
   readonly risks: readonly ReportedRisk[];
   readonly doubts?: readonly ReportedDoubt[];
 }
@@ -18,7 +24,24 @@ export interface ReportedFindings extends Pick<PlacementFindings, "samples" | "s
 export function reportedFindings(findings: PlacementFindings): ReportedFindings {
   const { samples, simulations, risks, untried, deciding = [] } = findings;
   const doubts = deciding.length > 0 && { doubts: deciding.map(reportedDoubt) };
-  return { samples, simulations, risks: risks.map(reportedRisk), untried, ...doubts };
+  return {
+    samples,
+    simulations,
+    risks: risks.map(reportedRisk),
+    untried: untried.map(reportedUntried),
+    ...doubts,
+  };
+}
+
+export function untriedReason(untried: UntriedPlacement): Reason<"untriedPlacement"> {
+  const { of, placement, witness } = reportedUntried(untried);
+  return { kind: "untriedPlacement", of, ...(placement && witness && { placement, witness }) };
+}
+
+function reportedUntried({ witness, ...untried }: UntriedPlacement): ReportedUntried {
+  if (witness === undefined) return untried;
+  const { fields: _fields, ...file } = witness;
+  return { ...untried, witness: file };
 }
 
 function reportedRisk({ needs: _needs, ...risk }: Risk): ReportedRisk {

@@ -14,6 +14,7 @@ import { isDeepEqual } from "../../base/units/plain-data.js";
 import { withTriedDoubts } from "../doubts/findings.js";
 import type { ObjectiveMeasurement } from "../judgement/judge.js";
 import type { Reason } from "../judgement/reasons.js";
+import { untriedReason } from "./reported-risks.js";
 import { type PlacementFindings, placementOf, type Risk, type SubjectMiss } from "./risks.js";
 
 /** Returns what counts against one policy under one failure. `reasonsOfRuns` are those that its runs have given. */
@@ -30,7 +31,7 @@ export function challengedReasons(
     .flatMap((risk) => openMisses(risk, failure, verdicts).map((miss) => atRiskReason(risk, miss)));
   const untried = findings.untried
     .filter((suspect) => suspect.policy === policy && isUnder(suspect, failure))
-    .map(({ of }): Reason => ({ kind: "untriedPlacement", of }));
+    .map(untriedReason);
   return [...withTriedDoubts(reasonsOfRuns, findings, policy, failure), ...atRisk, ...untried];
 }
 

@@ -30,6 +30,8 @@ export interface Risk {
   readonly of: string;
   /** How the cluster gets the placement. */
   readonly history: PlacementHistory;
+  /** For the history `siteLoss`, such as `site city`. */
+  readonly repaired?: string;
   /** These five fields describe the exposure of the witness, as in "2 of 3 members in centre a". */
   readonly kind: ExposureKind;
   readonly count: number;
@@ -75,9 +77,16 @@ export interface PlacementFindings extends DoubtFindings {
   readonly simulations: number;
   readonly risks: readonly Risk[];
   /** The subjects with a suspect placement that could not be simulated. */
-  readonly untried: readonly { readonly policy: string; readonly of: string; readonly failure: string }[];
+  readonly untried: readonly UntriedPlacement[];
   /** The policies that were searched. The shards of version 0.5.0 lack it. */
   readonly searches?: readonly RiskSearch[];
+}
+
+/** The shards of version 0.6.0 lack the placement and the scenario that starts on it. */
+export interface UntriedPlacement extends Pick<Risk, "policy" | "candidate" | "of"> {
+  readonly failure: string;
+  readonly placement?: RiskPlacement;
+  readonly witness?: Risk["witness"];
 }
 
 export interface RiskSearch {
@@ -93,8 +102,20 @@ export interface Challenge extends PlacementFindings {
 }
 
 /** The part of a risk from which its sentence is made. */
-export type RiskPlacement = Pick<Risk, "of" | "history" | "kind" | "count" | "size" | "place" | "dependent">;
+export type RiskPlacement = Pick<
+  Risk,
+  "of" | "history" | "repaired" | "kind" | "count" | "size" | "place" | "dependent"
+>;
 
-export function placementOf({ of, history, kind, count, size, place, dependent }: Risk): RiskPlacement {
-  return { of, history, kind, count, size, place, dependent };
+export function placementOf({
+  of,
+  history,
+  repaired,
+  kind,
+  count,
+  size,
+  place,
+  dependent,
+}: Risk): RiskPlacement {
+  return { of, history, ...(repaired !== undefined && { repaired }), kind, count, size, place, dependent };
 }

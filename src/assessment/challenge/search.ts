@@ -37,10 +37,10 @@ export interface PlacementTrial extends SuspectPlacement, TrialResult {
   readonly culprits: readonly PlaceExposure[];
 }
 
-/** A subject with a suspect that no run has had. */
+/** A suspect that no run has had, and a placement that has it. */
 export interface UntriedSuspect {
-  readonly of: string;
-  readonly failure: string;
+  readonly suspect: PlaceExposure;
+  readonly candidate: SuspectPlacement;
 }
 
 /** A pass gives up on a suspect that this many runs have left open, because they missed or had another placement. */
@@ -129,10 +129,12 @@ export class FamilySearch {
     const isSpoilt = [...exposuresByPlace.values()].flat().some(isPending) && hidesRecovery(result);
     const tested = isSpoilt ? suspects.filter(isPending) : suspects;
     if (result.misses.length === 0) {
-      this.#recordHarmless(tested);
+      this.#recordHarmless(tested, result);
       return { ...candidate, ...result, family: this.family, culprits: [] };
     }
-    const culprits = culpritsOf(suspects, result, atUs);
+    const hasCome = (suspect: PlaceExposure): boolean =>
+      suspect.kind !== "preempted" || wasPreempted(suspect, result);
+    const culprits = culpritsOf(suspects.some(hasCome) ? suspects.filter(hasCome) : suspects, result, atUs);
     this.#masked.raise(tested);
     this.#blamed.raise(culprits);
     return { ...candidate, ...result, family: this.family, culprits };
@@ -145,14 +147,18 @@ export class FamilySearch {
         isRace === true && this.#raceWins.has(key) && this.#simulated.has(candidate);
       return this.#openSuspects(candidate)
         .filter((suspect) => isSerious(suspect) && this.#masked.isExceededBy(suspect) && !hasWonRace(suspect))
-        .map(({ of }) => ({ of, failure: candidate.failure.turn.name }));
+        .map((suspect) => ({ suspect, candidate }));
     });
   }
 
-  #recordHarmless(tested: readonly PlaceExposure[]): void {
+  /** A race that was lost without harm needs no further run. */
+  #recordHarmless(tested: readonly PlaceExposure[], result: TrialResult): void {
     for (const { key, isRace } of tested) if (isRace) increment(this.#raceWins, key);
     this.#harmless.raise(
-      tested.filter(({ key, isRace }) => !isRace || this.#raceWins.get(key) === RACE_WINS),
+      tested.filter(
+        (suspect) =>
+          !suspect.isRace || this.#raceWins.get(suspect.key) === RACE_WINS || wasPreempted(suspect, result),
+      ),
     );
   }
 
@@ -216,6 +222,14 @@ class HighestAmounts {
 
 function increment(counts: Map<string, number>, key: string): void {
   counts.set(key, (counts.get(key) ?? 0) + 1);
+}
+
+/** Whether the run has had a Pending pod of the DaemonSet. The scheduler can also choose a node with other victims. */
+function wasPreempted({ kind, of }: PlaceExposure, { run }: TrialResult): boolean {
+  return (
+    kind === "preempted" &&
+    (run.conditions ?? []).some((row) => row.of === of && row.facts?.pending !== undefined)
+  );
 }
 
 function isPending({ kind }: PlaceExposure): boolean {

@@ -20,6 +20,12 @@ export const WITNESS_FOLDER = "risks";
 
 const FILE_NAME_LENGTH_MAX = 80;
 
+/** A trial, or what is known of one that was not simulated. */
+interface TrialOfFailure extends Pick<PlacementTrial, "failure"> {
+  readonly run: Pick<PlacementTrial["run"], "endUs">;
+  readonly results: Pick<PlacementTrial["results"], "model">;
+}
+
 /** Returns the fields that repeat a trial. A witness with a failure of its own keeps only the `wanted` objectives. */
 export function witnessFields(
   files: OpenedScenario,
@@ -54,13 +60,17 @@ export function placementFields(
     };
   });
   const writtenEntries = parsed.scenario.spec.workload?.placement ?? [];
-  const keptEntries = writtenEntries.filter(({ of }) => !podsByWorkload.has(fullReference(of)));
-  return { workload: { placement: [...keptEntries, ...sampledEntries] } };
+  const updated = new Set(clusters.flatMap(({ updatedDaemonSets = [] }) => updatedDaemonSets));
+  const updatedEntries = Array.from(updated, (of) => ({ of, updated: true }));
+  const keptEntries = writtenEntries.filter(
+    ({ of }) => !podsByWorkload.has(fullReference(of)) && !updated.has(fullReference(of)),
+  );
+  return { workload: { placement: [...keptEntries, ...sampledEntries, ...updatedEntries] } };
 }
 
 /** Returns the fields besides the placement. A failure without a `scope` cannot be stated alone, so the file's failures stay. */
 export function failureFields(
-  { failure: { turn, scope }, run, results }: PlacementTrial,
+  { failure: { turn, scope }, run, results }: TrialOfFailure,
   files: OpenedScenario,
   compiledObjectives: readonly Objective[],
   wanted: readonly Pick<SubjectMiss, "objective">[],

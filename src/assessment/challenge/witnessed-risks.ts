@@ -15,8 +15,8 @@ import { concurrently } from "../../experiments/runner/concurrency.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { PlaceExposure } from "./exposures.js";
 import { riskNeeds } from "./risk-needs.js";
-import type { Risk, SubjectMiss } from "./risks.js";
-import type { PlacementTrial } from "./search.js";
+import type { Risk, RiskPlacement, SubjectMiss } from "./risks.js";
+import type { PlacementTrial, SuspectPlacement } from "./search.js";
 import type { FailureTrials } from "./trials.js";
 import { witnessFields, witnessFile } from "./witness.js";
 
@@ -72,17 +72,11 @@ function riskOf(
   { original: { compiled } }: FailureTrials,
   takenFiles: Set<string>,
 ): Risk {
-  const { of, kind, count, size, dependent } = culprit;
+  const { of } = culprit;
   const { onlyFailure } = compiled.model;
   return {
     policy: present(compiled.policies[0], "a version has a policy").name,
-    of,
-    history: trial.placement.history,
-    kind,
-    count,
-    size,
-    place: trial.place,
-    dependent,
+    ...exposedPlacement(culprit, trial),
     misses: distinctMisses([trial, ...blamedTrials]),
     witness: {
       file: witnessFile(of, trial.place, takenFiles),
@@ -92,6 +86,13 @@ function riskOf(
     needs: riskNeeds(of, blamedTrials),
     fix: null,
   };
+}
+
+export function exposedPlacement(
+  { of, kind, count, size, dependent }: PlaceExposure,
+  { placement: { history, repair }, place }: SuspectPlacement,
+): RiskPlacement {
+  return { of, history, kind, count, size, place, dependent, ...(repair && { repaired: repair.place }) };
 }
 
 /**

@@ -5,21 +5,31 @@
 
 import { sumOf } from "../../base/units/lists.js";
 import type { ChallengeRecord } from "../challenge/challenge.js";
-import type { PlacementFindings, Risk } from "../challenge/risks.js";
+import type { PlacementFindings, WitnessFile } from "../challenge/risks.js";
 import { WITNESS_FOLDER, withDistinctFile } from "../challenge/witness.js";
-import type { DecidingDoubt } from "../doubts/findings.js";
 
 export { WITNESS_FOLDER };
 
 /** What the challenge of one or more candidates has found. */
 export type CandidateEvidence = Omit<ChallengeRecord, "policy">;
 
+/** A risk, a deciding doubt or an untried placement. */
+export interface Witnessed {
+  readonly witness?: WitnessFile;
+}
+
+export function withWitnessFile<Finding extends Witnessed>(
+  finding: Finding,
+  renamed: (file: string) => string,
+): Finding {
+  const { witness } = finding;
+  return witness ? { ...finding, witness: { ...witness, file: renamed(witness.file) } } : finding;
+}
+
 export function joinedFindings(parts: readonly PlacementFindings[]): PlacementFindings {
   const takenFiles = new Set<string>();
-  const withOwnFile = <Witnessed extends Risk | DecidingDoubt>(finding: Witnessed): Witnessed => ({
-    ...finding,
-    witness: { ...finding.witness, file: withDistinctFile(finding.witness.file, takenFiles) },
-  });
+  const withOwnFile = <Finding extends Witnessed>(finding: Finding): Finding =>
+    withWitnessFile(finding, (file) => withDistinctFile(file, takenFiles));
   return {
     samples: sumOf(parts, ({ samples }) => samples),
     simulations: sumOf(parts, ({ simulations }) => simulations),
@@ -27,7 +37,7 @@ export function joinedFindings(parts: readonly PlacementFindings[]): PlacementFi
     settled: parts.flatMap(({ settled = [] }) => settled),
     open: parts.flatMap(({ open = [] }) => open),
     deciding: parts.flatMap(({ deciding = [] }) => deciding).map(withOwnFile),
-    untried: parts.flatMap(({ untried }) => untried),
+    untried: parts.flatMap(({ untried }) => untried).map(withOwnFile),
     searches: parts.flatMap(({ searches = [] }) => searches),
   };
 }
@@ -54,14 +64,19 @@ export function asCandidate<Part extends Pick<CandidateEvidence, "findings" | "b
   candidate: string,
   filePrefix: string,
 ): Part {
-  const { risks, deciding = [] } = part.findings;
-  const mark = <Witnessed extends Risk | DecidingDoubt>(finding: Witnessed): Witnessed => {
-    const file = finding.witness.file.replace(`${WITNESS_FOLDER}/`, `${WITNESS_FOLDER}/${filePrefix}.`);
-    return { ...finding, candidate, witness: { ...finding.witness, file } };
-  };
+  const { risks, untried, deciding = [] } = part.findings;
+  const prefixed = (file: string): string =>
+    file.replace(`${WITNESS_FOLDER}/`, `${WITNESS_FOLDER}/${filePrefix}.`);
+  const mark = <Finding extends Witnessed>(finding: Finding): Finding =>
+    withWitnessFile({ ...finding, candidate }, prefixed);
   return {
     ...part,
-    findings: { ...part.findings, risks: risks.map(mark), deciding: deciding.map(mark) },
+    findings: {
+      ...part.findings,
+      risks: risks.map(mark),
+      untried: untried.map(mark),
+      deciding: deciding.map(mark),
+    },
     bases: Object.fromEntries(Object.values(part.bases).map((base) => [candidate, base])),
   };
 }

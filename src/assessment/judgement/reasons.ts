@@ -16,7 +16,7 @@
 import type { FailureSelector } from "../../base/failures/failure-selectors.js";
 import type { ConditionName } from "../../base/metrics/conditions.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { RiskPlacement } from "../challenge/risks.js";
+import type { RiskPlacement, WitnessFile } from "../challenge/risks.js";
 import type { ReportedDoubt } from "../doubts/findings.js";
 import type { Reliance } from "../simplifications/table.js";
 import type { JudgedHarm } from "./harms.js";
@@ -128,7 +128,7 @@ const TABLE = {
   simplification: { result: "warn" },
   /** An objective is met overall, but missed in some runs. Say in which fraction of the runs it must hold. */
   missedRuns: { result: "warn", always: true },
-  /** A workload can have a worse placement than any that was simulated. Require its spread. */
+  /** A workload can have a worse placement than any that was simulated. Run the scenario that starts on it. */
   untriedPlacement: { result: "warn" },
   /** The run ended before a runbook had finished. Raise the horizon. */
   pendingRunbook: { result: "warn" },
@@ -193,6 +193,8 @@ interface ReasonDetails {
   unmeasured: { readonly metric: string };
   /** Without `objective`, `spec.requirements` is at risk. */
   atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };
+  /** The shards of version 0.6.0 have neither. */
+  untriedPlacement: { readonly placement?: RiskPlacement; readonly witness?: WitnessFile };
   doubt: Omit<ReportedDoubt, "policy" | "candidate">;
   simplification: Reliance;
   missedRuns: { readonly metric: string };

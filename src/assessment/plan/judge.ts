@@ -10,6 +10,7 @@
  * replicas of `web` into one centre, the reason `refuted` comes first, and the plan is a FAIL.
  */
 
+import { untriedReason } from "../challenge/reported-risks.js";
 import { placementOf } from "../challenge/risks.js";
 import { withTriedDoubts } from "../doubts/findings.js";
 import type { Judgement } from "../judgement/judge.js";
@@ -88,6 +89,6 @@ function placementReasons(challenge: PlanChallenge | undefined): Reason[] {
   const { risks = [], untried = [] } = challenge ?? {};
   return [
     ...risks.map((risk): Reason => ({ kind: "atRisk", of: risk.of, placement: placementOf(risk) })),
-    ...untried.map(({ of }): Reason => ({ kind: "untriedPlacement", of })),
+    ...untried.map(untriedReason),
   ];
 }

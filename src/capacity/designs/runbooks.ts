@@ -15,6 +15,8 @@ import {
   joinedParts,
   NO_STEPS,
   type RunbookPart,
+  restartSteps,
+  safeToRestart,
   withNewPods,
 } from "../../scenario/applications/runbook-steps.js";
 import { isReduced, lossOfCluster, standbyNameOf, WARM_FRACTION } from "../../scenario/cluster-layouts.js";
@@ -72,11 +74,17 @@ export function runbooksOf(design: Design, basis: DesignBasis, goal: Goal): Desi
     if (steps.length === 0 && !addsNodes) return [];
     // Users must not return to a location in which a store stays fenced.
     const returns = steps.length > 0 && fencedForGood({ steps, wayBack }).length === 0;
+    const isSite = basis.model.topology.sites.some(({ name }) => name === loss.location);
+    const hasMovedPods = hasOneCluster(design) && isSite && !primary.every(isLeft);
+    const restart =
+      hasMovedPods && (returns || wayBack.length > 0)
+        ? restartSteps(loss.location, safeToRestart(basis.model))
+        : [];
     return {
       loss,
       survivor,
       steps: withOtherTimes(steps, basis.times),
-      wayBack: returns ? [...wayBack, { restoreTrafficTo: loss.location }] : wayBack,
+      wayBack: [...wayBack, ...restart, ...(returns ? [{ restoreTrafficTo: loss.location }] : [])],
     };
   });
 }

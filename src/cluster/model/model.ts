@@ -33,7 +33,7 @@ import type { HiddenDependency } from "./dependencies.js";
 import type { ExternalModel } from "./external.js";
 import type { FailureModel } from "./failures.js";
 import type { KubeletModel } from "./kubelet.js";
-import type { ActorModel } from "./manual-actions.js";
+import type { ActorModel, SiteRepair } from "./manual-actions.js";
 import type { MeshModel } from "./mesh.js";
 import type { NetworkModel, TrafficModel } from "./network.js";
 import type { RequirementsModel } from "./requirements.js";
@@ -82,6 +82,10 @@ export interface Model {
   readonly placement?: ReadonlyMap<string, readonly number[]>;
   /** The same for the entries with `exact`, which take precedence. */
   readonly exactPlacement?: ReadonlyMap<string, readonly number[]>;
+  /** The DaemonSets whose pods count as the last to have started before the first failure. */
+  readonly updatedDaemonSets?: readonly string[];
+  /** The simulation does not read it. The challenge samples the placements that these leave behind. */
+  readonly siteRepairs?: readonly SiteRepair[];
   /** Set if the run begins with the pods that another run has started (warm-up.ts). */
   readonly started?: StartedObjects;
   readonly arrivals: readonly ArrivalModel[];

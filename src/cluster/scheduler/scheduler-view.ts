@@ -151,6 +151,17 @@ export class SchedulerView {
     jobs.settle();
   }
 
+  /** Called when a failure begins, which fixes the start time of the pods of updated DaemonSets. */
+  dateUpdatedPods(): void {
+    const { store, model } = this.#core;
+    if (model.updatedDaemonSets === undefined) return;
+    for (const pod of store.livePods) {
+      const info = this.#infos.get(pod.id);
+      if (info?.startTimeUs === Number.MAX_SAFE_INTEGER)
+        info.startTimeUs = this.#startTimeUs(pod, pod.boundUs);
+    }
+  }
+
   /** The devices and GPU cards of a pod depend on the order of scheduling, and pod groups remember their attempts. */
   takeOver(warm: SchedulerView): boolean {
     for (const { id, template } of this.#core.store.livePods) {
@@ -339,7 +350,7 @@ export class SchedulerView {
     this.queue.delete(pod.id);
     if (isTerminal(pod) || pod.removed) return;
     const info = this.#infos.get(pod.id) ?? this.#infoOf(pod);
-    info.startTimeUs = this.#core.sim.now;
+    info.startTimeUs = this.#startTimeUs(pod, this.#core.sim.now);
     // A bind that timed out may still succeed after the pod was assumed on another node. The pod is then
     // moved to its actual node in the cache (AddPod in cache.go).
     this.unplace(info, (assumed) => assumed !== pod.node);
@@ -386,6 +397,10 @@ export class SchedulerView {
     }
   }
 
+  #startTimeUs(pod: PodRecord, boundUs: number): number {
+    return this.#core.store.exact?.startTimeUs(pod, boundUs) ?? boundUs;
+  }
+
   #infoOf(pod: PodRecord): PodInfo {
     if (pod.template.spec.volumes.length > 0) {
       const { namespace, name, template } = pod;
@@ -396,7 +411,7 @@ export class SchedulerView {
       id: pod.id,
       name: pod.name,
       shape: this.#shapes.of(pod),
-      startTimeUs: pod.boundUs >= 0 ? pod.boundUs : Number.POSITIVE_INFINITY,
+      startTimeUs: pod.boundUs >= 0 ? this.#startTimeUs(pod, pod.boundUs) : Number.POSITIVE_INFINITY,
       terminating: pod.deletingUs >= 0,
       terminatingByPreemption: pod.deletingUs >= 0 && pod.disruptionReason === "PreemptionByScheduler",
       nominatedNode: -1,

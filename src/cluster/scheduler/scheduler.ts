@@ -123,6 +123,7 @@ export class Scheduler {
 
   failureBegan(): void {
     this.#core.store.exact?.end(this.#core.sim.now);
+    this.#view?.dateUpdatedPods();
   }
 
   #onChange(change: ApiChange): void {

@@ -1,4 +1,7 @@
-/** Gives the nodes of `workload.placement[].exact` to the pods of each workload, until the first failure begins. */
+/**
+ * Gives the nodes of `workload.placement[].exact` to the pods of each workload, until the first failure begins.
+ * It also gives the pods of an `updated` DaemonSet their age.
+ */
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
 import type { PodRecord } from "./records.js";
@@ -28,6 +31,15 @@ export class ExactPlacement {
 
   end(nowUs: Micros): void {
     this.#endedUs = Math.min(this.#endedUs, nowUs);
+  }
+
+  /**
+   * Returns the start time by which preemption ranks a pod. That of an updated DaemonSet is younger than all others until the
+   * first failure begins, and older than the replacements that the failure causes.
+   */
+  startTimeUs({ workload }: PodRecord, boundUs: Micros): Micros {
+    if (this.#model.updatedDaemonSets?.includes(workload) !== true) return boundUs;
+    return Math.max(boundUs, Math.min(this.#endedUs, Number.MAX_SAFE_INTEGER));
   }
 
   nodeOf({ id }: PodRecord): number | undefined {

@@ -53,7 +53,8 @@ const UNSCHEDULABLE_TAINT = {
 /** Fills an empty store with the topology's nodes and then the model's objects, owners first. */
 export function applyInitialObjects(store: ClusterStore, model: Model): void {
   assert(store.nodes.length === 0 && store.pods.length === 0, "initial objects go into an empty store");
-  store.exact = model.exactPlacement && new ExactPlacement(model, (id) => store.pod(id));
+  store.exact =
+    (model.exactPlacement ?? model.updatedDaemonSets) && new ExactPlacement(model, (id) => store.pod(id));
   new InitialObjects(store, model).apply();
 }
 

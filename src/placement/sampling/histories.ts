@@ -5,9 +5,7 @@
 
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
-import { locationsOf } from "../../cluster/failures/failure-targets.js";
-import type { Model } from "../../cluster/model/model.js";
+import { keepsQuorumWithout } from "../../cluster/network/rules/locations.js";
 import { shuffled } from "../../engine/random.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
@@ -16,28 +14,42 @@ import { podKey } from "../cluster.js";
 import { Displacement, fateOnFailedNode } from "../displacement.js";
 import { isDaemonPod } from "../nodes.js";
 import type { Sorting } from "../orders.js";
+import { preemptibleDaemonSets, updateDaemonSets } from "./daemon-updates.js";
 import type { Rehearsal } from "./rehearsal.js";
-import type { MovableWorkload } from "./started-cluster.js";
+import { rollOut } from "./rollouts.js";
+import { loseAndRepairSite } from "./site-loss.js";
 
-/** Each entry changes the rehearsal. Only `new` starts from a cluster without replicas. */
-export const HISTORIES: Readonly<Record<PlacementHistory, (rehearsal: Rehearsal) => void>> = {
+/** Each entry changes the rehearsal. Only `new` starts from a cluster without replicas. `index` numbers the history's samples. */
+export const HISTORIES: Readonly<Record<PlacementHistory, (rehearsal: Rehearsal, index: number) => void>> = {
   new: build,
   upgrade,
   rollout: (rehearsal) => {
     for (const workload of shuffled(rehearsal.started.workloads, rehearsal.random))
       rollOut(rehearsal, workload);
   },
+  daemonUpdate: updateDaemonSets,
   nodeLoss: (rehearsal) =>
     loseOneOf(
       rehearsal,
       rehearsal.cluster.nodes.map(({ metadata }) => [metadata.name]),
     ),
   centreLoss: (rehearsal) => loseOneOf(rehearsal, centresThatEvict(rehearsal)),
-  several: (rehearsal) => {
+  siteLoss: (rehearsal, index) => {
+    const { siteRepairs = [] } = rehearsal.started.model;
+    const repair = siteRepairs[index % siteRepairs.length];
+    if (repair !== undefined) loseAndRepairSite(rehearsal, repair);
+  },
+  several: (rehearsal, index) => {
     for (const event of shuffled(YEAR_OF_EVENTS, rehearsal.random))
-      if (!rehearsal.isStuck) HISTORIES[event](rehearsal);
+      if (!rehearsal.isStuck) HISTORIES[event](rehearsal, index);
   },
 };
+
+/** Whether the history can make a difference to the cluster, which has all its replicas. Any other is not sampled. */
+export function canHave(history: PlacementHistory, rehearsal: Rehearsal): boolean {
+  if (history === "siteLoss") return rehearsal.started.model.siteRepairs !== undefined;
+  return history !== "daemonUpdate" || preemptibleDaemonSets(rehearsal).length > 0;
+}
 
 const YEAR_OF_EVENTS: readonly PlacementHistory[] = [
   "upgrade",
@@ -129,46 +141,6 @@ function upgrade(rehearsal: Rehearsal): void {
   }
 }
 
-function rollOut(rehearsal: Rehearsal, { replicas, rollout }: MovableWorkload): void {
-  if (rollout === undefined) {
-    for (const replica of replicas.toReversed()) {
-      rehearsal.failOver([replica]);
-      rehearsal.replace([replica]);
-    }
-    return;
-  }
-  for (const replica of replicas) rehearsal.failOver([replica]);
-  const old = deletionOrder(
-    rehearsal,
-    replicas.map((one) => rehearsal.podOf(one)),
-  );
-  const deleteOld = (count: number): void => {
-    for (const pod of old.splice(0, count)) rehearsal.delete(pod);
-  };
-  deleteOld(rollout.unavailable);
-  const batch = Math.max(1, rollout.surge + rollout.unavailable);
-  for (let first = 0; first < replicas.length; first += batch) {
-    for (const replica of replicas.slice(first, first + batch))
-      rehearsal.create(
-        replica,
-        replica.revisions.find((pod) => pod !== rehearsal.podOf(replica)),
-      );
-    rehearsal.schedule();
-    deleteOld(batch);
-  }
-  rehearsal.schedule();
-}
-
-/** A ReplicaSet first deletes the pods that share their node with the most others. */
-export function deletionOrder(
-  { cluster, random }: Pick<Rehearsal, "cluster" | "random">,
-  pods: readonly Pod[],
-): Pod[] {
-  const byNode = groupedBy(shuffled(pods, random), (pod) => cluster.pod(podKey(pod)).node);
-  const ranked = [...byNode.values()].flatMap((own) => own.map((pod, rank) => ({ pod, rank })));
-  return ranked.sort((a, b) => b.rank - a.rank).map(({ pod }) => pod);
-}
-
 /** One set of nodes is down until its pods are evicted, and then returns. A StatefulSet's pods wait for the return. */
 function loseOneOf(rehearsal: Rehearsal, places: readonly (readonly string[])[]): void {
   const { cluster, random } = rehearsal;
@@ -188,15 +160,6 @@ function centresThatEvict({ started: { model }, cluster }: Rehearsal): string[][
   const nodes = model.topology.nodes.filter(({ name }) => cluster.node(name));
   const centres = [...groupedBy(nodes, ({ centre }) => centre)];
   return centres.flatMap(([centre, own]) =>
-    centres.length > 1 && keepsQuorum(model, centre) ? [own.map(({ name }) => name)] : [],
-  );
-}
-
-function keepsQuorum(model: Model, centre: number): boolean {
-  const { members } = model.controlPlane.etcd;
-  const lost = locationsOf(model, { kind: "centre", centre });
-  return (
-    members.length === 0 ||
-    members.filter((one) => !lost.includes(one.centre)).length >= majorityOf(members.length)
+    centres.length > 1 && keepsQuorumWithout(model, [centre]) ? [own.map(({ name }) => name)] : [],
   );
 }

@@ -20,8 +20,8 @@ import type { Budgets } from "../budgets.js";
 import { type ClusterOptions, type PlacementCluster, podKey } from "../cluster.js";
 import { budgetsWhileRunning, drainOf } from "../pools/drains.js";
 import { schedulePending } from "../schedule.js";
-import { deletionOrder } from "./histories.js";
 import { Rehearsal } from "./rehearsal.js";
+import { deletionOrder } from "./rollouts.js";
 import { asSimulated } from "./samples.js";
 import type { MovableWorkload, StartedCluster } from "./started-cluster.js";
 

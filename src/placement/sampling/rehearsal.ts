@@ -1,6 +1,7 @@
 /** A cluster whose replicas and roles are moved by events, while no time passes. */
 
 import { present } from "../../base/assert.js";
+import type { SiteRepair } from "../../cluster/model/manual-actions.js";
 import { type RandomStream, RandomStreams } from "../../engine/random.js";
 import { mean } from "../../engine/variates.js";
 import type { Pod } from "../../kube/api/pods.js";
@@ -8,13 +9,22 @@ import { linkBetween } from "../../topology/topology.js";
 import { type ClusterOptions, PlacementCluster, podKey } from "../cluster.js";
 import { slotsOn } from "../counting.js";
 import { Placer } from "./placer.js";
-import { type AssignedRoles, firstRoles, type RoleContext, rolesAfterAbsence } from "./roles.js";
+import {
+  type AssignedRoles,
+  firstRoles,
+  type RoleContext,
+  rolesAfterAbsence,
+  rolesWithPrimaryIn,
+} from "./roles.js";
 import type { ReplacedPod, StartedCluster } from "./started-cluster.js";
 
 export class Rehearsal extends Placer {
   readonly started: StartedCluster;
   readonly random: RandomStream;
   roles: readonly AssignedRoles[];
+  /** What a history has done besides moving pods. */
+  repair: SiteRepair | undefined;
+  updatedDaemonSets: readonly string[] | undefined;
   /** The current pod of each replica, by the replica's key. */
   readonly #pods: Map<string, Pod>;
   readonly #pendingAtFirst: number;
@@ -107,6 +117,16 @@ export class Rehearsal extends Placer {
   failOver(replicas: readonly ReplacedPod[]): void {
     const [away, around] = [new Set(replicas.map(({ key }) => key)), this.#surroundings];
     this.roles = this.roles.map((one) => rolesAfterAbsence(one, away, around));
+  }
+
+  /** Gives the store that has this workload a primary in one of the centres, as a promotion or a switchover does. */
+  movePrimary(workload: string, centres: readonly number[]): void {
+    const around = this.#surroundings;
+    this.roles = this.roles.map((roles) =>
+      roles.group.application.members.some((member) => member.workload === workload)
+        ? rolesWithPrimaryIn(roles, centres, around)
+        : roles,
+    );
   }
 
   get #surroundings(): RoleContext {

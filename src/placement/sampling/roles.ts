@@ -66,6 +66,19 @@ export function rolesAfterAbsence(
   return withStandbys(roles, primary, [...new Set([...inStep, ...staying, ...group.members])]);
 }
 
+/** Nothing changes if the primary is there already, or if no member there can lead. */
+export function rolesWithPrimaryIn(
+  roles: AssignedRoles,
+  centres: readonly number[],
+  around: RoleContext,
+): AssignedRoles {
+  const { group, primary, synchronous } = roles;
+  const isThere = (member: RoleMember): boolean => centres.includes(around.centreOf(member));
+  const members = [...new Set([...synchronous, ...shuffled(group.members, around.random)])];
+  const successor = isThere(primary) ? undefined : preferred(members.filter(isThere), group, around);
+  return successor ? withStandbys(roles, successor, members) : roles;
+}
+
 /** Ties go to the first member. */
 function preferred(
   members: readonly RoleMember[],

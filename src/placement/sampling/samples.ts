@@ -1,14 +1,15 @@
 /** Samples the placements that a scenario's clusters can have when a failure begins. */
 
 import { range } from "d3-array";
+import { placeText, termFor } from "../../base/topology-terms.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import { simulatedUntil } from "../../cluster/simulate.js";
-import type { PlacementHistory } from "../../outages/placement-kinds.js";
+import type { PlacementHistory, RepairedSite } from "../../outages/placement-kinds.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { HARD_ORDERS } from "../orders.js";
 import { settleDescheduler } from "./descheduling.js";
-import { buildInOrder, HISTORIES } from "./histories.js";
+import { buildInOrder, canHave, HISTORIES } from "./histories.js";
 import type { PodLayout } from "./placer.js";
 import { Rehearsal } from "./rehearsal.js";
 import type { AssignedRoles } from "./roles.js";
@@ -31,11 +32,14 @@ export interface ClusterPlacement {
   }[];
   /** They are known only for a placement without a simulated start. */
   readonly shortages?: readonly LossShortage[];
+  readonly updatedDaemonSets?: readonly string[];
 }
 
 export interface SampledPlacement {
   readonly history: PlacementHistory;
   readonly clusters: readonly ClusterPlacement[];
+  /** Set after the history `siteLoss`. */
+  readonly repair?: RepairedSite;
   /** Set if the placement is that of the scenario's first run with this seed. */
   readonly seed?: string;
 }
@@ -62,8 +66,10 @@ const SAMPLE_COUNTS: ReadonlyMap<PlacementHistory, number> = new Map([
   ["new", 100],
   ["upgrade", 100],
   ["rollout", 20],
+  ["daemonUpdate", 50],
   ["nodeLoss", 20],
   ["centreLoss", 30],
+  ["siteLoss", 20],
   ["several", 10],
 ]);
 
@@ -123,23 +129,34 @@ export function samplingSteps(
   ) => {
     const rehearsals = before.map((one) => one.fork({ seed: `${history}/${index}` }));
     for (const one of rehearsals) {
-      event(one);
+      event(one, index);
       settleDescheduler(one);
     }
     if (rehearsals.some((one) => one.isStuck && (history !== "new" || one.started.scalesUp)))
       return undefined;
     const clusters = rehearsals.map((one, cluster) => ({
       ...placementOf(one.started, one.roles, (replica) => one.nodeOf(replica)),
+      ...(one.updatedDaemonSets && { updatedDaemonSets: one.updatedDaemonSets }),
       shortages: shortagesOf(
         one,
-        countsPods,
+        countsPods || one.updatedDaemonSets !== undefined,
         drains,
         (loss, nodes) =>
           needsShortage === undefined || (needsShortage(loss, history) && !proofs[cluster]?.survives(nodes)),
       ),
     }));
-    return { rehearsals, sample: { history, clusters } };
+    // The update has moved no pod, so anything else that the sample shows is true of a new cluster.
+    if (
+      history === "daemonUpdate" &&
+      !clusters.some(({ shortages }) => shortages.some(({ daemons }) => daemons))
+    )
+      return undefined;
+    const [repair] = rehearsals.flatMap((rehearsal) => repairedSiteOf(rehearsal) ?? []);
+    return { rehearsals, sample: { history, clusters, ...(repair && { repair }) } };
   };
+  const histories = (hasHistory ? SIMPLEST_FIRST.slice(1) : []).filter((history) =>
+    actual.some((rehearsal) => canHave(history, rehearsal)),
+  );
 
   const isFixed = workloads.every(({ isPinned }) => isPinned);
   const isRehearsed = !isFixed && started.every((one) => isUpToScheduler(one, model, options.atUs));
@@ -149,7 +166,7 @@ export function samplingSteps(
   });
   const rehearsed = range(countOf("new")).map((index) => () => {
     const built = isRehearsed ? after("new", index, empty) : undefined;
-    const later = (hasHistory ? SIMPLEST_FIRST.slice(1) : []).flatMap((history) =>
+    const later = histories.flatMap((history) =>
       index < countOf(history) ? (after(history, index, built?.rehearsals ?? actual)?.sample ?? []) : [],
     );
     return built ? [built.sample, ...later] : later;
@@ -165,6 +182,18 @@ export function samplingSteps(
 
 export function simplestFirst(samples: readonly SampledPlacement[]): SampledPlacement[] {
   return samples.toSorted((a, b) => SIMPLEST_FIRST.indexOf(a.history) - SIMPLEST_FIRST.indexOf(b.history));
+}
+
+function repairedSiteOf({ repair, started }: Rehearsal): RepairedSite | undefined {
+  if (repair === undefined) return undefined;
+  const { site, cluster, runbook } = repair;
+  const place = placeText(termFor("site", started.model.terms), site);
+  return {
+    site,
+    place,
+    ...(cluster !== undefined && { cluster }),
+    ...(runbook !== undefined && { runbook }),
+  };
 }
 
 /** Nodes that join late and manual actions decide a placement too, and only a simulation has them. */

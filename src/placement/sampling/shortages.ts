@@ -13,6 +13,7 @@ import { fateOnFailedNode } from "../displacement.js";
 import { isDaemonPod } from "../nodes.js";
 import { differInSize } from "../orders.js";
 import { pendingPods } from "../schedule.js";
+import { type PreemptedDaemons, preemptedDaemons } from "./daemon-updates.js";
 import type { Rehearsal } from "./rehearsal.js";
 
 /** The loss of the nodes that share a label with `node`. */
@@ -23,6 +24,8 @@ export interface DomainLoss {
 
 export interface LossShortage extends DomainLoss {
   readonly pendingPods: number;
+  /** After an update of DaemonSets: those whose pods are preempted. Nothing else is counted then. */
+  readonly daemons?: readonly PreemptedDaemons[];
   /** The workloads that can be left without any pod. In a race, that depends on which replacements come first. */
   readonly stopped: readonly { readonly workload: string; readonly isRace: boolean }[];
 }
@@ -72,6 +75,11 @@ export function shortagesOf(
       const loss = { topologyKey, node: present(nodes[0], "a domain has a node") };
       if (!isWanted(loss, nodes)) return [];
       const drained = drainedWith(nodes, drains);
+      if (rehearsal.updatedDaemonSets !== undefined) {
+        // The update has moved no pod, so any other shortage is one of the placement before it.
+        const daemons = preemptedDaemons(rehearsal, { nodes, drained });
+        return daemons.length > 0 ? { ...loss, pendingPods: 0, daemons, stopped: [] } : [];
+      }
       const leftIn = (order: typeof pendingPods): Set<string> =>
         new Set(pendingPods(afterLoss(cluster, { nodes, drained }, order)).map(({ key }) => key));
       const first = leftIn(pendingPods);

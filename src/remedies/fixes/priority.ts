@@ -4,6 +4,7 @@ import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { podRequestsOf } from "../../policies/framework/pod-requests.js";
 import { higherPriority } from "../workloads/pods.js";
+import { atLeastClass, classOf } from "../workloads/priorities.js";
 import { type Remedy, setMembers } from "../workloads/remedy.js";
 import { fixOf, type Situation } from "./fix.js";
 import { ofWorkload } from "./workloads.js";
@@ -29,6 +30,17 @@ export const PRIORITY = fixOf((situation) => {
   const name = preemptor && files.manifests().target(preemptor)?.workload.template.spec.priorityClassName;
   const change = ofWorkload(name ? priorityClass(name) : higherPriority)(situation);
   return change && "edits" in change ? { ...change, caveats: [COST] } : change;
+});
+
+/** A DaemonSet gets the highest class that another workload has, whose pods then preempt only pods that can move. */
+export const DAEMON_PRIORITY = fixOf((situation) => {
+  const { files, model } = situation;
+  const classes = model.objects.filter(isWorkload).flatMap((workload) => {
+    const target = files.manifests().target(subjectOf(workload));
+    return (target && classOf(target)) ?? [];
+  });
+  const [highest] = classes.filter(({ mayPreempt }) => mayPreempt).sort((a, b) => b.value - a.value);
+  return highest && ofWorkload(atLeastClass(highest))(situation);
 });
 
 /** A pod cannot preempt one of its own class. The classes of the system are not for applications. */

@@ -62,8 +62,8 @@ function ownPods(spread: Spread): Proposal {
 
 function canSuffice(spread: Spread, situation: Situation, target: FixTarget): boolean {
   if (spread === "Ignore") return true;
-  // While a centre is down, both others let its pods gather elsewhere, and nothing moves them back.
-  if (situation.risk?.history === "centreLoss") return false;
+  // While a centre or a site is down, both others let its pods gather elsewhere, and nothing moves them back.
+  if (situation.risk?.history === "centreLoss" || situation.risk?.history === "siteLoss") return false;
   // Honor lets the other domains replace the pods of a lost one. If only one is left, or for a store, that is the risk itself.
   return (
     spread === "preferred" ||

@@ -33,7 +33,7 @@ import { MORE_NODES } from "./nodes.js";
 import { PARALLEL_STEPS } from "./parallel-steps.js";
 import { REROUTING, SERVICE_CHECK } from "./partitions.js";
 import { CONNECTION_LIFETIME, DNS_TTL, PLACED_REPLICAS, SEMI_SYNC, STANDBY } from "./placed-stores.js";
-import { PRIORITY } from "./priority.js";
+import { DAEMON_PRIORITY, PRIORITY } from "./priority.js";
 import { MAX_REPLICAS, SPARE_REPLICAS } from "./replicas.js";
 import {
   CONFIRMED_WRITES,
@@ -42,6 +42,7 @@ import {
   QUORUM_COMMIT,
   SYNC_REPLICATION,
 } from "./replication.js";
+import { RESTART_AFTER_REPAIR } from "./restart.js";
 import { RUNBOOK_STEP } from "./runbook-step.js";
 import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.js";
 import { KEEP_AWAY, SPREAD } from "./spread.js";
@@ -58,6 +59,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   spread: SPREAD,
   keepAway: KEEP_AWAY,
   priority: PRIORITY,
+  daemonPriority: DAEMON_PRIORITY,
   budget: ofManifests(...SAFE_DRAIN),
   unblockDrain: ofManifests(...UNBLOCK_DRAIN),
   rollout: ofManifests(...SAFE_ROLLOUT),
@@ -102,6 +104,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
 
   // Runbooks
   runbookStep: RUNBOOK_STEP,
+  restart: RESTART_AFTER_REPAIR,
   parallelSteps: PARALLEL_STEPS,
   leaveSlowCentre: LEAVE_SLOW_CENTRE,
 

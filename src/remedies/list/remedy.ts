@@ -21,6 +21,7 @@ export const FIX_RANKS = {
   spread: 0,
   keepAway: 0,
   priority: 0,
+  daemonPriority: 0,
   budget: 0,
   unblockDrain: 0,
   rollout: 0,
@@ -66,6 +67,7 @@ export const FIX_RANKS = {
 
   // Runbooks
   runbookStep: 0,
+  restart: 0,
   parallelSteps: 0,
   leaveSlowCentre: 0,
 

@@ -1,21 +1,30 @@
 /** The remedies for a placement on which a failure has missed an objective. Those for the causes of that run follow them. */
-import type { ExposureKind, PlacementHistory } from "../../outages/placement-kinds.js";
+import type { ExposureKind, PlacementHistory, RepairedSite } from "../../outages/placement-kinds.js";
 
 /** A fix that prevents a placement. */
 export interface RiskNeed {
-  readonly fix: "spread" | "replicas" | "keepAway";
+  readonly fix: "spread" | "replicas" | "keepAway" | "restart" | "daemonPriority";
   readonly subject: string;
   /** `topologyKeys` are the labels of the domains in which the pods have gathered, and `others` the workloads beside them. */
   readonly risk: {
     readonly history: PlacementHistory;
+    readonly repair?: RepairedSite;
     readonly topologyKeys: readonly string[];
     readonly others?: readonly string[];
   };
 }
 
 /** `size` is the number of pods or members. No rule can spread one of them, nor move a role. */
-export function fixesForRisk(kind: ExposureKind, size: number): RiskNeed["fix"][] {
+export function fixesForRisk(kind: ExposureKind, size: number, history: PlacementHistory): RiskNeed["fix"][] {
+  const fixes = constraintsFor(kind, size);
+  // A restart costs nothing in normal operation, whereas a required spread keeps pods Pending while a site is down.
+  return history === "siteLoss" ? ["restart", ...fixes] : fixes;
+}
+
+function constraintsFor(kind: ExposureKind, size: number): RiskNeed["fix"][] {
   switch (kind) {
+    case "preempted":
+      return ["daemonPriority"];
     case "standby":
     case "pending":
     case "crowded":

@@ -41,7 +41,10 @@ export const STATE_REMEDIES: { readonly [Kind in StateRoot["kind"]]: Entry<Kind>
     `set concurrencyPolicy: Forbid on ${subjectText(of)}, or limit its Jobs with a ResourceQuota`,
   newNodes: newNodesAdvice,
   daemonPod: (_, { object }) =>
-    `give ${object} a priorityClassName above that of the other pods, so that it can preempt them`,
+    fix(
+      "daemonPriority",
+      `give ${object} a priorityClassName above that of the other pods, so that it can preempt them`,
+    ),
   notAttempted: () => "",
   zeroMaxUnavailable: (_, { kind }) =>
     kind === "daemonset"

@@ -21,6 +21,7 @@ import { moneyOf } from "./money.js";
 
 const CAUSES: Readonly<Record<Blocker["cause"], string>> = {
   size: "the large pods of",
+  preemptible: "the preemptible pods of DaemonSet",
   spread: "the spread constraint of",
   antiAffinity: "the podAntiAffinity of",
 };

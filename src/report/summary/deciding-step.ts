@@ -10,6 +10,7 @@ import type { SimplificationName } from "../../base/simplification-names.js";
 import { nameText } from "../../base/words.js";
 import { wasStarting } from "../../outages/recovery-time.js";
 import { horizonFlag } from "../recovery-text.js";
+import { witnessCommand } from "../risk-text.js";
 import type { FactSources } from "./facts/fact.js";
 
 /** It is undefined for a miss, and for harm that only its remedy can remove. `sources` are the results of `run`. */
@@ -45,7 +46,9 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
     case "simplification":
       return assumptionStep(reason);
     case "untriedPlacement":
-      return `Require the spread of ${name}, with topologySpreadConstraints and DoNotSchedule.`;
+      return reason.witness
+        ? `Simulate that placement with ${witnessCommand(reason.witness)}, in the folder of the results.`
+        : `Simulate the worst placement of ${name}, by naming its nodes in workload.placement.`;
     case "unchallenged":
     case "noRun":
       return "Run it again, and let it finish.";

@@ -82,7 +82,9 @@ function clauseOf(reason: Reason): string | Sentence {
     case "missedRuns":
       return `${objectiveText(reason)} is missed in some runs${when}`;
     case "untriedPlacement":
-      return nameFirst(`${name} can have a worse placement than was simulated${when}; require its spread`);
+      return reason.placement
+        ? `${capitalised(riskClause(reason.placement))}, which was not simulated${when}`
+        : nameFirst(`${name} can have a worse placement than was simulated${when}`);
     case "pendingRunbook":
       return `The run ended before runbook "${reason.of}" could finish${when}`;
     case "overload":

@@ -1,5 +1,7 @@
 /** Writes recoveries as the steps of a runbook, for `init --sites` and for the design search. */
 import type { Recovery } from "../../cluster/applications/rules/recovery-steps.js";
+import type { Model } from "../../cluster/model/model.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { StepInput } from "../schema/actors.js";
 
 /** The placeholder for the time to fence etcd or one store. */
@@ -80,6 +82,34 @@ export function withNewPods(
     steps: steps.toSpliced(first, 0, { cordon: nodes }, ...deletions),
     wayBack: [...wayBack, { uncordon: nodes }],
   };
+}
+
+/** Kubernetes moves no pod back to a repaired site. A restart does, but only once the site's nodes are Ready. */
+export function restartSteps(site: string, workloads: readonly string[]): StepInput[] {
+  if (workloads.length === 0) return [];
+  return [{ waitUntil: { nodesReady: { site } } }, { rolloutRestart: [...workloads] }];
+}
+
+/** Returns the Deployments whose restart neither stops them nor loses data. */
+export function safeToRestart(model: Model): string[] {
+  const {
+    objects,
+    applications = [],
+    singleStores = [],
+    unreplicatedStores = [],
+    undetectedStores = [],
+  } = model;
+  const stores = [
+    ...applications.flatMap(({ members }) => members.map(({ workload }) => workload)),
+    ...singleStores.map(({ of }) => of),
+    ...unreplicatedStores,
+    ...undetectedStores,
+  ];
+  return objects.flatMap((object) => {
+    if (object.kind !== "Deployment" || object.paused || object.strategy.type === "Recreate") return [];
+    const hasClaim = object.template.spec.volumes.some(({ claimName }) => claimName !== undefined);
+    return hasClaim || stores.includes(subjectOf(object)) ? [] : subjectOf(object);
+  });
 }
 
 /** The way back begins with the wait for the lost location. */

@@ -58,6 +58,7 @@ import {
 } from "./policies.js";
 import { checkProvider, compileProviderOutage } from "./provider.js";
 import { checkRequirements } from "./requirements.js";
+import { withSiteRepairs } from "./site-repairs.js";
 import { checkSizeLimits } from "./size-limits.js";
 import { storeLines } from "./store-lines.js";
 import type { NodePoolCount } from "./topology.js";
@@ -240,7 +241,7 @@ function compileOnce(
     spec.clusters === undefined
       ? compileCluster(sized, input, context)?.model
       : compileClusterSet(sized, input, context);
-  const model = unplaced && withExactPlacement(unplaced, sized, context);
+  const model = unplaced && withSiteRepairs(withExactPlacement(unplaced, sized, context), spec, context);
   checkSchedulerNames(model, policies, place, problems);
   checkQueues(model, policies, place, problems);
   const objectives = resolveObjectives(parsed, model, place, problems);

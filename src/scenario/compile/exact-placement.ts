@@ -1,5 +1,5 @@
 /**
- * Applies `exact`, `primaryOn` and `synchronousOn` of `workload.placement` to the finished model, because one entry can
+ * Applies `exact`, `updated`, `primaryOn` and `synchronousOn` of `workload.placement` to the finished model, because one entry can
  * name the nodes of several clusters.
  */
 import { type ApplicationModel, namesReplicas } from "../../cluster/applications/rules/model.js";
@@ -28,7 +28,9 @@ export function withExactPlacement(
         of: fullReference(one.of),
         at: placeBelow(owner, "workload", "placement", nth),
       }))
-      .filter(({ exact, primaryOn, synchronousOn }) => exact || primaryOn || synchronousOn);
+      .filter(
+        ({ exact, updated, primaryOn, synchronousOn }) => exact || updated || primaryOn || synchronousOn,
+      );
     for (const entry of own) {
       checkNames(entry, own, model.clusters?.[index - 1]?.model ?? model, problems);
       checkRoles(entry, model, problems);
@@ -51,8 +53,10 @@ function withNodes(model: Model, entries: readonly Entry[]): Model {
     const own = nodes.flatMap((name) => ids.get(name) ?? []);
     if (exact && own.length > 0) exactPlacement.set(of, own);
   }
-  if (exactPlacement.size === 0) return model;
-  return { ...withLaunched(model, new Set([...exactPlacement.values()].flat())), exactPlacement };
+  const updatedDaemonSets = entries.flatMap(({ of, updated }) => (updated ? of : []));
+  const aged = updatedDaemonSets.length > 0 ? { ...model, updatedDaemonSets } : model;
+  if (exactPlacement.size === 0) return aged;
+  return { ...withLaunched(aged, new Set([...exactPlacement.values()].flat())), exactPlacement };
 }
 
 /** The named nodes that an autoscaler would have to launch exist from the start. */
@@ -110,6 +114,9 @@ function checkNames(
       { message: "expected a workload whose pods are not tied to nodes", value: of },
       problems,
     );
+  const daemonSets = workloads.filter((workload) => workloadKindOfSubject(workload)?.size === "nodes");
+  if (entry.updated && !daemonSets.includes(of))
+    addUnknown(at, ["of"], { what: "a DaemonSet in the manifests", value: of, known: daemonSets }, problems);
   if (all.find((one) => one.of === of) !== entry)
     addProblem(at, ["of"], { message: "expected only one entry for each workload", value: of }, problems);
   const known = topology.nodes.map(({ name }) => name);

@@ -17,9 +17,9 @@ export function compilePlacement(
   const workloads = new Set(objects.filter((object) => podSpecOf(object) !== undefined).map(subjectOf));
   const nodeIds = new Map(topology.nodes.map(({ name, id }) => [name, id]));
   const placement = new Map<string, number[]>();
-  for (const [index, { of, nodes, exact, primaryOn, synchronousOn }] of input.entries()) {
+  for (const [index, { of, nodes, exact, primaryOn, synchronousOn, updated }] of input.entries()) {
     const at = placeBelow(place, "workload", "placement", index);
-    if (nodes === undefined && (exact || !(primaryOn || synchronousOn)))
+    if (nodes === undefined && (exact || !(primaryOn || synchronousOn || updated)))
       addProblem(at, [], { message: "expected nodes, a list with the node of each pod" }, problems);
     // See exact-placement.ts.
     if (nodes === undefined || exact) continue;

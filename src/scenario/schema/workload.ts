@@ -235,11 +235,16 @@ const placement = z.strictObject({
   of: z.string().min(1).describe("The workload, as `kind/namespace/name`, such as `deployment/shop/web`."),
   nodes: optional(
     nodeNames,
-    "The node of each pod, in the order of their creation. Only an entry with `primaryOn` or `synchronousOn` can omit it.",
+    "The node of each pod, in the order of their creation. Only an entry with `primaryOn`, `synchronousOn` or `updated` can omit it.",
   ),
   exact: optional(
     flag,
     "Starts the pods on `nodes` even against topology spread constraints and pod affinity or anti-affinity, which are not enforced on running pods. If another filter rejects a node, the run warns. The order is by ordinal for a StatefulSet, and each cluster takes its own nodes. The pods of a snapshot move, the named nodes of an autoscaler exist from the start and stay, and a scale-down first deletes the pods beyond the list. It ends with the first failure.",
+    false,
+  ),
+  updated: optional(
+    flag,
+    "For a DaemonSet: whether it was updated just before the first failure. Its pods are then the youngest on their nodes, so they are preempted first among pods of equal priority.",
     false,
   ),
   primaryOn: optional(

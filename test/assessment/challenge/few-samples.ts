@@ -28,7 +28,7 @@ export function limitSamples(inNewCluster: number, { afterHistory = 0 } = {}): v
     };
     for (const [history, event] of Object.entries(events))
       Object.assign(HISTORIES, {
-        [history]: (rehearsal: Rehearsal) => rehearsal === SKIPPED || event(rehearsal),
+        [history]: (rehearsal: Rehearsal, index: number) => rehearsal === SKIPPED || event(rehearsal, index),
       });
     return () => {
       Rehearsal.prototype.fork = fork;

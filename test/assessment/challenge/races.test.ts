@@ -9,13 +9,13 @@ import type { TrialResult } from "../../../src/assessment/challenge/trials.js";
 
 const of = "deployment/default/web";
 
-function search(isRace: boolean, samples: number, losingRun: number, runsMax = Infinity) {
+function search(isRace: boolean, samples: number, losingRun: number, runsMax = Infinity, daemonRun?: object) {
   const exposure: PlaceExposure = {
     key: "web",
     place: "a",
     of,
     workloads: [of],
-    kind: "unplaced",
+    kind: daemonRun ? "preempted" : "unplaced",
     count: 2,
     size: 2,
     amount: 1,
@@ -34,12 +34,19 @@ function search(isRace: boolean, samples: number, losingRun: number, runsMax = I
     next = familySearch.next()
   ) {
     const misses = trials.length + 1 === losingRun ? [{ failure: "a lost", of }] : [];
-    trials.push(familySearch.record(next, { misses, run: {} } as unknown as TrialResult, next.placement, 0));
+    trials.push(
+      familySearch.record(
+        next,
+        { misses, run: daemonRun ?? {} } as unknown as TrialResult,
+        next.placement,
+        0,
+      ),
+    );
   }
   return {
     runs: trials.length,
     culprits: trials.flatMap(({ culprits }) => culprits).length,
-    untried: familySearch.untried(),
+    untried: familySearch.untried().map(({ suspect }) => suspect.of),
   };
 }
 
@@ -53,7 +60,14 @@ describe("the search for placements", () => {
     expect(search(isRace, samples, losingRun)).toEqual({ runs, culprits, untried: [] });
   });
 
+  it.each([
+    ["once if that does no harm", [{ of, facts: { pending: {} } }], 1],
+    ["eight times if the scheduler finds other victims", [], 8],
+  ])("tries the preemption of a DaemonSet's pod %s", (_, conditions, runs) => {
+    expect(search(true, 20, 20, Infinity, { conditions })).toEqual({ runs, culprits: 0, untried: [] });
+  });
+
   it("reports a race as untried if the limit on runs ends its trials early", () => {
-    expect(search(true, 20, 5, 4).untried).toContainEqual({ of, failure: "a lost" });
+    expect(search(true, 20, 5, 4).untried).toContain(of);
   });
 });

@@ -100,7 +100,9 @@ describe("the search", () => {
     step({}, {});
     step({}, {});
     expect(search.next()).toBeUndefined();
-    expect(search.untried()).toEqual(new Array(3).fill({ of: "db", failure: "power" }));
+    expect(search.untried()).toMatchObject(
+      new Array(3).fill({ suspect: { of: "db" }, candidate: { place: "a" } }),
+    );
     search.drop(FAILURE);
     expect(search.untried()).toEqual([]);
   });

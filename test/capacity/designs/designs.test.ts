@@ -232,8 +232,11 @@ describe("a generated runbook", () => {
   });
 
   it.each([
-    [{}, ["addMember"]],
-    [{ size: "1GB", copyRate: "1Gbit/s" }, ["addMember", "rebuildReplica", "switchover", "restoreTrafficTo"]],
+    [{}, ["addMember", "waitUntil", "rolloutRestart"]],
+    [
+      { size: "1GB", copyRate: "1Gbit/s" },
+      ["addMember", "rebuildReplica", "switchover", "waitUntil", "rolloutRestart", "restoreTrafficTo"],
+    ],
   ])("of a store with %j has the way back %j", async (item, expected) => {
     const { basis, goal, search } = await open(withProfile("mongodb", item));
     const design = present(

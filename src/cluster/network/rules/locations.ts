@@ -66,3 +66,15 @@ function hostAt({ topology, controlPlane }: Located, location: number): ControlP
   const index = location - topology.centres.length;
   return index < 0 ? undefined : controlPlane.hosts?.[index];
 }
+
+/** Whether the etcd members outside these centres are a majority. A managed control plane has none, and always works. */
+export function keepsQuorumWithout(
+  model: Located & {
+    readonly controlPlane: { readonly etcd: { readonly members: readonly { readonly centre: number }[] } };
+  },
+  centres: readonly number[],
+): boolean {
+  const { members } = model.controlPlane.etcd;
+  const left = members.filter(({ centre }) => !centres.includes(centreAt(model, centre)));
+  return members.length === 0 || 2 * left.length > members.length;
+}

@@ -11,6 +11,7 @@ import {
   recoverySteps,
   type StoreLoss,
 } from "../../../cluster/applications/rules/recovery-steps.js";
+import type { Model } from "../../../cluster/model/model.js";
 import { mean } from "../../../engine/variates.js";
 import {
   allSteps,
@@ -20,6 +21,8 @@ import {
   joinedParts,
   NO_STEPS,
   type RunbookPart,
+  restartSteps,
+  safeToRestart,
   storePart,
   withNewPods,
 } from "../../applications/runbook-steps.js";
@@ -90,6 +93,15 @@ export function runbooksOf(sites: readonly Site[], etcd: EtcdMembers, stores: re
       wayBack,
       stuck: ofStores.flatMap(({ store, part }) => (part ? [] : store)),
     };
+  });
+}
+
+/** Ends the way back after the loss of a site with a restart, because the pods would otherwise stay outside it. */
+export function withRestarts(runbooks: readonly Runbook[], sites: readonly Site[], model: Model): Runbook[] {
+  return runbooks.map((runbook) => {
+    const { loss, wayBack } = runbook;
+    if (wayBack.length === 0 || !sites.some(({ name }) => name === loss.name)) return runbook;
+    return { ...runbook, wayBack: [...wayBack, ...restartSteps(loss.name, safeToRestart(model))] };
   });
 }
 

@@ -26,7 +26,7 @@ import { TRIAL_US } from "../trial.js";
 import { furtherQuestions, type Question } from "./alternatives.js";
 import { infrastructure, otherZoneWarnings, spreadMembers } from "./infrastructure.js";
 import { failures, objectives } from "./questions.js";
-import { actors, runbooksOf, runbookUs, runbookWarnings } from "./runbooks.js";
+import { actors, runbooksOf, runbookUs, runbookWarnings, withRestarts } from "./runbooks.js";
 import { centresOf, type Site } from "./sites.js";
 import { guessedRules, statelessRowWarnings, storeData, storeRules, storesOf } from "./stores.js";
 import { users } from "./users.js";
@@ -77,7 +77,7 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
   if (model === undefined) return { ...cluster, spec, name, facts, warnings };
   if (model.traffic.length === 0) return { errors: [NO_SERVICE] };
   const stores = storesOf(model, facts, sites);
-  const runbooks = runbooksOf(sites, spreadMembers(sites), stores);
+  const runbooks = withRestarts(runbooksOf(sites, spreadMembers(sites), stores), sites, model);
   const { rules = [], ...applications } = cluster.spec.applications ?? {};
   const { defaultTraffic: _, ...workload } = cluster.spec.workload ?? {};
   const study = combined([

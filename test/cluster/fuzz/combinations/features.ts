@@ -206,6 +206,13 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   ...APPLICATION_FEATURES,
   ...DATA_RUNBOOKS,
   daemonSet: { chance: 0.25, apply: (d) => d.addWorkload("DaemonSet", "agent") },
+  updatedDaemonSet: {
+    chance: 0.05,
+    apply(d) {
+      d.addWorkload("DaemonSet", "logs");
+      d.add("workload.placement", { of: "daemonset/shop/logs", updated: true });
+    },
+  },
   clusterDns: { chance: 0.25, apply: (d) => d.addWorkload("Deployment", "kube-dns", 2, "kube-system") },
   job: {
     chance: 0.15,
