@@ -5,6 +5,10 @@
  * outage. It can still change requests in the real system too, for example by using up the rate limit on evictions, so
  * the law decides only those Services whose outages stay as they were. Like a time, the blame is compared within
  * its spread between seeds: a race can decide whether a second failure matters. The bystander itself is never to blame.
+ *
+ * One more NotReady node can also take a zone over `unhealthyZoneThreshold`, which stops the evictions of a small cluster.
+ * A later failure then meets other pods, and can give an equally long outage for another reason (seed 20280307). The
+ * answers are therefore compared only if each failure takes as many pods from each workload as before.
  */
 
 import { present } from "../../src/base/assert.js";
@@ -32,7 +36,7 @@ const SPARE_POOL = {
 const SPARE_NODE = { node: "east-bystander-0" };
 
 testLaw("a bystander changes no RTO and no blame", {
-  seeds: [3, 9, 10, 12, 14, 17, 24, 25, 20270157, 20270230],
+  seeds: [3, 9, 10, 12, 14, 17, 24, 25, 20270157, 20270230, 20280307],
   decidedFractionMin: 0.3,
   check,
 });
@@ -58,6 +62,7 @@ function check(seed: number): Finding {
     .filter(({ was, is }) => was.outages.length > 0 && everyPair(was.outages, is.outages, isSameOutage));
   let differing = decided.filter(({ was, is }) => !isSameAnswer(was, is));
   const named = differing.filter(({ is }) => is.blame.includes("bystander"));
+  differing = differing.filter(({ was, is }) => was.lostPods === is.lostPods);
   for (let other = 1; other <= SPREAD_SEEDS && differing.length > 0; other++) {
     const again = outcomeOf(seed, {}, [95 * SECOND + other]);
     differing = differing.filter(({ was }) =>
@@ -93,6 +98,12 @@ function outcomeOf(seed: number, added: Record<string, Mapping> = {}, reseededUs
     spec[list] = [...(spec[list] ?? []), { name: "bystander", ...bystander }];
   const { model, policies } = compiledOf(JSON.stringify(scenario), files);
   const run = simulate({ ...model, reseededUs }, present(policies[0], "a scenario has a policy"), 0);
+  const lostPods = run.failures
+    .flatMap(({ failure, workload, capacity }) =>
+      capacity?.lostPods && failure !== "bystander" ? `${failure} ${workload} ${capacity.lostPods}` : [],
+    )
+    .sort()
+    .join();
   return Object.keys(run.backends ?? {}).map((of) => {
     const outages = (run.outages ?? []).filter((row) => row.of === of);
     const owners = outages.map(({ attribution, failures }) =>
@@ -101,6 +112,7 @@ function outcomeOf(seed: number, added: Record<string, Mapping> = {}, reseededUs
     return {
       of,
       outages,
+      lostPods,
       rtoUs: Math.max(0, ...rowsOf(run, of).map((row) => recoveryIn(row, of).rtoUs)),
       blame: `${owners.join("; ")}; ended by ${recoveryTimeOf(run, of, trialFactsOf(model)).end}`,
     };
