@@ -1,5 +1,6 @@
 /** Cuts a Service's success rate into outages. Nothing here knows of failures. */
 import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
+import { isDown } from "../../base/metrics/down.js";
 import { countBelow } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { MetricsModel } from "../model/model.js";
@@ -26,9 +27,29 @@ export interface UserView {
   readonly causes: readonly CauseRow[];
 }
 
+/**
+ * The first outage is usually the start of the first pods, which no judgement counts. If the Service serves and then goes down
+ * again, that is an outage of its own, even within the hold time.
+ */
 export function outagesIn(history: SuccessHistory, rules: OutageRules): Stretch[] {
-  const intervals = intervalsOf(history, 0, rules.horizonUs, rules.horizonUs);
-  return [...stretchesOf(intervals, ({ successRate }) => isBelow(successRate, 1, rules), rules)];
+  const intervalsFrom = (fromUs: Micros, untilUs = rules.horizonUs) =>
+    intervalsOf(history, fromUs, untilUs, rules.horizonUs);
+  const outagesFrom = (fromUs: Micros): Stretch[] => [
+    ...stretchesOf(intervalsFrom(fromUs), ({ successRate }) => isBelow(successRate, 1, rules), rules),
+  ];
+  const outages = outagesFrom(0);
+  const [start] = outages;
+  if (start?.fromUs !== 0) return outages;
+  // The pods become Ready one after the other, so the start lasts until all requests succeed, if they do in time.
+  let servedUs: Micros | undefined;
+  let healthyUs: Micros | undefined;
+  for (const { fromUs, successRate } of intervalsFrom(0, start.untilUs)) {
+    if (!isBelow(successRate, 1, rules)) healthyUs ??= fromUs;
+    if (!isDown(successRate)) servedUs ??= fromUs;
+    else if (servedUs)
+      return [{ fromUs: 0, untilUs: healthyUs ?? servedUs }, ...outagesFrom(healthyUs ?? servedUs)];
+  }
+  return outages;
 }
 
 /** Returns the parts of an outage in which requests failed, and that lie in none of the `excluded` stretches. */

@@ -84,6 +84,22 @@ it.each([
 });
 
 it.each([
+  ["ends when all requests succeed", [0, 0.5, 1], ["0-100"]],
+  ["includes a relapse in which some requests succeed", [0, 1, 0.5, 1], ["0-103"]],
+  ["does not include a total outage within the hold time", [0, 0.5, 1, 0, 1], ["0-100", "103-106"]],
+  [
+    "ends at the first success, if the Service goes down before it is healthy",
+    [0, 0.5, 0, 1],
+    ["0-97", "97-103"],
+  ],
+])("the start of the first pods %s", (_, [first = 0, ...rates], expected) => {
+  const history = successHistory([0, first], ...rates.map((rate, index) => [97 + 3 * index, rate] as const));
+  expect(
+    outagesIn(history, RULES).map(({ fromUs, untilUs }) => `${fromUs / SECOND}-${untilUs / SECOND}`),
+  ).toEqual(expected);
+});
+
+it.each([
   [50, 1, 50],
   [106, 0.8, 100],
   [175, 0.5, 175],
