@@ -61,6 +61,18 @@ export interface MetricValue {
   readonly untouched?: boolean;
   /** Set if a recovery time ended only with the repair of the failure. Reports show no mean of such values. */
   readonly untilRepair?: true;
+  /** For the RTO in a run with several failures: the part of each. */
+  readonly byFailure?: readonly RtoOfFailure[];
+}
+
+/** The longest outage that one of a run's failures has caused, in seconds. */
+export interface RtoOfFailure {
+  /** The name in the scenario, which stands for all its occurrences. */
+  readonly failure: string;
+  readonly value: number;
+  readonly censored: boolean;
+  /** The failures with which it shares an outage, because the Service did not recover between them. */
+  readonly sharedWith: readonly string[];
 }
 
 /** One run's value of a metric whose name and subject are known from the context. */
@@ -74,6 +86,7 @@ export interface RunValue {
   readonly isExact?: true;
   /** For an RTO that includes the outage of a runbook's step: that of the failures alone. */
   readonly ofFailures?: Pick<RunValue, "value" | "censored">;
+  readonly byFailure?: readonly RtoOfFailure[];
 }
 
 /** What differs between seeds: the arriving pods, only the cluster's delays and decisions, or nothing. */

@@ -30,12 +30,13 @@ const NO_RECOVERY: Recovery = {
 };
 
 /** The RTO of a failure is the length of its longest outage. */
-export function recoveryOf(blame: ServiceBlame, suspect: Suspect, rules: OutageRules): Recovery {
-  const [{ history }, { atUs }, charges] = [
-    blame.own,
-    suspect,
-    withRelapses(blame.chargesOf(suspect), suspect),
-  ];
+export function recoveryOf(
+  blame: ServiceBlame,
+  suspect: Suspect,
+  rules: OutageRules,
+  counted = blame.chargesOf(suspect),
+): Recovery {
+  const [{ history }, { atUs }, charges] = [blame.own, suspect, withRelapses(counted, suspect)];
   const level = levelBefore(history, atUs);
   const last = charges.at(-1);
   const isOverloaded = staysOverloaded(blame, atUs, rules);

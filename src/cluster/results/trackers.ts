@@ -12,6 +12,7 @@ import type { ClusterStore } from "../store/store.js";
 import { withFacts } from "./cause-facts.js";
 import { Conditions } from "./conditions.js";
 import { earlyStopRows } from "./conditions-users.js";
+import { withRtosByFailure } from "./failures-in-turn.js";
 import { jobRows } from "./job-rows.js";
 import { jobMetrics, jobOutcomes, jobWaitMetrics } from "./jobs.js";
 import { PodOutcomes } from "./recorder-pods.js";
@@ -107,14 +108,15 @@ export class Trackers {
     runbooks: readonly RunbookRun[] = [],
   ): Replication {
     const { horizonUs } = this.#model;
+    const servicesOf = (workload: string): string[] => [
+      ...this.users.namesOf(workload),
+      ...this.#placed.filter((of) => of === workload),
+    ];
     const { failures, harmless, blame } = this.recovery.rows({
       record: this.userRecord(),
       paired,
       runbooks,
-      servicesOf: (workload) => [
-        ...this.users.namesOf(workload),
-        ...this.#placed.filter((of) => of === workload),
-      ],
+      servicesOf,
       userBreakdownOf: (workload, fault, rtoUs) =>
         this.#placed.includes(workload) && !this.users.workloads.includes(workload)
           ? storeBreakdown(this.conditions.outagesOf(workload), fault, rtoUs)
@@ -140,7 +142,7 @@ export class Trackers {
         ...this.#countMetrics(),
         ...this.pods.completions(),
         ...jobMetrics(jobs),
-        ...recoveryMetrics([...failures, ...harmless], horizonUs),
+        ...withRtosByFailure(recoveryMetrics([...failures, ...harmless], horizonUs), blame, servicesOf),
         ...[...podGroups].flatMap(([of, waits]) => schedulingWaitMetrics(of, waits)),
         ...[...jobGroups].flatMap(([of, waits]) => jobWaitMetrics(of, waits)),
       ],

@@ -42,6 +42,13 @@ export function narrowedTo(context: ObjectiveContext, names: readonly string[]):
   return { ...context, failures: context.failures.filter(({ name }) => kept.has(name)) };
 }
 
+/** Returns the names of the failures that occurred, and to which an objective applies. */
+export function coveredFailures(under: readonly FailureSelector[], { failures }: ObjectiveContext): string[] {
+  return failures
+    .filter((failure) => under.some((selector) => selects(selector, failure)))
+    .map(({ name }) => name);
+}
+
 /** Runs that had a failure to which an objective applies. */
 interface CoveredRuns {
   /** The failure whose turn it was. It is undefined if the failures do not take turns. */

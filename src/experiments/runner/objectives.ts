@@ -13,7 +13,7 @@ import {
 import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
-import type { RunValue } from "../../base/metrics/replication.js";
+import type { RtoOfFailure, RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { isWaitOfGroup } from "../../base/metrics/waits.js";
 import { namePattern } from "../../base/name-pattern.js";
@@ -21,7 +21,7 @@ import { listText } from "../../base/words.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { rowsByFailure } from "../statistics/failure-runs.js";
 import { type SummaryRow, summaryRow } from "../statistics/summary.js";
-import { coveredRuns, NO_CONTEXT, type ObjectiveContext } from "./objective-context.js";
+import { coveredFailures, coveredRuns, NO_CONTEXT, type ObjectiveContext } from "./objective-context.js";
 
 /** The result of one objective for one row of the summary. */
 export interface Verdict {
@@ -37,8 +37,10 @@ export interface Verdict {
   readonly untested?: readonly FailureSelector[];
   /** Set if the failures hit their targets and did the subject no harm. That meets the objective, without a value. */
   readonly unharmed?: true;
-  /** Set if runs exceeded the bound, but also had these failures, to which the objective does not apply. */
+  /** Set if runs exceeded the bound, but these failures, to which the objective does not apply, may have had a part in that. */
   readonly sharedWith?: readonly string[];
+  /** The failure whose outage gives the worst value. It is set only if another failure in that run has a longer one. */
+  readonly causedBy?: string;
   /**
    * The value that was compared with the bound: the mean, or the value of the run that decides an objective
    * with `runsFraction`. It is null if a run ended before the value could be measured (a censored value), if
@@ -134,18 +136,26 @@ function verdictsUnder(
   context: ObjectiveContext,
 ): Verdict[] {
   const groups = coveredRuns(objective.under ?? [], context);
-  const all = rows.flatMap((row) =>
-    verdictsOf(objective, withoutSteps(row), finishedRuns, context.separateFailures),
-  );
+  const covered = coveredFailures(objective.under ?? [], context);
+  const verdictsFor = (counted: RunReading): Verdict[] =>
+    rows.flatMap((row) =>
+      verdictsOf(objective, readAs(row, counted), finishedRuns, context.separateFailures),
+    );
+  const all = verdictsFor((run) => atMostUnder(covered, run));
+  const canTellApart = rows.some(({ runs = [] }) => runs.some(({ byFailure }) => byFailure));
+  const certain = canTellApart ? verdictsFor((run) => atLeastUnder(covered, run)) : [];
   const verdicts = groups.flatMap(({ failure, others }) => {
     if (rows.length === 0) return [missing(objective, policy)];
-    return rows.map(({ of }): Verdict => {
-      const verdict =
-        all.find((one) => one.of === of && (one.failure ?? failure) === failure) ??
-        unaffected(objective, policy, of, `${failure} did not affect it`);
+    return rows.map((row): Verdict => {
+      const { of } = row;
+      const isWanted = (verdict: Verdict): boolean =>
+        verdict.of === of && (verdict.failure ?? failure) === failure;
+      const verdict = all.find(isWanted) ?? unaffected(objective, policy, of, `${failure} did not affect it`);
       const own = { ...verdict, ...(failure !== undefined && { failure }) };
-      // A run's value is that of its worst failure, so a bound that holds for the run holds for each of them.
-      if (own.met || others.length === 0) return own;
+      // A shared value is that of the worst failure, so a bound that holds for it holds for each of them.
+      if (own.met || others.length === 0) return withCause(own, row, covered);
+      const certainMiss = certain.find((candidate) => isWanted(candidate) && !candidate.met);
+      if (certainMiss) return withCause(certainMiss, row, covered);
       const detail = `${objective.metric} of ${of}: not decided, the runs that exceed the bound also have ${listText(others)}`;
       return { ...own, ...NO_VALUE, judged: false, sharedWith: others, detail };
     });
@@ -184,14 +194,58 @@ function verdictsOf(
   });
 }
 
-/** An objective that names failures does not cover the outage that a runbook's step causes without them. */
-function withoutSteps(row: SummaryRow): SummaryRow {
+function withCause(
+  verdict: Verdict,
+  { runs = [], chosenRuns = [] }: SummaryRow,
+  covered: readonly string[],
+): Verdict {
+  const { value = 0 } = verdict.worst ?? {};
+  const part = [...runs, ...chosenRuns]
+    .flatMap(({ byFailure = [] }) => (byFailure.some((other) => other.value > value) ? byFailure : []))
+    .find((candidate) => covered.includes(candidate.failure) && candidate.value === value);
+  return part === undefined ? verdict : { ...verdict, causedBy: part.failure };
+}
+
+type RunReading = (run: RunValue) => RunValue;
+
+/** Only a run with several failures, or with the outage of a step, has more than one reading. */
+function readAs(row: SummaryRow, reading: RunReading): SummaryRow {
   const { runs = [], chosenRuns } = row;
-  if (![...runs, ...(chosenRuns ?? [])].some(({ ofFailures }) => ofFailures)) return row;
-  const own = (run: RunValue): RunValue => ({ ...run, ...run.ofFailures });
+  if (![...runs, ...(chosenRuns ?? [])].some(({ ofFailures, byFailure }) => ofFailures ?? byFailure))
+    return row;
   return {
-    ...summaryRow(row.policy, row, new Map(runs.map((run) => [run.replication, own(run)]))),
-    ...(chosenRuns && { chosenRuns: chosenRuns.map(own) }),
+    ...summaryRow(row.policy, row, new Map(runs.map((run) => [run.replication, reading(run)]))),
+    ...(chosenRuns && { chosenRuns: chosenRuns.map(reading) }),
+  };
+}
+
+/**
+ * The most that the `covered` failures can have caused: their outages, and those of the failures from which they cannot be told
+ * apart. An objective that names failures does not cover the outage that a runbook's step causes without them.
+ */
+function atMostUnder(covered: readonly string[], run: RunValue): RunValue {
+  const { byFailure = [], ofFailures } = run;
+  const shared = byFailure.flatMap(({ failure, sharedWith }) =>
+    covered.includes(failure) ? sharedWith : [],
+  );
+  const parts = byFailure.filter(({ failure }) => covered.includes(failure) || shared.includes(failure));
+  return parts.length === byFailure.length ? { ...run, ...ofFailures } : worstOf(parts, run);
+}
+
+/** What the `covered` failures have caused without any other. */
+function atLeastUnder(covered: readonly string[], run: RunValue): RunValue {
+  const parts = (run.byFailure ?? []).filter(({ failure, sharedWith }) =>
+    [failure, ...sharedWith].every((name) => covered.includes(name)),
+  );
+  return worstOf(parts, run);
+}
+
+/** A harmless failure just before the end of the run is censored at 0, which must not make the others' RTO unknown. */
+function worstOf(parts: readonly RtoOfFailure[], { replication }: RunValue): RunValue {
+  return {
+    replication,
+    value: parts.reduce((longest, { value }) => Math.max(longest, value), 0),
+    censored: parts.some(({ value, censored }) => censored && value > 0),
   };
 }
 

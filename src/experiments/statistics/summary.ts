@@ -187,6 +187,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
           ...(value.untilRepair && { untilRepair: true }),
           ...(isExact && { isExact }),
           ...(own && { ofFailures: { value: own.value, censored: own.censored === true } }),
+          ...(value.byFailure && { byFailure: value.byFailure }),
         });
     }
   }

@@ -11,6 +11,7 @@ import type { Judgement } from "../../assessment/judgement/judge.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails, statusOf } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { outageStartUs } from "../../base/metrics/replication.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { secondsText } from "../../base/units/duration-text.js";
@@ -38,6 +39,8 @@ interface Subject {
   readonly harm: "requests" | "data" | "state";
   readonly of?: string | undefined;
   readonly failure?: string | undefined;
+  /** Set if it is the outage of this failure, and not the longest of its run. */
+  readonly causedBy?: string | undefined;
 }
 
 const NONE: Explanation = { cause: [] };
@@ -78,7 +81,10 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   const isAboutObjective = objective !== undefined && "metric" in reason;
   const deciding = isAboutObjective ? objectiveReason(reason, objective, judgement) : reason;
   const harm = harmKindOf(deciding);
-  const found = harm ? harmExplanation({ harm, of: deciding.of, failure: deciding.failure }, sources) : NONE;
+  const causedBy = isAboutObjective ? objective.worst.causedBy : undefined;
+  const found = harm
+    ? harmExplanation({ harm, of: deciding.of, failure: deciding.failure, causedBy }, sources)
+    : NONE;
   const shortage = capacityRemedy(judgement);
   const decides = decidingStep(deciding, under(deciding.failure, sources));
   // Nothing needs a remedy before it is known to be missed.
@@ -106,13 +112,14 @@ function under(failure: string | undefined, sources: FactSources): FactSources {
   return underFailures.find(({ input }) => input.failure === (failure ?? input.failure)) ?? sources;
 }
 
-function harmExplanation({ harm, of, failure }: Subject, all: FactSources): Explanation {
+function harmExplanation({ harm, of, failure, causedBy }: Subject, all: FactSources): Explanation {
   const sources = under(failure, all);
   switch (harm) {
     case "data":
       return lossExplanation(of, sources) ?? NONE;
     case "requests":
       if (of === "etcd") return quorumExplanation(sources) ?? NONE;
+      if (causedBy !== undefined) return shorterOutageExplanation(of, causedBy, sources) ?? NONE;
       return (
         outageExplanation(of, sources) ??
         (of === undefined ? stateExplanation(of, sources) : undefined) ??
@@ -184,6 +191,25 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
         ...(risk && { witness: risk.witness }),
       };
   return { ...steps, cause: sentences };
+}
+
+/** The stages and the course of the recovery describe the longest outage of a run, so another one gets only its cause. */
+function shorterOutageExplanation(
+  of: string | undefined,
+  failure: string,
+  { input, results, services }: FactSources,
+): Explanation | undefined {
+  const service = services.find((row) => row.of === of || row.workloads.includes(of ?? ""));
+  const runs = results.runs.map((run) => ({
+    ...run,
+    causes: run.causes?.filter((row) => failureNameOf(row.failure ?? "") === failure) ?? [],
+  }));
+  const [cause] = decidingCauses(rankCauses(runs, service?.of, input.settingLines));
+  if (cause === undefined) return undefined;
+  return {
+    ...remedyOf(cause),
+    cause: [`${capitalised(cause.clause)}.`, cause.note].filter((text) => text !== ""),
+  };
 }
 
 /** The loss of a pod does not explain why it never returns. */

@@ -140,14 +140,16 @@ function valueText({ objective, value, worst, unit }: ObjectiveMeasurement, need
 function whereText(verdicts: ObjectiveVerdicts): string {
   const { worst, hasPolicies } = verdicts;
   const { isEachFailure, isEveryPolicy } = agreementOf(verdicts);
-  const under = isEachFailure ? " under each failure" : whenText(worst);
+  const under = isEachFailure
+    ? " under each failure"
+    : whenText({ failure: worst.causedBy ?? worst.failure });
   if (!hasPolicies) return under;
   if (isEveryPolicy) return `${under} with every policy`;
   return `${under} with ${worst.policy}${worst.met ? " (the worst policy)" : ""}`;
 }
 
 /** For example ` when site city is lost`, or ` under power-cut`. */
-export function whenText(verdict: Pick<ObjectiveMeasurement, "failure">): string {
+export function whenText(verdict: { readonly failure?: string | undefined }): string {
   const parts = partsOfName(verdict.failure ?? "");
   return parts?.suffix === "" ? ` when ${parts.subject} is ${parts.state}` : underText(verdict);
 }

@@ -105,7 +105,10 @@ function resultOf(
   const deciding = outages.some(({ censored }) => censored)
     ? outages.filter(({ censored }) => censored)
     : outages.toSorted((a, b) => b.value - a.value).slice(0, 1);
-  const needsRepair = deciding.length > 0 && deciding.every(({ course }) => course === "untilRepair");
+  const needsRepair =
+    worst.causedBy === undefined &&
+    deciding.length > 0 &&
+    deciding.every(({ course }) => course === "untilRepair");
   const words = {
     worst,
     group,
@@ -141,7 +144,11 @@ function resultOf(
   return [
     {
       objective: worst.objective,
-      worst: { of: worst.of, ...(worst.failure !== undefined && { failure: worst.failure }) },
+      worst: {
+        of: worst.of,
+        ...(worst.failure !== undefined && { failure: worst.failure }),
+        ...(worst.causedBy !== undefined && { causedBy: worst.causedBy }),
+      },
       ...(hasSpare && worst.value !== null && { spareSeconds: Number((atMost - worst.value).toFixed(6)) }),
       metric,
       of,

@@ -192,8 +192,8 @@ export interface WorstRun {
 
 export interface ObjectiveResult extends MetricRef {
   readonly objective: Objective;
-  /** The subject whose value decides it and, if the failures take turns, the failure. */
-  readonly worst: { readonly of: string; readonly failure?: string | undefined };
+  /** The subject whose value decides it and, if the failures take turns, the failure. For `causedBy`, see `Verdict`. */
+  readonly worst: { readonly of: string; readonly failure?: string | undefined; readonly causedBy?: string };
   /** For a met bound on a time after a failure: how far the deciding value is below it. */
   readonly spareSeconds?: number;
   /** It is `none` for an objective that is met but that the user did not choose. */

@@ -19,7 +19,7 @@ import { type Judgement, withReasons } from "../../judgement/judge.js";
 import type { Reason } from "../../judgement/reasons.js";
 import { fails } from "../../label.js";
 import type { ChallengedVariant, VariantPolicy } from "./assess-variants.js";
-import { type JudgedStudyRun, mayHaveFailed, storedOutcomes } from "./stored-outcomes.js";
+import { type JudgedStudyRun, mayHaveFailed, storedOutcomes, withStoredRtos } from "./stored-outcomes.js";
 import { hasBounds, isChallengeDeclined, type JudgedHead, judgeVariant } from "./study-judgement.js";
 
 export interface UnchallengedVariant extends VariantPolicy {
@@ -82,7 +82,12 @@ export function variantVerdicts(
   if (objectives.length === 0 || shard !== undefined) return [];
   const context = contexts?.[variant];
   const failures = context ? withOccurredFailures(context, runs) : separateFailures?.[variant];
-  return evaluateObjectives(objectives, policies, summarise(policies, runs).rows, failures);
+  return evaluateObjectives(
+    objectives,
+    policies,
+    summarise(policies, runs.map(withStoredRtos)).rows,
+    failures,
+  );
 }
 
 /** A run of an earlier version does not say which failures occurred, so it counts as having all of them. */

@@ -3,7 +3,7 @@
  * Each run therefore also stores its outcome, as JSON. That is a released format, which `merge` and `--resume` read.
  */
 
-import type { CompactRun } from "../../../base/metrics/replication.js";
+import type { CompactRun, MetricValue } from "../../../base/metrics/replication.js";
 import { withCurrentNames, withFormerNames } from "../../../base/translation.js";
 import type { StudyRun } from "../../../experiments/results/study-runs.js";
 import type { RunSummary } from "../../../experiments/runner/task.js";
@@ -19,9 +19,25 @@ export type JudgedStudyRun = MeasuredRun & Pick<StudyRun, "outcomeJson">;
 /** The verdicts are left out, because they need all runs of the variant. */
 export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, facts: TrialFacts): string {
   const outcomes = outcomesOf({ ...facts, runs: [run], verdicts: [] }, run.policy);
+  const rtos = run.metrics.flatMap(({ of, byFailure }) => (byFailure ? { of, byFailure } : []));
   return JSON.stringify(
-    withFormerNames(outcomes, WITH_REASONS).map(({ verdicts: _none, ...outcome }) => outcome),
+    withFormerNames(outcomes, WITH_REASONS).map(({ verdicts: _none, ...outcome }) => ({
+      ...outcome,
+      ...(rtos.length > 0 && { rtos }),
+    })),
   );
+}
+
+/** The table of metrics has no column for the parts of an RTO, so a run that was read from it gets them from its outcome. */
+export function withStoredRtos(run: JudgedStudyRun): JudgedStudyRun {
+  if (!run.outcomeJson?.includes('"rtos"')) return run;
+  const [{ rtos = [] } = {}]: { rtos?: Pick<MetricValue, "of" | "byFailure">[] }[] = JSON.parse(
+    run.outcomeJson,
+  );
+  const metrics = run.metrics.map((value) =>
+    value.metric === "rto" ? { ...value, ...rtos.find(({ of }) => of === value.of) } : value,
+  );
+  return { ...run, metrics };
 }
 
 /** Returns undefined for a run of an earlier version, and for a study that requires nothing. */
