@@ -13,6 +13,7 @@ export const SIMPLIFICATION_NAMES = [
   "laggingReplica",
   "lockStore",
   "unfencedCluster",
+  "unfencedReturn",
   "globalFailover",
   "singleNode",
   "singleZone",

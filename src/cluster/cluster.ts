@@ -280,7 +280,7 @@ export class Cluster extends ClusterBase<ClusterStore> {
     }),
   );
   readonly earlyEnd = this.add(
-    this.model.earlyEnd && new EarlyEnd(this.sim, this.model.earlyEnd, this.actors),
+    this.model.earlyEnd && new EarlyEnd(this.sim, this.model.earlyEnd, this.actors, this.model),
   );
   readonly descheduler = this.add(
     this.model.descheduler && new Descheduler(this.core, this.model.descheduler),

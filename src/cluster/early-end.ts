@@ -6,6 +6,7 @@
 import type { Micros } from "../base/units/time.js";
 import type { Simulation } from "../engine/simulation.js";
 import type { EventName } from "./events.js";
+import { lastRepairUs } from "./failures/failure-times.js";
 import type { Actors } from "./manual-actions/actors.js";
 import type { Model } from "./model/model.js";
 
@@ -15,20 +16,24 @@ export class EarlyEnd {
   readonly #sim: Simulation<EventName>;
   readonly #model: NonNullable<Model["earlyEnd"]>;
   readonly #actors: Pick<Actors, "lastBusyUs">;
-  #repairedUs: Micros = 0;
+  /** The last repair so far, or a later one that the scenario states. */
+  #repairedUs: Micros;
 
   constructor(
     sim: Simulation<EventName>,
     model: NonNullable<Model["earlyEnd"]>,
     actors: Pick<Actors, "lastBusyUs">,
+    { failures, linksAfterPowerUs = 0 }: Pick<Model, "failures" | "linksAfterPowerUs">,
   ) {
+    const repairUs = failures.reduce((last, failure) => Math.max(last, lastRepairUs(failure)), 0);
+    this.#repairedUs = repairUs && repairUs + linksAfterPowerUs;
     this.#sim = sim;
     this.#model = model;
     this.#actors = actors;
   }
 
   failureEnded(): void {
-    this.#repairedUs = this.#sim.now;
+    this.#repairedUs = Math.max(this.#repairedUs, this.#sim.now);
   }
 
   /** Simulates until the run has settled, or else until the horizon. */

@@ -252,6 +252,8 @@ export const EVENT_NAMES = [
    * failure.
    */
   "failure-end",
+  /** The links of a failure's centres return after their power. The event's subject is an index into `Model.failures`. */
+  "links-return",
   /** The event's subject is the index of the path between two centres. */
   "link-restored",
   "route-change",

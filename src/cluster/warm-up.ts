@@ -28,6 +28,7 @@ const IS_CARRIED_OVER: Readonly<Record<Feature, boolean>> = {
   earlyEnd: true,
   provider: true,
   providerOutage: true,
+  linksAfterPowerUs: true,
   nodeUpgrades: true,
   placement: true,
   exactPlacement: true,

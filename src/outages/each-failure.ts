@@ -1,4 +1,4 @@
-/** Applies `--each-failure`, which replaces a scenario's failures with the standard ones of its topology. */
+/** Applies `--each-failure`, which replaces a scenario's failures with the standard ones of its topology, and keeps those with a way back. */
 
 import { present } from "../base/assert.js";
 import { distinctFailureName, partsOfName, standardName } from "../base/failures/occurrence-names.js";
@@ -6,9 +6,11 @@ import type { FailureTarget } from "../base/failures/targets.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import { HOUR, type Micros } from "../base/units/time.js";
-import type { FailureModel } from "../cluster/model/failures.js";
+import { lastRepairUs } from "../cluster/failures/failure-times.js";
+import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { type Simulated, simulatedUntil } from "../cluster/simulate.js";
+import { mean } from "../engine/variates.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { eachFailureWarnings } from "../experiments/input/each-failure-warning.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
@@ -21,6 +23,8 @@ import { placementOf, type RunBeforeFailure } from "./selected-machines.js";
 import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.js";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
+import { unfencedReturnsIn } from "./unfenced-returns.js";
+import { waysBackIn } from "./way-back.js";
 
 /** With more different failures, only a selection of the nodes and racks is tried. */
 const EXHAUSTIVE_MAX = 200;
@@ -36,7 +40,9 @@ export async function withEachFailure(
 ): Promise<ValidatedScenario> {
   const { model: own } = valid.compiled;
   const atUs = injectionUs(own);
-  const horizonUs = options.horizon ?? fittingHorizonUs(own, atUs);
+  const repaired = failuresWithWayBack(own);
+  const settledUs = repaired.map((failure) => lastRepairUs(failure) + settlingUs(own, failure));
+  const horizonUs = options.horizon ?? Math.max(fittingHorizonUs(own, atUs), ...settledUs);
   if (horizonUs <= atUs)
     throw new BadInput([
       `--horizon: expected more than ${durationText(atUs)}, when --each-failure injects the failures, got ${durationText(horizonUs)}`,
@@ -71,9 +77,11 @@ export async function withEachFailure(
       (one): FailureModel => (listed.has(keyOf(one)) ? one : { ...one, isUnlisted: true }),
     ),
     ...further,
+    ...repaired,
   ];
   const isRepeated = (one: FailureModel): boolean =>
-    isFitted(own, atUs) && one.repairUs === undefined && isTried(one, tried);
+    repaired.some(({ name }) => name === one.name) ||
+    (isFitted(own, atUs) && one.repairUs === undefined && isTried(one, tried));
   const droppedNames = (kind: FailureModel["occurrence"]["kind"]): string[] =>
     own.failures.flatMap((failure) =>
       ratesOf(failure) === undefined && failure.occurrence.kind === kind && !isRepeated(failure)
@@ -101,6 +109,29 @@ export async function withEachFailure(
     },
     warnings: [...rest.warnings, ...warnings],
   };
+}
+
+/**
+ * The standard failures are never repaired, so they try only half of a runbook. A listed failure therefore keeps runs of its own
+ * if its repair starts further steps, or brings back a store that nothing has fenced. It occurs once and lasts for a fixed time,
+ * so that a witness can state it.
+ */
+function failuresWithWayBack(model: Model): FailureModel[] {
+  const names = new Set([
+    ...waysBackIn(model).flatMap(({ failures }) => failures),
+    ...unfencedReturnsIn(model).map(({ failure }) => failure),
+  ]);
+  return model.failures.flatMap((failure): FailureModel | [] => {
+    const { name, occurrence } = failure;
+    const duration = statedDuration(failure);
+    if (!names.has(name) || duration === undefined || occurrence.kind !== "at") return [];
+    return {
+      ...failure,
+      occurrence: { kind: "at", timesUs: occurrence.timesUs.slice(0, 1) },
+      repairUs: { kind: "constant", value: Math.round(mean(duration)) },
+      separateRuns: true,
+    };
+  });
 }
 
 /** Drains the nodes that the standard failures lose. A drain does not have the rates of a loss. */

@@ -71,6 +71,7 @@ export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets">
   );
   const totalUs =
     runbookUs(model) +
+    (model.linksAfterPowerUs ?? 0) +
     REACTION_US +
     Math.max(replacementUs, shutdownUs, clientsUs(model)) +
     model.metrics.recoveryHoldUs;

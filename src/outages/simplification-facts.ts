@@ -24,6 +24,7 @@ import { mean } from "../engine/variates.js";
 import { gracePeriodUs } from "../kube/api/pods.js";
 import { isScalable, podSpecOf, subjectOf } from "../kube/rules/workload-kinds.js";
 import { interchangeableWorkloads } from "./shared-services.js";
+import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.js";
 
 export interface SimplificationFacts {
   /** The names of the rows that `spec.assumptions` accepts. */
@@ -66,6 +67,7 @@ export interface SimplificationFacts {
   readonly slowToStop?: readonly string[];
   /** The failures that say how the provider fails, by their kind or through `providerOutage`, and for which centres. */
   readonly providerFailures?: readonly { readonly name: string; readonly centres: readonly number[] }[];
+  readonly unfencedReturns?: readonly UnfencedReturn[];
   readonly latencyBounds: readonly LatencyBound[];
 }
 
@@ -109,6 +111,8 @@ const AUTOSCALER_IMAGE = /cluster-autoscaler|karpenter/;
 export function simplificationFactsOf(model: Model): SimplificationFacts {
   const { objects, failures, applications = [], data = [] } = model;
   const links = linkDelaysOf(model);
+  // A scenario that states the order of power and links is simulated in that order.
+  const unfencedReturns = model.linksAfterPowerUs === undefined ? unfencedReturnsIn(model) : [];
   const hasCopies = (workload: string): boolean => data.some(({ of, source }) => of === workload && source);
   return {
     accepted: model.acceptedSimplifications ?? [],
@@ -133,6 +137,7 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
     withLoad: [...(model.load?.costs.keys() ?? [])],
     autoscalers: objects.filter((object) => runsImage(object, AUTOSCALER_IMAGE)).map(subjectOf),
     providerFailures: providerFailuresOf(model),
+    ...(unfencedReturns.length > 0 && { unfencedReturns }),
     latencyBounds: model.metrics.latencyBounds ?? [],
   };
 }

@@ -26,6 +26,7 @@ import { classifyFailure, classifyInScenario } from "../scenario/failure-classes
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
 import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.js";
 import type { MachinesTried } from "./types.js";
+import { type WayBackFacts, waysBackIn } from "./way-back.js";
 
 export interface TrialFacts {
   readonly horizonUs: Micros;
@@ -52,6 +53,7 @@ export interface TrialFacts {
   /** The time to settle after the last step. It is set if there are actors. */
   readonly stepSettlingUs?: Micros;
   readonly disruptiveRunbooks?: readonly DisruptiveRunbook[];
+  readonly waysBack?: readonly WayBackFacts[];
   readonly failures?: readonly FailureFacts[];
   readonly simplifications?: SimplificationFacts;
   readonly selection?: readonly MachinesTried[];
@@ -102,6 +104,7 @@ export interface FailureFacts {
 }
 
 export function trialFactsOf(model: Model): TrialFacts {
+  const waysBack = waysBackIn(model);
   return {
     horizonUs: model.horizonUs,
     hasEtcd: model.controlPlane.etcd.members.length > 0,
@@ -117,6 +120,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     runbooks: model.actors.filter(isRunbook).map(({ name }) => name),
     ...(model.actors.length > 0 && { stepSettlingUs: settlingUs(model) }),
     disruptiveRunbooks: model.actors.flatMap(disruptiveRunbookOf),
+    ...(waysBack.length > 0 && { waysBack }),
     failures: failureFactsOf(model),
     simplifications: simplificationFactsOf(model),
     ...(model.failures.some(({ sampleOf }) => sampleOf) && { selection: machinesTried(model) }),

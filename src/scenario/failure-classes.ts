@@ -6,7 +6,7 @@ import { FAILURE_CLASSES, selects } from "../base/failures/failure-selectors.js"
 import { type FailureTarget, isMachine } from "../base/failures/targets.js";
 import { namePattern } from "../base/name-pattern.js";
 import { sortTexts } from "../base/units/lists.js";
-import type { FailureModel } from "../cluster/model/failures.js";
+import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { clusterNames, type Topology } from "../topology/topology.js";
 import type { ScenarioFile } from "./scenario.js";
@@ -14,8 +14,8 @@ import type { FailureInput } from "./schema/failures.js";
 import type { ObjectiveInput, ScenarioSpec } from "./schema/scenario.js";
 
 export function classifyFailure(failure: FailureModel, topology: Topology): ClassifiedFailure {
-  const { name, kind, targets, repairUs, expected, occurrence } = failure;
-  const hasFixedDuration = repairUs !== undefined && expected === undefined && occurrence.kind === "at";
+  const { name, kind, targets } = failure;
+  const hasFixedDuration = statedDuration(failure) !== undefined;
   const key = `${kind} ${sortTexts(targets.map((target) => Object.values(target).join(":")))}`;
   const identity = { name, ...(!hasFixedDuration && { key }) };
   if (kind === "isolate") return { ...identity, classes: ["anyIsolation"] };

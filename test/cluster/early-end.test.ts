@@ -29,6 +29,12 @@ it.each([
     2 + 20 + 10 + 15,
   ],
   ["the time to settle after a repair", { ...CITY_LOST, for: "10m" }, [SLOW], 2 + 10 + 15],
+  [
+    "a repair that comes after the time to settle",
+    { ...CITY_LOST, scope: { centre: "a" }, for: "30m" },
+    [SLOW],
+    2 + 30 + 15,
+  ],
 ])("covers %s", (_, failure, steps, minutes) => {
   const { endUs = 0, isSettled } = runOf(failure, steps);
   expect(endUs / MINUTE).toBeCloseTo(minutes, 1);

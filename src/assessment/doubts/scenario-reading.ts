@@ -9,12 +9,13 @@ import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
 import { formatDuration } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
+import { type FailureModel, statedDuration } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
+import { durationUs } from "../../scenario/scalars.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
 import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
 import { standardScope } from "../challenge/failure-families.js";
@@ -55,9 +56,11 @@ export class ScenarioReading {
   withWorse(doubts: readonly Doubt[]): ScenarioReading | undefined {
     const { parsed } = this.files;
     const { compiled, objectives } = this.version;
-    const scenario = withFields(parsed.scenario, changesBy(doubts, parsed.scenario));
+    const changes = changesBy(doubts, parsed.scenario);
+    const scenario = withFields(parsed.scenario, changes);
+    const horizonUs = changes.horizon === undefined ? compiled.model.horizonUs : durationUs(changes.horizon);
     const files = { ...this.files, parsed: withDerivedScenario(parsed, scenario) };
-    const model = unlessInvalid(() => compileWith(files, {}, compiled.model.horizonUs))?.compiled.model;
+    const model = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled.model;
     if (model === undefined || deniedCallCount(model) > deniedCallCount(compiled.model)) return undefined;
 
     // The reading keeps the failures and the early end of the assessed version. The trials know a failure by its identity.
@@ -138,11 +141,13 @@ export class ScenarioReading {
       return { fields: {}, ...(needsFailureFlag && { failure: failure.name }) };
     }
     const atUs = present(firstFailureUs(failure, model), "a standard failure has a time");
+    const duration = statedDuration(failure);
+    const repair = duration?.kind === "constant" && { for: formatDuration(duration.value) };
     return {
       fields: {
         replications: this.#trialsOf(failure).baselines.rounds,
         horizon: formatDuration(model.horizonUs),
-        failures: [{ kind: failure.kind, scope, at: formatDuration(atUs) }],
+        failures: [{ kind: failure.kind, scope, at: formatDuration(atUs), ...repair }],
         objectives: writtenObjectives(this.files, objectives, objective ? [{ objective }] : []),
       },
     };

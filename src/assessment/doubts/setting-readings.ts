@@ -2,10 +2,12 @@
 
 import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
-import { nameText } from "../../base/words.js";
+import { listText, nameText } from "../../base/words.js";
+import { lastRepairUs } from "../../cluster/failures/failure-times.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { workloadsBehind } from "../../cluster/model/request-rates.js";
+import { settlingUs } from "../../outages/settling.js";
 import { WRITE_BYTES_MIN } from "../../outages/simplification-facts.js";
 import { durationUs, fullReference } from "../../scenario/scalars.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
@@ -17,6 +19,9 @@ import type { DoubtReading, ReadingChange, ReadingSources } from "./row.js";
 export const SHORT_TIMEOUT = "1s";
 /** CloudNativePG's default `smartShutdownTimeout`. */
 export const SMART_SHUTDOWN = "3m";
+
+/** It is enough for the nodes to boot, for etcd and the stores to elect their leaders, and for users to find them. */
+export const LATE_LINKS = "20m";
 
 export function storeSettingReadings({ model }: ReadingSources): DoubtReading[] {
   return (model.storeRisks ?? []).flatMap((risk) => {
@@ -123,6 +128,27 @@ export function deletedPrimaryReadings({ facts }: ReadingSources): DoubtReading[
         workload: { timings: [...(spec.workload?.timings ?? []), { of, stop: SMART_SHUTDOWN, close: "0s" }] },
       }),
     }));
+}
+
+/** The writes that the old primary accepts are lost only when the links are back, so the reading can need a longer run. */
+export function unfencedReturnReadings({
+  model,
+  facts: { unfencedReturns = [] },
+}: ReadingSources): DoubtReading[] {
+  if (unfencedReturns.length === 0) return [];
+  const failures = model.failures.filter(({ name }) =>
+    unfencedReturns.some(({ failure }) => failure === name),
+  );
+  const settledUs = failures.map((failure) => lastRepairUs(failure) + settlingUs(model, failure));
+  const horizonUs = Math.max(model.horizonUs, Math.max(...settledUs) + durationUs(LATE_LINKS));
+  const places = listText([...new Set(unfencedReturns.map(({ place }) => place))], 2);
+  return [
+    {
+      of: "cluster",
+      worse: `the power of ${places}, which is not fenced, returns ${LATE_LINKS} before its links`,
+      fields: () => ({ linksAfterPower: LATE_LINKS, horizon: formatDuration(horizonUs) }),
+    },
+  ];
 }
 
 function hasNodeAutoscaler(model: Model): boolean {

@@ -20,6 +20,7 @@ import type { DoubtReading, DoubtRow } from "./row.js";
 import {
   deletedPrimaryReadings,
   keptLogReadings,
+  LATE_LINKS,
   laggingReplicaReadings,
   launchedNodesReadings,
   lostAutoscalerReadings,
@@ -28,6 +29,7 @@ import {
   SMART_SHUTDOWN,
   slowRequestsReadings,
   storeSettingReadings,
+  unfencedReturnReadings,
 } from "./setting-readings.js";
 
 export interface Doubt extends DoubtReading {
@@ -108,6 +110,12 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     assumed: "a deleted primary hands over at once",
     canRelieve: true,
     find: deletedPrimaryReadings,
+  },
+  unfencedReturn: {
+    reading: `The links return ${LATE_LINKS} after the power.`,
+    assumed: "a site's links return together with its power",
+    canRelieve: true,
+    find: unfencedReturnReadings,
   },
 };
 

@@ -15,6 +15,7 @@
 
 import type { FailureSelector } from "../../base/failures/failure-selectors.js";
 import type { ConditionName } from "../../base/metrics/conditions.js";
+import type { UntriedWayBack } from "../../outages/way-back.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { RiskPlacement, WitnessFile } from "../challenge/risks.js";
 import type { ReportedDoubt } from "../doubts/findings.js";
@@ -120,6 +121,8 @@ const TABLE = {
   unpriced: { result: "warn", ofPlan: true },
   /** A drill went differently than the model predicted. Correct the scenario with what was measured. */
   differsFromDrill: { result: "warn", always: true },
+  /** A failure has an end, but the run ended before the steps that its repair starts had finished. Raise the horizon. */
+  untriedWayBack: { result: "warn" },
   /** A requirement is missed on another placement that the pods can get. Apply the remedy for that placement. */
   atRisk: { result: "warn" },
   /** A requirement is missed under the worse reading of a doubt. State the fact, or accept the assumption. */
@@ -191,6 +194,7 @@ interface ReasonDetails {
   lateHarm: { readonly harm: JudgedHarm };
   earlyRepair: { readonly harm: JudgedHarm };
   unmeasured: { readonly metric: string };
+  untriedWayBack: Omit<UntriedWayBack, "runbook">;
   /** Without `objective`, `spec.requirements` is at risk. */
   atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };
   /** The shards of version 0.6.0 have neither. */

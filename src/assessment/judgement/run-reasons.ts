@@ -24,6 +24,7 @@ import {
 } from "../../outages/recovery-time.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.js";
+import { untriedWaysBack } from "../../outages/way-back.js";
 import { reliancesIn } from "../simplifications/table.js";
 import { brokenRulesIn } from "./isolation.js";
 import type { Reason } from "./reasons.js";
@@ -50,6 +51,9 @@ export function reasonsInRuns(
     ...overloadsIn(runs, facts),
     ...runs.flatMap((run) => [
       ...totalOutagesIn(run),
+      ...untriedWaysBack(run, facts).map(
+        ({ runbook, ...details }): Reason => ({ kind: "untriedWayBack", of: runbook, ...details }),
+      ),
       ...conditionReasons(run, facts),
       ...brokenRulesIn(run).map((of): Reason => ({ kind: "isolation", of })),
     ]),

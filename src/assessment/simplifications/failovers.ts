@@ -3,6 +3,7 @@ import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
+import { staysUnfenced } from "../../outages/unfenced-returns.js";
 import { LOST_WRITES, REQUESTS, SERVING, type Simplification } from "./row.js";
 import { conditionsOf, failuresOf, holdsAt, lostPodsAt, metricOf } from "./run-queries.js";
 
@@ -85,6 +86,21 @@ export const unfencedCluster: Simplification = {
         subjects: [of],
         text: `the old primary of ${nameText(of)} stops when its standby cluster is promoted, although nothing fences it`,
       })),
+};
+
+export const unfencedReturn: Simplification = {
+  description:
+    "The links of a centre or site return together with its power, so its old etcd members and primaries learn of a failover at once.",
+  when: "The power failure has an end, and a runbook replaced etcd or a store without fencing it there.",
+  remedy: {
+    field: "actors[].do[].fence",
+    text: "fence etcd and the stores in the lost place, or state the delay of its links in spec.linksAfterPower",
+  },
+  metrics: [...LOST_WRITES, ...REQUESTS],
+  find: (run, { unfencedReturns = [] }) =>
+    unfencedReturns
+      .filter((candidate) => staysUnfenced(candidate, run))
+      .map(({ place }) => ({ of: "cluster", text: `the links of ${place} return together with its power` })),
 };
 
 export const lockStore: Simplification = {

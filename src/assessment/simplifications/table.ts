@@ -50,6 +50,7 @@ import {
   lockStore,
   undocumentedStep,
   unfencedCluster,
+  unfencedReturn,
 } from "./failovers.js";
 import { lostPartitions } from "./partitions.js";
 import type { Simplification, SimplificationUse } from "./row.js";
@@ -78,6 +79,7 @@ export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification
   keptLog,
   laggingReplica,
   unfencedCluster,
+  unfencedReturn,
   lockStore,
   globalFailover,
   singleNode,

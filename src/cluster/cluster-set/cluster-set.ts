@@ -144,7 +144,7 @@ export class ClusterSet extends ClusterBase<SetStore> {
     }),
   );
   readonly earlyEnd = this.add(
-    this.model.earlyEnd && new EarlyEnd(this.sim, this.model.earlyEnd, this.actors),
+    this.model.earlyEnd && new EarlyEnd(this.sim, this.model.earlyEnd, this.actors, this.model),
   );
   readonly #copies = this.model.data?.filter(({ source }) => source !== undefined);
   readonly data = this.add(this.#copies && new DataItems(this.core, this.#copies, this.applications));

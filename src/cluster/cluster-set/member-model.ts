@@ -18,6 +18,7 @@ export function memberModel(set: Model, index: number, policy: PolicyModel): Mod
     seed,
     ...(reseededUs && { reseededUs }),
     ...(set.providerOutage && { providerOutage: set.providerOutage }),
+    ...(set.linksAfterPowerUs && { linksAfterPowerUs: set.linksAfterPowerUs }),
     warmUpUs,
     horizonUs,
     metrics,

@@ -14,6 +14,7 @@ import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import { resolveTargets } from "../failures/failure-targets.js";
 import { FailureTimes } from "../failures/failure-times.js";
 import type { FailureListener } from "../failures/failures.js";
+import { lateLinksOf } from "../failures/link-faults.js";
 import type { ProviderApi } from "../failures/provider-api.js";
 import type { FailureModel } from "../model/failures.js";
 import type { NetworkState } from "../network/network.js";
@@ -61,6 +62,10 @@ export class SetFailures {
   readonly handlers = {
     "failure-begin": (index: number, occurrence: number) => this.#begin(index, occurrence),
     "failure-end": (index: number, occurrence: number) => this.#end(index, occurrence),
+    "links-return": (index: number) => {
+      for (const link of lateLinksOf(this.#core.model, this.#failure(index))) this.#faults.setLinkUp(link);
+      this.#listener.networkChanged();
+    },
     "link-restored": (link: number) => {
       this.#network.carriesAgain(link);
       this.#listener.networkChanged();
@@ -128,6 +133,7 @@ export class SetFailures {
     const failure = this.#failure(index);
     const { targets, affected } = active;
     this.#active.delete(key);
+    for (const link of this.#times.delayLinks(index)) this.#faults.setLinkDown(link);
     this.#isChanging = true;
     for (const target of targets.filter(isShared))
       FAILURE_KINDS[failure.kind].repair(this.#faults, target, failure);

@@ -1,10 +1,12 @@
 /** Decides when each failure of the scenario begins and ends, and schedules `failure-begin` and `failure-end`. */
 import { present } from "../../base/assert.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { quantile } from "../../engine/variates.js";
 import type { ClusterCore } from "../core.js";
-import type { FailureModel } from "../model/failures.js";
+import { type FailureModel, statedDuration } from "../model/failures.js";
+import { lateLinksOf } from "./link-faults.js";
 
 /**
  * The upper limit for a sampled time to failure or repair, which is longer than any run. Without it, a
@@ -18,6 +20,14 @@ export const NEVER_US = 2 ** 52;
  */
 const TIME_TO_FAILURE = 0;
 const TIME_TO_REPAIR = 1;
+
+/** Returns by when a failure with a stated duration is nearly always repaired for the last time, and 0 for any other. */
+export function lastRepairUs(failure: FailureModel): Micros {
+  const duration = statedDuration(failure);
+  if (duration === undefined || failure.occurrence.kind !== "at") return 0;
+  const lastUs = failure.occurrence.timesUs.findLast((us) => us < NEVER_US);
+  return lastUs === undefined ? 0 : lastUs + Math.round(quantile(duration, 0.999));
+}
 
 export class FailureTimes {
   readonly #core: ClusterCore;
@@ -45,6 +55,14 @@ export class FailureTimes {
   repairAt(index: number, occurrence: number, atUs: Micros): void {
     const { sim } = this.#core;
     sim.schedule(atUs, sim.kinds["failure-end"], index, occurrence);
+  }
+
+  /** Returns the links that stay down although the failure is being repaired, and schedules their return. */
+  delayLinks(index: number): FailureTarget[] {
+    const { sim, model } = this.#core;
+    const links = lateLinksOf(model, this.#failure(index));
+    if (links.length > 0) sim.after(model.linksAfterPowerUs ?? 0, sim.kinds["links-return"], index);
+    return links;
   }
 
   /** The time to the next occurrence of a random failure counts from its repair. */

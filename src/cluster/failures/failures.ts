@@ -8,6 +8,7 @@ import type { FailureModel } from "../model/failures.js";
 import { ClusterFaults, type FallibleParts } from "./cluster-faults.js";
 import { centresOf, nodesOf, resolveTargets } from "./failure-targets.js";
 import { FailureTimes } from "./failure-times.js";
+import { lateLinksOf } from "./link-faults.js";
 import { NodeRepairs } from "./node-repairs.js";
 
 /**
@@ -66,6 +67,10 @@ export class Failures {
   readonly handlers = {
     "failure-begin": (index: number, occurrence: number) => this.#begin(index, occurrence),
     "failure-end": (index: number, occurrence: number) => this.repair(index, occurrence),
+    "links-return": (index: number) => {
+      for (const link of lateLinksOf(this.#core.model, this.#failure(index))) this.#faults.setLinkUp(link);
+      this.#changed();
+    },
     "link-restored": (link: number) => {
       this.#parts.network.carriesAgain(link);
       this.#changed();
@@ -165,6 +170,7 @@ export class Failures {
     if (active === undefined) return;
     const { failure, targets, unrepaired } = active;
     this.#active.delete(key);
+    for (const link of this.#times.delayLinks(index)) this.#faults.setLinkDown(link);
     for (const target of unrepaired) FAILURE_KINDS[failure.kind].repair(this.#faults, target, failure);
     observer.failure("end", index, occurrence, targets);
     this.#changed();

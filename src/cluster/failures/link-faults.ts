@@ -2,6 +2,7 @@
 import { assert } from "../../base/assert.js";
 import type { Slowdown } from "../../base/failures/fault-injector.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
+import type { FailureModel } from "../model/failures.js";
 import type { Model } from "../model/model.js";
 import type { NetworkState } from "../network/network.js";
 import { externalLocation } from "../network/rules/locations.js";
@@ -66,6 +67,22 @@ export class LinkFaults {
     }
     return links;
   }
+}
+
+/** Returns the links that `linksAfterPower` keeps down after the repair of a failure: those between its centres and the others. */
+export function lateLinksOf(
+  { linksAfterPowerUs, topology }: Model,
+  { kind, targets }: FailureModel,
+): FailureTarget[] {
+  if (!linksAfterPowerUs || kind !== "power") return [];
+  const inside = targets.flatMap((target) => centresOf(topology, target));
+  const outside = topology.centres.map(({ id }) => id).filter((id) => !inside.includes(id));
+  return inside.flatMap((centre) =>
+    outside.flatMap((other): FailureTarget[] => [
+      { kind: "link", from: centre, to: other },
+      { kind: "link", from: other, to: centre },
+    ]),
+  );
 }
 
 function endsOf(target: FailureTarget): Link {

@@ -15,7 +15,7 @@ export function recoveryStepsFrom(actor: ActorModel, first: number): DataStep[] 
     );
 }
 
-function awaitsRepair(step: ActorStep, { trigger, steps }: ActorModel): boolean {
+export function awaitsRepair(step: ActorStep, { trigger, steps }: ActorModel): boolean {
   if (step.kind !== "waitUntil") return false;
   const { state } = step;
   if (state.kind === "nodesReady") return !steps.some(({ kind }) => kind === "addNodes");

@@ -41,3 +41,8 @@ export interface FailureModel extends FailureParameters {
    */
   readonly targetByRound?: ReadonlyMap<string, readonly FailureTarget[]>;
 }
+
+/** Returns the `for` of a failure at fixed times. A time to repair that belongs to a failure rate is only a statistic. */
+export function statedDuration({ repairUs, expected, occurrence }: FailureModel): Variate | undefined {
+  return expected === undefined && occurrence.kind === "at" ? repairUs : undefined;
+}

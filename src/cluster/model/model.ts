@@ -66,6 +66,8 @@ export interface Model {
   readonly topology: Topology;
   /** Who repairs and upgrades the nodes. `providerOfNode` gives that of each node. */
   readonly provider?: ProviderName;
+  /** How long after the power of a centre or site its links to the other centres return. */
+  readonly linksAfterPowerUs?: Micros;
   /** Set if the provider fails whenever a centre or site is lost. */
   readonly providerOutage?: ProviderFault & { readonly forUs: Micros; readonly isInOwnSite: boolean };
   readonly nodeUpgrades?: readonly PoolSettings[];

@@ -12,6 +12,7 @@ const QUESTION: readonly (readonly string[])[] = [
     "requirements",
     "failures",
     "providerOutage",
+    "linksAfterPower",
     "horizon",
     "warmUp",
     "seed",

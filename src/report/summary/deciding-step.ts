@@ -23,10 +23,14 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
     case "lateFailure":
     case "pendingRunbook":
       return `Run it again with ${horizonFlag(recovery?.failures ?? [])}.`;
+    case "untriedWayBack":
+      return reason.stuckAt === undefined
+        ? `Run it again with --horizon ${reason.horizonMinutes}m.`
+        : `Add the steps that this wait needs to runbook "${reason.of}", before it.`;
     case "lateHarm":
       return "Run it with --each-failure, which gives each failure time to settle.";
     case "sharedRuns":
-      return "Give the failures separateRuns: true.";
+      return "Leave time to recover between the failures, or give them separateRuns: true to try each alone.";
     case "noFailure":
     case "noSuchFailure":
       return injectingStep("such a failure", sources);

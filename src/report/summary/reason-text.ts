@@ -73,6 +73,10 @@ function clauseOf(reason: Reason): string | Sentence {
       return `The run ended before ${name} had recovered${when}`;
     case "differsFromDrill":
       return "The model differs from the drill";
+    case "untriedWayBack":
+      return reason.stuckAt === undefined
+        ? `The run ended before runbook "${reason.of}" had finished the steps that follow the repair of ${reason.after}`
+        : `After the repair of ${reason.after}, runbook "${reason.of}" does not get past the step "${reason.stuckAt}"`;
     case "atRisk":
       return capitalised(riskClause(reason.placement));
     case "doubt":

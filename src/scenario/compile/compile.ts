@@ -27,6 +27,7 @@ import { Facts } from "../evidence/facts.js";
 import { isKubeadmConfig } from "../evidence/kubeadm.js";
 import { isEntryPointObject } from "../evidence/timers.js";
 import type { Objective } from "../objectives.js";
+import { durationUs } from "../scalars.js";
 import { parseScenario, type ScenarioFile } from "../scenario.js";
 import { defaultSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
 import type { Scenario } from "../schema/scenario.js";
@@ -265,6 +266,7 @@ function compileOnce(
     model: {
       ...withWaitSubjects(model, policies, namedMetrics(spec)),
       ...compileProviderOutage(spec),
+      ...(spec.linksAfterPower !== undefined && { linksAfterPowerUs: durationUs(spec.linksAfterPower) }),
       ...(accepted.length > 0 && { acceptedSimplifications: accepted }),
     },
     policies: withTypicalPods(policies, model.arrivals, model.topology),

@@ -403,6 +403,10 @@ const spec = z.strictObject({
     providerOutage,
     "Makes the provider fail too, as with a failure of the kind `provider`, whenever a failure stops or isolates a centre or site that its scope names. It also applies to the failures of `--each-failure` and `seatrial plan`.",
   ),
+  linksAfterPower: optional(
+    duration,
+    "When the power of a centre or site returns: how much later its links to the other centres do. Until then, its etcd members and stores know nothing of a failover. If it is not set, they return at once, and a runbook without a fence is also tried with a delay.",
+  ),
   actors: optional(
     z.array(actor),
     "Human operators and runbooks that act on the cluster, at fixed times or when they observe a condition.",

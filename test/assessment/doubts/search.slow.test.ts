@@ -107,6 +107,11 @@ const DOUBTFUL: Partial<Record<SimplificationName, { setup: Setup; tight: Setup;
     loose: bound("singleCopy", DB, { atMost: "65m" }),
   },
   deletedPrimary: { setup: CASES.deletedPrimary.fires, tight: available("97%"), loose: available("50%") },
+  unfencedReturn: {
+    setup: CASES.unfencedReturn.fires,
+    tight: bound("rpo", DB, { atMost: "5m" }),
+    loose: bound("rpo", DB, { atMost: "30m" }),
+  },
 };
 
 async function judged(spec: object, options = {}) {

@@ -380,6 +380,17 @@ export const CASES: Record<Exclude<SimplificationName, "wrongPort">, Case> = {
     nearMiss: loseCity(),
     settled: steps(FENCE, PROMOTE),
   },
+  unfencedReturn: {
+    fires: {
+      ...primary("redis-sentinel", { mode: "async" }),
+      ...data(),
+      ...loseCity({ for: "4m" }),
+      ...steps(PROMOTE),
+    },
+    flatters: ["rpo", DB],
+    nearMiss: loseCity(),
+    settled: steps(FENCE, PROMOTE),
+  },
   slowRequests: {
     fires: slow(200),
     flatters: ["rto", WEB],

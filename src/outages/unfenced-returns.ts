@@ -1,0 +1,96 @@
+/**
+ * Finds the places whose power returns after a runbook has replaced their etcd or a store, but has not fenced it.
+ *
+ * If the links return with the power, the old members learn of their successors at once, and stop. If the links return later,
+ * the place has a quorum and a primary of its own until then, and what they accept is lost. A scenario rarely says which.
+ *
+ * For example, the city is lost for 30m, and a runbook promotes the replica of `pg` in the far centre. With a step that fences
+ * `pg` in the city during these 30m, the order does not matter. Without one, the city's return is unfenced.
+ */
+
+import { failureNameOf } from "../base/failures/occurrence-names.js";
+import { isStep } from "../base/step-kinds.js";
+import { listText } from "../base/words.js";
+import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.js";
+import { centresOf, nameOf } from "../cluster/failures/failure-targets.js";
+import { awaitsRepair } from "../cluster/manual-actions/open-recoveries.js";
+import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
+import type { ActorStep } from "../cluster/model/manual-actions.js";
+import type { Model } from "../cluster/model/model.js";
+import type { OutageRun } from "./recovery-time.js";
+
+/** A step that replaces what a failure with an end has taken. It is plain data, which a shard stores. */
+export interface UnfencedReturn {
+  readonly failure: string;
+  /** For example `site city`. */
+  readonly place: string;
+  readonly takeover: StepIndex;
+}
+
+interface StepIndex {
+  readonly runbook: string;
+  readonly step: number;
+}
+
+export function unfencedReturnsIn(model: Model): UnfencedReturn[] {
+  if (model.actors.length === 0) return [];
+  return model.failures
+    .filter((failure) => failure.kind === "power" && statedDuration(failure))
+    .flatMap((failure) => {
+      const lost = failure.targets.flatMap((target) => centresOf(model.topology, target));
+      if (lost.length === 0) return [];
+      return unfencedTakeovers(lost, model).map((takeover) => ({
+        failure: failure.name,
+        place: placeOf(failure, model),
+        takeover,
+      }));
+    });
+}
+
+/** Whether the step has acted while the failure lasted. */
+export function staysUnfenced({ failure: name, takeover }: UnfencedReturn, run: OutageRun): boolean {
+  const steps = (run.runbooks ?? []).flatMap(({ actor, steps }) =>
+    actor === takeover.runbook ? (steps[takeover.step] ?? []) : [],
+  );
+  return [...run.failures, ...(run.unfelt ?? [])].some(
+    ({ failure, atUs, endedUs }) =>
+      failureNameOf(failure) === name &&
+      steps.some(
+        ({ actedUs = -1, refusal }) =>
+          refusal === undefined && actedUs >= atUs && actedUs < (endedUs ?? Infinity),
+      ),
+  );
+}
+
+/**
+ * A fence on the way back comes too late, because the place has had its power for some time by then. One in another runbook
+ * may not be triggered, so only a simulation can count it.
+ */
+function unfencedTakeovers(lost: readonly number[], model: Model): StepIndex[] {
+  const { etcd, hosts } = model.controlPlane;
+  const lostWithEtcd = hosts ? lost : lost.filter((id) => etcd.members.some(({ centre }) => centre === id));
+  return model.actors.flatMap((actor) => {
+    const wayBack = actor.steps.findIndex((step) => awaitsRepair(step, actor));
+    const response = actor.steps.slice(0, wayBack < 0 ? undefined : wayBack);
+    const isFenced = (takeover: ActorStep): boolean => {
+      const fenced = response
+        .filter((step) => subjectOf(step, model) === subjectOf(takeover, model))
+        .flatMap((step) => (step.kind === "fence" || step.kind === "fenceEtcd" ? step.centres : []));
+      return ("of" in takeover ? lost : lostWithEtcd).every((centre) => fenced.includes(centre));
+    };
+    return response.flatMap((step, index) => {
+      const isTakeover = isStep(step.kind, "leavesMembersOut") || isStep(step.kind, "rollsBackEtcd");
+      return isTakeover && !isFenced(step) ? { runbook: actor.name, step: index } : [];
+    });
+  });
+}
+
+/** A step can name any workload of an application. */
+function subjectOf(step: ActorStep, model: Model): string {
+  if (!("of" in step) || step.of === undefined) return `etcd/${step.cluster ?? 0}`;
+  return storeOf(step.of, storeRulesOf(model))?.name ?? step.of;
+}
+
+function placeOf({ targets }: FailureModel, model: Model): string {
+  return listText(targets.map((target) => nameOf(model, target)).map(({ kind, name }) => `${kind} ${name}`));
+}

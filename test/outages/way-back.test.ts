@@ -1,0 +1,155 @@
+import { describe, expect, it } from "vitest";
+import type { RunbookRun, RunbookStep } from "../../src/base/metrics/runbooks.js";
+import { lateLinksOf } from "../../src/cluster/failures/link-faults.js";
+import type { FailureModel } from "../../src/cluster/model/failures.js";
+import type { ActorModel, ActorStep } from "../../src/cluster/model/manual-actions.js";
+import type { OutageRun } from "../../src/outages/recovery-time.js";
+import type { TrialFacts } from "../../src/outages/trial-facts.js";
+import { unfencedReturnsIn } from "../../src/outages/unfenced-returns.js";
+import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outages/way-back.js";
+import { openedOf } from "../assessment/challenge/support.js";
+import { CITY_LOST, SCALE_STANDBY, twoSites } from "../cluster/manual-actions/runbook-support.js";
+import { constant, DB, failureModel, failureRow, modelWith, partly, seconds } from "../hand-made.js";
+
+const METRO = [0, 1];
+const FOR = { repairUs: constant(seconds(300)) };
+const SITE_LOST = failureModel("power", [{ kind: "site", site: 0 }], FOR);
+const REACHABLE: ActorStep = { kind: "waitUntil", state: { kind: "reachable", centres: METRO } };
+const SERVING: ActorStep = {
+  kind: "waitUntil",
+  state: { kind: "serviceUp", namespace: "shop", name: "web" },
+};
+const RETURN: ActorStep = { kind: "restoreTrafficTo", centres: METRO };
+
+function runbook(steps: readonly ActorStep[], atSeconds?: number): ActorModel {
+  const trigger: ActorModel["trigger"] =
+    atSeconds === undefined
+      ? { kind: "outage", state: { kind: "unreachable", centres: METRO }, forUs: 0 }
+      : { kind: "at", timesUs: [seconds(atSeconds)] };
+  return { name: "dr", trigger, afterUs: constant(0), steps };
+}
+
+describe("a way back", () => {
+  const { repairUs: _, ...permanent } = SITE_LOST;
+  it.each<[string, FailureModel, ActorModel, Partial<WayBackFacts> | undefined]>([
+    ["follows a wait for the lost place", SITE_LOST, runbook([REACHABLE, RETURN]), {}],
+    ["may follow a wait for a Service", SITE_LOST, runbook([SERVING, RETURN]), { isUncertain: true }],
+    ["can begin at a fixed time after the repair", SITE_LOST, runbook([RETURN], 400), { atUs: seconds(400) }],
+    ["does not begin before the repair", SITE_LOST, runbook([RETURN], 399), undefined],
+    ["needs a step after the wait", SITE_LOST, runbook([RETURN, REACHABLE]), undefined],
+    ["needs a failure with an end", permanent, runbook([REACHABLE, RETURN]), undefined],
+    [
+      "does not follow the loss of a node",
+      failureModel("power", [{ kind: "node", node: 0 }], FOR),
+      runbook([REACHABLE, RETURN]),
+      undefined,
+    ],
+  ])("%s", (_title, failure, actor, expected) => {
+    expect(waysBackIn(modelWith({ failures: [failure], actors: [actor] }))).toEqual(
+      expected ? [{ runbook: "dr", failures: ["power"], endless: [], ...expected }] : [],
+    );
+  });
+});
+
+describe("in a run of 1000s, with a failure at 100s that settles 600s after its repair, the way back", () => {
+  const step = (kind: string, start: number, end?: number): RunbookStep => ({
+    kind,
+    text: kind,
+    startUs: seconds(start),
+    endUs: end === undefined ? null : seconds(end),
+  });
+  const waits = [step("waitUntil", 200)];
+  const endsAt = (end?: number) => [step("waitUntil", 200, 400), step("scale", 400, end)];
+  function untried(
+    repair: number,
+    steps: readonly RunbookStep[] | undefined,
+    fields: Partial<WayBackFacts> = {},
+  ) {
+    const endUs = steps?.at(-1)?.endUs ?? null;
+    const runbooks: RunbookRun[] = steps
+      ? [{ actor: "dr", sinceUs: seconds(100), triggeredUs: seconds(100), steps, endUs }]
+      : [];
+    const failures = [
+      failureRow({ repairDueUs: seconds(repair), endedUs: repair <= 1000 ? seconds(repair) : null }),
+      failureRow({ failure: "permanent" }),
+    ];
+    const facts = partly<TrialFacts>({
+      horizonUs: seconds(1000),
+      graceUs: seconds(50),
+      failures: [{ name: "outage", settlingUs: seconds(600) }],
+      waysBack: [{ runbook: "dr", failures: ["outage"], endless: [], ...fields }],
+    });
+    return untriedWaysBack(partly<OutageRun>({ failures, runbooks }), facts).map(
+      ({ horizonMinutes, stuckAt }) => stuckAt ?? horizonMinutes,
+    );
+  }
+
+  it.each([
+    ["is untried if the repair comes later", untried(1200, waits), [30]],
+    ["is untried while a step lasts", untried(400, endsAt()), [27]],
+    ["is untried until its last step could show its harm", untried(400, endsAt(951)), [27]],
+    ["is tried after that", untried(400, endsAt(950)), []],
+    ["is stuck if it still waits when the repair has settled", untried(400, waits), ["waitUntil"]],
+    ["is not due if the runbook was not triggered", untried(1200, undefined), []],
+    [
+      "is not due while a failure without an end holds it up",
+      untried(400, waits, { endless: ["permanent"] }),
+      [],
+    ],
+    [
+      "is none if the wait for a Service ended before the repair",
+      untried(1200, endsAt(), { isUncertain: true }),
+      [],
+    ],
+    ["is untried if its fixed time comes later", untried(400, undefined, { atUs: seconds(1200) }), [30]],
+  ])("%s", (_, actual, expected) => {
+    expect(actual).toEqual(expected);
+  });
+});
+
+describe("the return of a site's power", () => {
+  const PROMOTE: ActorStep = { kind: "promoteReplica", of: DB, centres: [2] };
+  const FORCE: ActorStep = { kind: "forceNewCluster", member: 2 };
+  const fence = (...centres: number[]): ActorStep => ({ kind: "fence", of: DB, centres });
+  it.each<[string, ActorStep[], number[]]>([
+    ["is unfenced after a promotion", [PROMOTE], [0]],
+    ["is fenced by a step for the store", [fence(0, 1), PROMOTE], []],
+    ["needs a fence in each centre", [fence(0), PROMOTE], [1]],
+    ["needs a fence for etcd too", [fence(0, 1), FORCE, PROMOTE], [1]],
+    ["is not fenced by a step of the way back", [PROMOTE, REACHABLE, fence(0, 1)], [0]],
+  ])("%s", (_, steps, unfenced) => {
+    const model = modelWith({ failures: [SITE_LOST], actors: [runbook(steps)] });
+    expect(unfencedReturnsIn(model).map(({ takeover }) => takeover.step)).toEqual(unfenced);
+  });
+
+  it("can come before that of the links to other sites, but not of those within it", () => {
+    const links = lateLinksOf(modelWith({ linksAfterPowerUs: seconds(60) }), SITE_LOST);
+    expect(links.map((link) => Object.values(link).join(" "))).toEqual([
+      "link 0 2",
+      "link 2 0",
+      "link 1 2",
+      "link 2 1",
+    ]);
+  });
+});
+
+it.each([
+  [
+    "keeps a listed failure whose repair starts further steps",
+    [{ waitUntil: { reachable: "city" } }, SCALE_STANDBY],
+    true,
+  ],
+  ["replaces one whose repair starts none", [SCALE_STANDBY], false],
+])("--each-failure %s", async (_, steps, isKept) => {
+  const actors = [
+    { name: "dr", when: { unreachable: { location: "city", for: "1m" } }, after: "1m", do: steps },
+  ];
+  const { spec } = twoSites({ failures: [{ ...CITY_LOST, for: "1h" }], actors }) as { spec: object };
+  const { version } = await openedOf(spec, true);
+  const { failures, horizonUs } = version.compiled.model;
+  expect({
+    isListed: failures.some(({ name }) => name === "city-lost"),
+    outlastsRepair: horizonUs > seconds(3720),
+    isReplaced: version.warnings.some(({ message }) => message.includes("city-lost")),
+  }).toEqual({ isListed: isKept, outlastsRepair: isKept, isReplaced: !isKept });
+});
