@@ -8,8 +8,10 @@
  * `pg` in the city during these 30m, the order does not matter. Without one, the city's return is unfenced.
  */
 
+import { hasRecordedTrait } from "../base/failures/failure-kinds.js";
 import { failureNameOf } from "../base/failures/occurrence-names.js";
 import { isStep } from "../base/step-kinds.js";
+import type { Micros } from "../base/units/time.js";
 import { listText } from "../base/words.js";
 import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.js";
 import { centresOf, nameOf } from "../cluster/failures/failure-targets.js";
@@ -25,6 +27,8 @@ export interface UnfencedReturn {
   /** For example `site city`. */
   readonly place: string;
   readonly takeover: StepIndex;
+  /** Set if the scenario states the delay of the links. A run then shows all harm if the power has returned by this time. */
+  readonly shownUntilUs?: Micros;
 }
 
 interface StepIndex {
@@ -33,7 +37,8 @@ interface StepIndex {
 }
 
 export function unfencedReturnsIn(model: Model): UnfencedReturn[] {
-  if (model.actors.length === 0) return [];
+  const { actors, horizonUs, linksAfterPowerUs } = model;
+  if (actors.length === 0 || linksAfterPowerUs === 0) return [];
   return model.failures
     .filter((failure) => failure.kind === "power" && statedDuration(failure))
     .flatMap((failure) => {
@@ -43,22 +48,43 @@ export function unfencedReturnsIn(model: Model): UnfencedReturn[] {
         failure: failure.name,
         place: placeOf(failure, model),
         takeover,
+        ...(linksAfterPowerUs !== undefined && { shownUntilUs: horizonUs - linksAfterPowerUs }),
       }));
     });
 }
 
-/** Whether the step has acted while the failure lasted. */
-export function staysUnfenced({ failure: name, takeover }: UnfencedReturn, run: OutageRun): boolean {
+/** Whether the step has acted while the failure lasted, and the run does not show what late links then do. */
+export function staysUnfenced(
+  { failure: name, takeover, shownUntilUs = 0 }: UnfencedReturn,
+  run: OutageRun,
+): boolean {
   const steps = (run.runbooks ?? []).flatMap(({ actor, steps }) =>
     actor === takeover.runbook ? (steps[takeover.step] ?? []) : [],
   );
   return [...run.failures, ...(run.unfelt ?? [])].some(
     ({ failure, atUs, endedUs }) =>
       failureNameOf(failure) === name &&
+      (endedUs ?? Infinity) > shownUntilUs &&
+      !meetsPartition(endedUs, run) &&
       steps.some(
         ({ actedUs = -1, refusal }) =>
           refusal === undefined && actedUs >= atUs && actedUs < (endedUs ?? Infinity),
       ),
+  );
+}
+
+/** A scenario can also state late links as a failure of their own. The run then has the two writers already. */
+function meetsPartition(
+  repairUs: Micros | null,
+  { failures, unfelt = [], conditions = [] }: OutageRun,
+): boolean {
+  if (repairUs === null) return false;
+  return (
+    conditions.some(({ condition, fromUs }) => condition === "twoWriters" && fromUs >= repairUs) &&
+    [...failures, ...unfelt].some(
+      ({ kind, atUs, endedUs }) =>
+        hasRecordedTrait(kind, "partitionsNetwork") && atUs <= repairUs && repairUs < (endedUs ?? Infinity),
+    )
   );
 }
 

@@ -5,7 +5,7 @@ import type { FailureModel } from "../../src/cluster/model/failures.js";
 import type { ActorModel, ActorStep } from "../../src/cluster/model/manual-actions.js";
 import type { OutageRun } from "../../src/outages/recovery-time.js";
 import type { TrialFacts } from "../../src/outages/trial-facts.js";
-import { unfencedReturnsIn } from "../../src/outages/unfenced-returns.js";
+import { staysUnfenced, unfencedReturnsIn } from "../../src/outages/unfenced-returns.js";
 import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outages/way-back.js";
 import { openedOf } from "../assessment/challenge/support.js";
 import { CITY_LOST, SCALE_STANDBY, twoSites } from "../cluster/manual-actions/runbook-support.js";
@@ -120,6 +120,21 @@ describe("the return of a site's power", () => {
   ])("%s", (_, steps, unfenced) => {
     const model = modelWith({ failures: [SITE_LOST], actors: [runbook(steps)] });
     expect(unfencedReturnsIn(model).map(({ takeover }) => takeover.step)).toEqual(unfenced);
+  });
+
+  it.each([
+    ["is in doubt if the scenario states no delay of the links", undefined, true],
+    ["is not if they return at once", 0, false],
+    ["is not if they return within the run", 600, false],
+    ["is if they return after it", 601, true],
+  ])("%s", (_, delay, isInDoubt) => {
+    const stated = delay === undefined ? {} : { linksAfterPowerUs: seconds(delay) };
+    const model = modelWith({ failures: [SITE_LOST], actors: [runbook([PROMOTE])], ...stated });
+    const run = partly<OutageRun>({
+      failures: [failureRow({ failure: "power", endedUs: seconds(400) })],
+      runbooks: [{ actor: "dr", steps: [{ actedUs: seconds(200) }] }],
+    });
+    expect(unfencedReturnsIn(model).some((candidate) => staysUnfenced(candidate, run))).toBe(isInDoubt);
   });
 
   it("can come before that of the links to other sites, but not of those within it", () => {

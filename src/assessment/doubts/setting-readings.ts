@@ -139,14 +139,20 @@ export function unfencedReturnReadings({
   const failures = model.failures.filter(({ name }) =>
     unfencedReturns.some(({ failure }) => failure === name),
   );
-  const settledUs = failures.map((failure) => lastRepairUs(failure) + settlingUs(model, failure));
-  const horizonUs = Math.max(model.horizonUs, Math.max(...settledUs) + durationUs(LATE_LINKS));
+  // A scenario that states the delay has this doubt only if its run is too short.
+  const { linksAfterPowerUs = durationUs(LATE_LINKS) } = model;
+  const linksAfterPower = formatDuration(linksAfterPowerUs);
+  const late = { ...model, linksAfterPowerUs };
+  const horizonUs = Math.max(
+    model.horizonUs,
+    ...failures.map((failure) => lastRepairUs(failure) + settlingUs(late, failure)),
+  );
   const places = listText([...new Set(unfencedReturns.map(({ place }) => place))], 2);
   return [
     {
       of: "cluster",
-      worse: `the power of ${places}, which is not fenced, returns ${LATE_LINKS} before its links`,
-      fields: () => ({ linksAfterPower: LATE_LINKS, horizon: formatDuration(horizonUs) }),
+      worse: `the power of ${places}, which is not fenced, returns ${linksAfterPower} before its links`,
+      fields: () => ({ linksAfterPower, horizon: formatDuration(horizonUs) }),
     },
   ];
 }
