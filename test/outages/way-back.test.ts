@@ -39,7 +39,7 @@ describe("a way back", () => {
     ["needs a step after the wait", SITE_LOST, runbook([RETURN, REACHABLE]), undefined],
     ["needs a failure with an end", permanent, runbook([REACHABLE, RETURN]), undefined],
     [
-      "does not follow the loss of a node",
+      "does not follow a lost node",
       failureModel("power", [{ kind: "node", node: 0 }], FOR),
       runbook([REACHABLE, RETURN]),
       undefined,

@@ -57,6 +57,7 @@ ${workload("Deployment", "web", 6, 2)}
     rules: [{ ${PG}, profile: patroni, primaryIn: [a, b], replication: { mode: sync, lag: 5s } }]
   data: [{ ${PG}, writes: 50/s, size: 6GB, writeSize: 100B, rewind: false }]
   failures: [{ name: city-lost, kind: power, scope: { site: city }, at: 2m${repair} }]
+  linksAfterPower: 0s
   objectives:
     - { metric: rto, of: deployment/default/web, atMost: 20m, over: worst }
     - { metric: rpo, ${PG}, atMost: 1m, over: worst }
