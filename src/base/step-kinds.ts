@@ -9,6 +9,8 @@ export type StepTrait =
   | "disruptive"
   /** It can take pods, traffic or a primary away, so it tests a recovery even if no request fails. */
   | "interrupts"
+  /** It changes which nodes take pods, or how many pods there are and what they request. */
+  | "changesCapacity"
   /** It declares nodes dead, which no operator does without a failure. */
   | "fencesNodes"
   /** After a repair, it belongs to the way back to normal operation. */
@@ -29,18 +31,18 @@ const STEP_KINDS = {
   waitUntil: ["passive", "routine", "returning", "ambiguous"],
   shiftTrafficFrom: ["shared", "interrupts"],
   restoreTrafficTo: ["shared", "returning"],
-  cordon: ["routine"],
-  uncordon: ["routine", "returning"],
-  drain: ["routine", "interrupts"],
-  upgrade: ["routine", "interrupts"],
+  cordon: ["routine", "changesCapacity"],
+  uncordon: ["routine", "returning", "changesCapacity"],
+  drain: ["routine", "interrupts", "changesCapacity"],
+  upgrade: ["routine", "interrupts", "changesCapacity"],
   outOfService: ["fencesNodes", "interrupts"],
   inService: ["returning"],
-  deleteNode: ["routine", "interrupts"],
-  addNodes: [],
+  deleteNode: ["routine", "interrupts", "changesCapacity"],
+  addNodes: ["changesCapacity"],
   deletePods: ["routine", "ambiguous", "interrupts"],
-  scale: ["routine", "ambiguous", "interrupts"],
-  scaleUp: ["ambiguous"],
-  rolloutUndo: ["routine", "ambiguous", "interrupts"],
+  scale: ["routine", "ambiguous", "interrupts", "changesCapacity"],
+  scaleUp: ["ambiguous", "changesCapacity"],
+  rolloutUndo: ["routine", "ambiguous", "interrupts", "changesCapacity"],
   rolloutRestart: ["routine", "returning", "ambiguous", "interrupts"],
   reconfigure: ["routine", "ambiguous"],
   addMember: ["returning"],

@@ -11,6 +11,7 @@ import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { CauseName } from "../base/metrics/conditions.js";
 import type { OutageEnd } from "../base/metrics/outage-ends.js";
 import type { BusyWorkload, Certainty } from "../base/metrics/replication.js";
+import type { Survivors } from "./survivor-types.js";
 import type { CarriedLoad, RecoveryTimeline } from "./timeline-types.js";
 
 /** A value that was measured in the worst run, with the number of that run. */
@@ -231,6 +232,8 @@ export interface FailureOutcome extends RecoveryRow, MeasuredFailure {
   readonly runs: number;
   /** Set if the scenario has a load model. */
   readonly busiest?: BusyWorkload;
+  /** Only the results of `run` and `compare` have it. */
+  readonly survivors?: Survivors;
   /** The worst comes first. */
   readonly rows: readonly RecoveryRow[];
 }

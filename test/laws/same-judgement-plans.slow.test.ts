@@ -2,18 +2,23 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll } from "vitest";
+import { afterAll, describe } from "vitest";
+import { runReport } from "../../src/app/experiments/scenario.js";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
 import { reasonsAgainstDesign } from "../../src/assessment/plan/design-trial.js";
-import { present } from "../../src/base/assert.js";
+import { assert, present } from "../../src/base/assert.js";
 import { TODAY } from "../../src/capacity/designs/design.js";
 import { scenarioOf } from "../../src/capacity/designs/design-scenario.js";
 import { plannedDesign } from "../../src/capacity/designs/planned-design.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { RandomStreams } from "../../src/engine/random.js";
+import { evaluateInMemory } from "../../src/experiments/execution/in-memory.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
+import { loadSentences } from "../../src/report/survivor-text.js";
 import { Workspace } from "../app/cli/harness.js";
+import { limitSamples } from "../assessment/challenge/few-samples.js";
 import { CITY, rto, searchOf, TIMES } from "../capacity/designs/support.js";
-import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
+import { nodePool, serviceOf, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
 import { type Finding, testLaw } from "./law.js";
 
 const workspace = new Workspace();
@@ -121,6 +126,58 @@ testLaw("the nodes of a plan with a PASS meet the objectives under the file's fa
     }
     return { isDecided: reruns.length > 0, violations: reruns.filter(({ code }) => code !== 0) };
   },
+});
+
+describe("statements on capacity", () => {
+  // They do not come from the samples of the challenge.
+  limitSamples(1);
+
+  testLaw("a report says that the remaining nodes are enough exactly if a plan accepts them", {
+    seeds: [13, 1, 3],
+    decidedFractionMin: 0.1,
+    async check(seed) {
+      const oneOf = chooser(seed);
+      const objects = [
+        sizedWorkload("web", oneOf(2, 3, 4), oneOf(0.5, 1)),
+        sizedWorkload("search", 1, oneOf(2, 3, 3.5)),
+        serviceOf("web"),
+      ];
+      // After an early repair, no run has replaced a pod.
+      const repair = oneOf({}, { for: "3m" });
+      const pools = [nodePool("app", 1)];
+      const file = writeScenario(workspace, { a: pools, b: pools, c: pools }, [], {
+        horizon: "9m",
+        workload: {
+          objects,
+          traffic: [{ service: "default/web", from: { metro: "1/s" } }],
+          load: [{ of: "deployment/default/web", busy: "10%" }],
+        },
+        failures: [{ kind: "power", scope: { eachCentre: true }, at: "2m", separateRuns: true, ...repair }],
+        actors: [{ name: "call", when: { nodeNotReadyFor: "1s" }, do: [{ wait: "1s" }] }],
+        objectives: [{ metric: "rto", of: "deployment/default/web", atMost: "7m" }],
+      });
+      const options = { out: `${file}-plan`, survive: ["anyCentre" as const], simulate: false };
+      const plan = await findPlan(file, options, { workers: 0 });
+      assert(plan.kind === "multiPool", "it plans all pools");
+      const isAccepted = plan.report.plan.now.fits;
+
+      const experiment = await openScenarioExperiment(file, { playback: false }, "first");
+      const { details } = await evaluateInMemory(experiment, { workers: 0 });
+      const { courses, printed } = runReport(details);
+      const failures = present(details.answer.recovery, "centres were lost").failures;
+      const said = {
+        page: courses.every(({ notes }) => notes.some((text) => text.includes("can hold all"))),
+        print: printed.load.every((row) => /^Yes[;.]/.test(row[4])),
+        terminal:
+          failures.every(({ capacity }) => capacity.pendingPods === 0) &&
+          !loadSentences(details.answer).join().includes("Pending"),
+      };
+      return {
+        isDecided: !isAccepted,
+        violations: Object.entries(said).filter(([, isEnough]) => isEnough !== isAccepted),
+      };
+    },
+  });
 });
 
 testLaw("plan --layouts and run agree on designs", {

@@ -119,7 +119,7 @@ describe("a disaster that a runbook ends", () => {
       /less than 33 % busy .*RTO of web ≤ 20m 16m 0\ds met, in doubt .*The remaining nodes have only 4 of the 12 cores that web requests \(33 %\)/,
     );
     expect(prose((await run(scenario(), "--details")).screen)).toMatch(
-      /Time to spare: 3m 5\ds of 20m.*Without a second copy: pg for \d\dm.*the nodes can hold 67 % of the load/,
+      /Time to spare: 3m 5\ds of 20m.*Without a second copy: pg for \d\dm.*rose to 67 % of the load/,
     );
   });
 

@@ -178,11 +178,22 @@ export async function openScenarioExperiment(
       const assessed = isAssessed
         ? await assessPolicies(subject, ranked, { ...runner, onSampling })
         : undefined;
+      const fits =
+        isAssessed &&
+        statesCapacity(compiled.model) &&
+        (await (
+          await import("../../capacity/loss-fits.js")
+        ).lossFitsOf(compiled, opened.parsed.scenario.spec, runner));
       parts.ended(PENDING.placements, assessed?.length === scenario.policies.length);
       const plans =
         survive && (await (await import("./policy-plans.js")).planPolicies(opened, survive, runner));
       parts.ended(PENDING.needs);
-      const challenged = { ...experiment.setup, ...plans, ...(assessed && { assessed }) };
+      const challenged = {
+        ...experiment.setup,
+        ...plans,
+        ...(assessed && { assessed }),
+        ...(fits && { fits }),
+      };
       const tried =
         kinds.length > 0 &&
         (await tryContenders(subject, kinds, result && assessedResults(challenged, result).report, runner));
@@ -217,6 +228,11 @@ export async function openScenarioExperiment(
       };
     },
   };
+}
+
+/** Only the answer about the load and the timeline of a runbook say that the remaining nodes are enough. */
+function statesCapacity({ load, actors }: Model): boolean {
+  return (load?.costs.size ?? 0) > 0 || actors.length > 0;
 }
 
 function summarySoFar(setup: Setup, outcomes: readonly RunOutcome<RenderedRun>[]): Summary {

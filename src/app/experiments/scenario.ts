@@ -13,6 +13,7 @@ import { missingChallenge, type Reason } from "../../assessment/judgement/reason
 import type { Margins } from "../../assessment/margins/types.js";
 import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
+import { type LossFits, withSurvivors } from "../../assessment/survivors.js";
 import { commandLine } from "../../base/command-line.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
@@ -98,6 +99,8 @@ export interface Setup {
   /** It is absent if no placement can change the answer, or with `omission`. */
   readonly assessed?: readonly ChallengeRecord[];
   readonly omission?: Reason<"unchallenged"> | undefined;
+  /** It is absent unless the test was made, as in older shards. */
+  readonly fits?: LossFits;
   /** Whether the policies were given with `--policy`. */
   readonly namesPolicies?: boolean;
   /** It is absent if there are no other losses to try, and in older shards. */
@@ -221,7 +224,8 @@ export function assessedResults(setup: Setup, result: CompactResult) {
     : {};
   const omission =
     setup.omission ?? (isComplete ? evidence?.omission : missingChallenge({ cause: "stopped" }));
-  const { verdicts, results } = resultsWith(setup, result, evidence);
+  const { verdicts, results: judged } = resultsWith(setup, result, evidence);
+  const results = withSurvivors(judged, setup.scenario.model, setup.fits);
   return { verdicts, evidence, report: { ...results, question, settingLines, needs, planned, omission } };
 }
 

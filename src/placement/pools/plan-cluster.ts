@@ -389,6 +389,13 @@ export class PlanCluster {
     return FITS;
   }
 
+  /** Whether counting alone shows that the {@link answer} fits, without placing a pod. It proves nothing about DaemonSets. */
+  isProvenByCounting(counts: Counts): boolean {
+    if (this.today.length > 0 || this.#objects.some(({ kind }) => kind === "DaemonSet")) return false;
+    const { hasStart, losses } = this.#unproven(this.#unplaced(this.expand(counts)).cluster, counts);
+    return !hasStart && losses.length === 0;
+  }
+
   /** Returns a placement on which the loss of the {@link answer} leaves its pods Pending, if there is one. */
   shortage(counts: Counts, first?: string): PinnedShortage | undefined {
     let found: PinnedShortage | undefined;

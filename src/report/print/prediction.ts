@@ -59,7 +59,7 @@ export function predictionOf(
       uncoveredText(summary.recovery, summary.terms) || [],
       untriedSentences(model, input, failures),
     ].flat(),
-    load: loadRows(model, failures),
+    load: loadRows(failures),
     courses: printedCourses(failures, byFailure, deciding),
     hasMargins: summary.margins !== undefined,
     inputs: rows,

@@ -1,13 +1,8 @@
 /** Prints the timeline of a disaster, the way back, and what the disaster leaves behind. */
 import type { FailureOutcome } from "../../outages/types.js";
 import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
-import {
-  aftermathSentences,
-  capacitySentences,
-  copySentences,
-  idleRunbookSentences,
-  namedSentences,
-} from "../disaster-text.js";
+import { aftermathSentences, copySentences, idleRunbookSentences, namedSentences } from "../disaster-text.js";
+import { capacitySentences, unseenPending } from "../survivor-text.js";
 import type { Section } from "./screen.js";
 import { type Line, styledLines } from "./styles.js";
 import { wrapped } from "./wrap.js";
@@ -62,7 +57,9 @@ export function courseDetails(failures: readonly FailureOutcome[], width: number
 function troubleSentences(outcome: FailureOutcome): string[] {
   return [
     ...idleRunbookSentences(outcome),
-    ...((outcome.carriedLoad?.fraction ?? 1) < 1 ? capacitySentences(outcome) : []),
+    ...((outcome.carriedLoad?.fraction ?? 1) < 1 || unseenPending(outcome).length > 0
+      ? capacitySentences(outcome)
+      : []),
     ...copySentences(outcome),
   ];
 }

@@ -5,12 +5,12 @@
 
 import { REQUEST_METRICS } from "../../assessment/judgement/judge.js";
 import { nameText } from "../../base/words.js";
-import { loadSentences } from "../disaster-text.js";
 import { marginRows } from "../margin-text.js";
 import { assumedSentences, stepTexts } from "../summary/closing-text.js";
 import { unstated, verdictOf } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
 import type { Summary } from "../summary/types.js";
+import { loadSentences } from "../survivor-text.js";
 import { uncoveredText } from "../uncovered-text.js";
 import { courseSection, wayBackLines } from "./course.js";
 import { improvementLines } from "./improvements.js";

@@ -9,7 +9,6 @@ import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
-import { loadSentences } from "../disaster-text.js";
 import { marginRows } from "../margin-text.js";
 import { shownStages } from "../phrases/stages.js";
 import { rankingTable } from "../ranking-table.js";
@@ -27,6 +26,7 @@ import {
 } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
 import type { Headline, Summary } from "../summary/types.js";
+import { loadSentences } from "../survivor-text.js";
 import { uncoveredText } from "../uncovered-text.js";
 import { courseDetails } from "./course.js";
 import type { ScreenLayout } from "./first-screen.js";

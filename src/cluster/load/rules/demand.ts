@@ -30,6 +30,11 @@ export function demandAt({ daily, steps, bursts, heldFromUs = Infinity }: RatePa
   return factor;
 }
 
+/** Whether the rate has a daily cycle or steps. A burst is an event of its own. */
+export function varies({ daily, steps = [] }: RatePattern): boolean {
+  return daily !== undefined || steps.length > 0;
+}
+
 /** Returns the first time before `untilUs` at which the daily cycle and the steps give their highest rate. */
 export function peakUs(pattern: RatePattern, untilUs: number): number {
   const { daily, steps = [], heldFromUs = 0 } = pattern;

@@ -1,0 +1,186 @@
+/**
+ * Decides what may be said about the capacity that each failure leaves. It changes no label.
+ *
+ * Two questions are easily confused. Whether every replacement finds a node depends on the order of the pods, which a few runs
+ * cannot show, so a plan's placement test answers it (capacity/loss-fits.ts). Whether the pods that run serve the load is
+ * measured in the runs. Both answers are added to the failure's outcome, and the reports only put them into words.
+ *
+ * For example, 4 of the 6 pods of `web` survive the loss of a centre. The test finds a node for both replacements in every
+ * order. The runs show that requests fail in full queues for the 6m until those are Ready. The nodes can therefore hold all
+ * the workloads, but the survivors do not carry the load at first.
+ */
+
+import { type CauseRow, failedIn, rowsWithin } from "../base/metrics/causes.js";
+import type { InjectedFailure } from "../base/metrics/replication.js";
+import { sumOf } from "../base/units/lists.js";
+import { DAY, type Micros, SECOND } from "../base/units/time.js";
+import { coresUsed } from "../cluster/load/rules/cost.js";
+import { demandAt, peakUs, varies } from "../cluster/load/rules/demand.js";
+import type { Model } from "../cluster/model/model.js";
+import { runningRequestCores } from "../cluster/model/pod-resources.js";
+import { runsByFailure } from "../experiments/statistics/failure-runs.js";
+import { isWorkload, subjectOf, workloadSize } from "../kube/rules/workload-kinds.js";
+import type { OutageRun } from "../outages/recovery-time.js";
+import type { LoadAnswer, LossFit, Survivors } from "../outages/survivor-types.js";
+import type { TrialFacts } from "../outages/trial-facts.js";
+import type { FailureOutcome } from "../outages/types.js";
+import { calibrationOf } from "../scenario/busy/calibration.js";
+import { overloadsIn } from "./judgement/run-reasons.js";
+import type { ScenarioResults } from "./scenario-results.js";
+import { isUnlimited } from "./simplifications/busy-limit.js";
+import { failuresOf } from "./simplifications/run-queries.js";
+
+/** The answers of the placement test under one policy. */
+export interface LossFits {
+  readonly policy: string;
+  /** `failure` is absent unless several failures take turns. */
+  readonly losses: readonly { readonly failure?: string; readonly fit: LossFit }[];
+}
+
+type LoadedRun = ScenarioResults["runs"][number];
+type Overloaded = Extract<LoadAnswer, { kind: "overloaded" }>;
+
+/** A queue of limited length refuses a few requests at any load. Less than this much of the traffic is no overload. */
+const LOST_TRAFFIC_MIN_US = SECOND;
+
+/** A daily cycle stays above this fraction of its peak for about an hour. */
+const NEAR_PEAK = 0.995;
+
+/** The causes that are an overload in themselves. Others have it as their effect. */
+const OVERLOAD_CAUSES: readonly CauseRow["kind"][] = ["overloaded", "retryStorm", "hotZone", "livenessKill"];
+
+export function withSurvivors(results: ScenarioResults, model: Model, fits?: LossFits): ScenarioResults {
+  const { recovery, trialFacts, separateFailures } = results;
+  const hasCosts = (model.load?.costs.size ?? 0) > 0;
+  if (recovery === undefined || trialFacts === undefined || !(hasCosts || fits)) return results;
+  const work = workOf(model);
+  const tables = recovery.map((table) => {
+    const runsOfPolicy = results.runs.filter(({ policy }) => policy === table.policy);
+    const runsOf = new Map(
+      runsByFailure(runsOfPolicy, separateFailures).map(({ failure, runs }) => [failure, runs]),
+    );
+    const losses = fits?.policy === table.policy ? fits.losses : [];
+    const failures = table.failures.map((outcome): FailureOutcome => {
+      const runs = runsOf.get(outcome.failure);
+      if (runs === undefined || outcome.didNotOccur) return outcome;
+      const { fit } = losses.find(({ failure = outcome.failure }) => failure === outcome.failure) ?? {};
+      const load = hasCosts && loadFields(outcome, runs, { model, facts: trialFacts, work });
+      return fit || load ? { ...outcome, survivors: { ...(fit && { fit }), ...load } } : outcome;
+    });
+    return { ...table, failures };
+  });
+  return { ...results, recovery: tables };
+}
+
+interface LoadSources {
+  readonly model: Model;
+  readonly facts: TrialFacts;
+  readonly work: ReadonlyMap<string, number>;
+}
+
+function loadFields(
+  { carriedLoad, rows }: FailureOutcome,
+  runs: readonly LoadedRun[],
+  { model, facts, work }: LoadSources,
+): Omit<Survivors, "fit"> {
+  const { workloads = [], available = Infinity } = carriedLoad?.cores ?? {};
+  const known = workloads.flatMap((workload) => work.get(workload) ?? []);
+  const workCores = known.length > 0 && known.length === workloads.length ? sumOf(known, Number) : undefined;
+  // Nodes that join later are not among the cores that were counted.
+  const lacksCores = workCores !== undefined && workCores > available && carriedLoad?.later === undefined;
+  const hasRecovered = rows.every(
+    ({ rto, wasDown }) => !wasDown && (rto?.course ?? "recovers") === "recovers",
+  );
+  const withoutLoad = workloadsWithoutLoad(runs, facts);
+  const peak = peakIn(runs, model);
+  return {
+    load: overloadIn(runs, facts, model.warmUpUs) ?? {
+      kind: lacksCores ? "tooFewCores" : hasRecovered ? "carried" : "notRecovered",
+    },
+    ...(workCores !== undefined && { workCores }),
+    ...(withoutLoad.length > 0 && { withoutLoad }),
+    ...(peak && { peak }),
+  };
+}
+
+/** The peak counts as tried if, in one of the runs, each failure begins while the traffic of every Service is at its highest. */
+function peakIn(runs: readonly LoadedRun[], { load, horizonUs }: Model): Survivors["peak"] {
+  const shapes = [...(load?.users.values() ?? [])]
+    .map(({ demand }) => ({ ...demand, bursts: [] }))
+    .filter(varies)
+    .map((shape) => ({ shape, highest: demandAt(shape, peakUs(shape, horizonUs + DAY)) }));
+  if (shapes.length === 0) return undefined;
+  const beginsAtPeak = ({ atUs }: InjectedFailure): boolean =>
+    shapes.every(({ shape, highest }) => demandAt(shape, atUs) >= NEAR_PEAK * highest);
+  return runs.some((run) => failuresOf(run).every(beginsAtPeak)) ? "tried" : "untried";
+}
+
+/** Returns the worst overload that any of the runs has after its first failure. */
+export function overloadIn(
+  runs: readonly LoadedRun[],
+  facts: TrialFacts,
+  warmUpUs: Micros,
+): Overloaded | undefined {
+  const [worst] = runs
+    .flatMap((run) => overloadsOf(run, (run.endUs ?? facts.horizonUs) - warmUpUs))
+    .sort((a, b) => Number(b.isLasting ?? false) - Number(a.isLasting ?? false) || b.seconds - a.seconds);
+  if (worst !== undefined) return worst;
+  const [backlog] = overloadsIn(runs, facts);
+  return backlog && { kind: "overloaded", of: backlog.of };
+}
+
+/** Returns one for each Service whose users lost requests. It names the workload that failed the most. */
+function overloadsOf(run: LoadedRun, measuredUs: Micros): (Overloaded & { readonly seconds: number })[] {
+  const failures = failuresOf(run);
+  const overloads = rowsWithin(
+    (run.causes ?? []).filter(({ kind, effect }) => effect === "overload" || OVERLOAD_CAUSES.includes(kind)),
+    { fromUs: Math.min(...failures.map(({ atUs }) => atUs)), untilUs: Infinity },
+  );
+  return (run.requests ?? []).flatMap(({ of: service, sent }) => {
+    // Such a queue also has rows of far less than one request, which would make the overload look longer.
+    const rows = overloads.filter(({ of, failedRequests }) => of === service && failedRequests >= 1);
+    const [main] = rows.toSorted((a, b) => b.failedRequests - a.failedRequests);
+    if (main === undefined || failedIn(rows) < (sent * LOST_TRAFFIC_MIN_US) / measuredUs) return [];
+    const isLasting = rows.some(
+      ({ ongoing, fromUs, untilUs }) =>
+        ongoing || failures.some(({ endedUs }) => endedUs !== null && fromUs < endedUs && endedUs <= untilUs),
+    );
+    const seconds = coveredUs(rows) / SECOND;
+    return { kind: "overloaded", of: main.object, seconds, ...(isLasting && { isLasting }) } as const;
+  });
+}
+
+/** The periods of different causes can overlap. */
+function coveredUs(rows: readonly CauseRow[]): Micros {
+  let [totalUs, endUs] = [0, 0];
+  for (const { fromUs, untilUs } of rows.toSorted((a, b) => a.fromUs - b.fromUs)) {
+    totalUs += Math.max(0, untilUs - Math.max(fromUs, endUs));
+    endUs = Math.max(endUs, untilUs);
+  }
+  return totalUs;
+}
+
+function workloadsWithoutLoad([run]: readonly OutageRun[], { simplifications }: TrialFacts): string[] {
+  if (simplifications === undefined) return [];
+  const needed = [...Object.values(run?.backends ?? {}), ...simplifications.calls.map(({ to }) => to)].flat();
+  return [...new Set(needed)].filter((workload) => isUnlimited(workload, simplifications));
+}
+
+/** The cores that each workload uses while nothing has failed, if the scenario tells. */
+function workOf(model: Model): Map<string, number> {
+  const work = new Map<string, number>();
+  if (model.load === undefined) return work;
+  for (const object of model.objects.filter(isWorkload)) {
+    const busy = model.load.background?.get(subjectOf(object));
+    if (busy !== undefined)
+      work.set(
+        subjectOf(object),
+        busy * (workloadSize(object) ?? 0) * runningRequestCores(object.template.spec),
+      );
+  }
+  for (const [of, { total }] of calibrationOf(model)) {
+    const cost = model.load.costs.get(of);
+    if (cost !== undefined) work.set(of, coresUsed(cost, total));
+  }
+  return work;
+}

@@ -1,0 +1,96 @@
+import { describe, expect, it } from "vitest";
+import { withSurvivors } from "../../src/assessment/survivors.js";
+import type { CauseRow } from "../../src/base/metrics/causes.js";
+import { measurement } from "../../src/base/metrics/metric-table.js";
+import { HOUR, MINUTE } from "../../src/base/units/time.js";
+import { trialFactsOf } from "../../src/outages/trial-facts.js";
+import { partly, seconds } from "../hand-made.js";
+import { app, company } from "../outages/company.js";
+import { inputOf, type Run, runOf } from "../report/hand-made-runs.js";
+
+const [WEB, SERVICE] = ["deployment/default/web", "service/default/web"];
+
+function modelOf(shape?: object) {
+  const traffic = [{ service: "default/web", from: { city: "10/s" }, shape }];
+  return company(1, app("web", 3), {}, { traffic, load: [{ of: WEB, busy: "50%" }] }).model;
+}
+const CONSTANT = modelOf();
+
+/** The failure begins at 60s. The users send 10 requests a second. */
+function survivorsOf(more: Partial<Run>, model = CONSTANT, isLasting = false) {
+  const requests = [{ of: SERVICE, sent: 5400, answered: 5400, failed: 0, waiting: 0 }];
+  const run = runOf(0, [{ name: "web", seconds: 50, isLasting }], {
+    requests,
+  });
+  const input = inputOf([run], [], { trialFacts: trialFactsOf(model) });
+  const { recovery } = withSurvivors(
+    { ...input, runs: [{ ...run, backends: { [SERVICE]: [WEB] }, ...more }] },
+    model,
+  );
+  return recovery?.[0]?.failures[0]?.survivors;
+}
+
+function refused(
+  failedRequests: number,
+  from: number,
+  until: number,
+  more: Partial<CauseRow> = {},
+): CauseRow {
+  const period = { fromUs: seconds(from), untilUs: seconds(until), ongoing: false };
+  return partly<CauseRow>({
+    kind: "nodeFailure",
+    effect: "overload",
+    object: WEB,
+    of: SERVICE,
+    failedRequests,
+    ...period,
+    ...more,
+  });
+}
+
+describe("an overload of the survivors", () => {
+  it.each<[string, CauseRow[], object]>([
+    ["needs a second's worth of requests", [refused(9, 100, 400)], { kind: "carried" }],
+    ["is not another cause", [refused(500, 60, 110, { effect: "deadEndpoint" })], { kind: "carried" }],
+    ["is not one before the failure", [refused(500, 0, 60)], { kind: "carried" }],
+    [
+      "lasts while any of its causes does",
+      [refused(6, 100, 400), refused(5, 300, 450, { kind: "retryStorm", effect: "direct" })],
+      { kind: "overloaded", of: WEB, seconds: 350 },
+    ],
+    [
+      "does not last because of a fraction of a request",
+      [refused(500, 100, 400), refused(0.001, 400, 600, { ongoing: true })],
+      { kind: "overloaded", of: WEB, seconds: 300 },
+    ],
+    [
+      "can last until the end",
+      [refused(500, 100, 600, { ongoing: true })],
+      { kind: "overloaded", of: WEB, seconds: 500, isLasting: true },
+    ],
+  ])("%s", (_, causes, load) => {
+    expect(survivorsOf({ causes })).toEqual({ load });
+  });
+
+  it("shows in the response times of users without a timeout", () => {
+    const metrics = [measurement("responseTimeMax", SERVICE, 30)];
+    expect(survivorsOf({ metrics })?.load).toEqual({ kind: "overloaded", of: SERVICE });
+  });
+
+  it("is not ruled out by a run in which requests keep failing", () => {
+    expect(survivorsOf({}, CONSTANT, true)?.load).toEqual({ kind: "notRecovered" });
+  });
+
+  it("is not ruled out for a workload without a load model", () => {
+    const api = "deployment/default/api";
+    expect(survivorsOf({ backends: { [SERVICE]: [WEB, api] } })?.withoutLoad).toEqual([api]);
+  });
+});
+
+it.each([
+  [MINUTE, "tried"],
+  [12 * HOUR, "untried"],
+])("a daily peak at %d µs is %s by a failure at 1m", (atUs, peak) => {
+  const model = modelOf({ daily: { peak: 3, at: `${atUs / MINUTE}m` } });
+  expect(survivorsOf({}, model)?.peak).toBe(peak);
+});
