@@ -40,7 +40,9 @@ export interface LossFits {
 type LoadedRun = ScenarioResults["runs"][number];
 type Overloaded = Extract<LoadAnswer, { kind: "overloaded" }>;
 
-/** A queue of limited length refuses a few requests at any load. Less than this much of the traffic is no overload. */
+/** A queue of limited length refuses a few requests at any load. A smaller fraction of them is no overload. */
+const FAILING_FRACTION_MIN = 0.001;
+/** A burst that fails less than this much of the traffic is none either. */
 const LOST_TRAFFIC_MIN_US = SECOND;
 
 /** A daily cycle stays above this fraction of its peak for about an hour. */
@@ -137,10 +139,13 @@ function overloadsOf(run: LoadedRun, measuredUs: Micros): (Overloaded & { readon
     { fromUs: Math.min(...failures.map(({ atUs }) => atUs)), untilUs: Infinity },
   );
   return (run.requests ?? []).flatMap(({ of: service, sent }) => {
-    // Such a queue also has rows of far less than one request, which would make the overload look longer.
-    const rows = overloads.filter(({ of, failedRequests }) => of === service && failedRequests >= 1);
+    const ratePerUs = sent / measuredUs;
+    const rows = overloads.filter(
+      ({ of, failedRequests, fromUs, untilUs }) =>
+        of === service && failedRequests >= FAILING_FRACTION_MIN * ratePerUs * (untilUs - fromUs),
+    );
     const [main] = rows.toSorted((a, b) => b.failedRequests - a.failedRequests);
-    if (main === undefined || failedIn(rows) < (sent * LOST_TRAFFIC_MIN_US) / measuredUs) return [];
+    if (main === undefined || failedIn(rows) < ratePerUs * LOST_TRAFFIC_MIN_US) return [];
     const isLasting = rows.some(
       ({ ongoing, fromUs, untilUs }) =>
         ongoing || failures.some(({ endedUs }) => endedUs !== null && fromUs < endedUs && endedUs <= untilUs),

@@ -50,7 +50,7 @@ function refused(
 
 describe("an overload of the survivors", () => {
   it.each<[string, CauseRow[], object]>([
-    ["needs a second's worth of requests", [refused(9, 100, 400)], { kind: "carried" }],
+    ["needs a second's worth of requests", [refused(9, 100, 110)], { kind: "carried" }],
     ["is not another cause", [refused(500, 60, 110, { effect: "deadEndpoint" })], { kind: "carried" }],
     ["is not one before the failure", [refused(500, 0, 60)], { kind: "carried" }],
     [
@@ -59,8 +59,8 @@ describe("an overload of the survivors", () => {
       { kind: "overloaded", of: WEB, seconds: 350 },
     ],
     [
-      "does not last because of a fraction of a request",
-      [refused(500, 100, 400), refused(0.001, 400, 600, { ongoing: true })],
+      "does not last because of the few requests that a queue always refuses",
+      [refused(500, 100, 400), refused(1.5, 400, 600, { ongoing: true })],
       { kind: "overloaded", of: WEB, seconds: 300 },
     ],
     [
