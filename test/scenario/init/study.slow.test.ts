@@ -84,8 +84,18 @@ describe("A generated study", () => {
         "recover-b: forceQuorum waitUntil rebuildReplica",
       ],
     ],
-    ["main=a dr=b", "rabbitmq", ["recover-main: forceNewCluster waitUntil addMember"]],
-    ["main=a dr=b", "nats", ["recover-main: forceNewCluster restoreData waitUntil addMember rebuildReplica"]],
+    [
+      "main=a dr=b",
+      "rabbitmq",
+      ["recover-main: forceNewCluster waitUntil addMember waitUntil rolloutRestart"],
+    ],
+    [
+      "main=a dr=b",
+      "nats",
+      [
+        "recover-main: forceNewCluster restoreData waitUntil addMember rebuildReplica waitUntil rolloutRestart",
+      ],
+    ],
   ])("of %s with %s has the runbooks %j", (shape, profile, expected) => {
     const { actors = [] } = studyOf(shape, tableWith(profile)).spec;
     const outlines = actors.map((one) =>
