@@ -12,8 +12,8 @@
 /**
  * Each depth does everything that those before it do, and adds:
  * - `runs`: the scenario's own runs
- * - `placements`: the other placements that a new cluster can get
- * - `doubts`: the worse reading of each doubt
+ * - `placements`: the other placements that a new cluster can get, and the states in which a miss is a FAIL
+ * - `doubts`: the worse reading of each doubt, and the states in which a miss is a WARN
  * - `full`: the placements after a history, such as an upgrade. These take most of the time.
  */
 export const DEPTHS = ["runs", "placements", "doubts", "full"] as const;

@@ -13,15 +13,15 @@
 import { type CauseRow, failedIn, rowsWithin } from "../base/metrics/causes.js";
 import type { InjectedFailure } from "../base/metrics/replication.js";
 import { sumOf } from "../base/units/lists.js";
-import { DAY, type Micros, SECOND } from "../base/units/time.js";
+import { type Micros, SECOND } from "../base/units/time.js";
 import { coresUsed } from "../cluster/load/rules/cost.js";
-import { demandAt, peakUs, varies } from "../cluster/load/rules/demand.js";
+import { demandAt, peakDemand, varies } from "../cluster/load/rules/demand.js";
 import type { Model } from "../cluster/model/model.js";
 import { runningRequestCores } from "../cluster/model/pod-resources.js";
 import { runsByFailure } from "../experiments/statistics/failure-runs.js";
 import { isWorkload, subjectOf, workloadSize } from "../kube/rules/workload-kinds.js";
 import type { OutageRun } from "../outages/recovery-time.js";
-import type { LoadAnswer, LossFit, Survivors } from "../outages/survivor-types.js";
+import type { LoadAnswer, LossFit, StateLoad, Survivors } from "../outages/survivor-types.js";
 import type { TrialFacts } from "../outages/trial-facts.js";
 import type { FailureOutcome } from "../outages/types.js";
 import { calibrationOf } from "../scenario/busy/calibration.js";
@@ -67,11 +67,39 @@ export function withSurvivors(results: ScenarioResults, model: Model, fits?: Los
       if (runs === undefined || outcome.didNotOccur) return outcome;
       const { fit } = losses.find(({ failure = outcome.failure }) => failure === outcome.failure) ?? {};
       const load = hasCosts && loadFields(outcome, runs, { model, facts: trialFacts, work });
-      return fit || load ? { ...outcome, survivors: { ...(fit && { fit }), ...load } } : outcome;
+      if (!fit && !load) return outcome;
+      const inStates = (results.placements?.stateLoads ?? []).filter(
+        ({ policy, failure }) =>
+          policy === table.policy && (table.failures.length === 1 || failure === outcome.failure),
+      );
+      return inStates.reduce(withStateLoad, { ...outcome, survivors: { ...(fit && { fit }), ...load } });
     });
     return { ...table, failures };
   });
   return { ...results, recovery: tables };
+}
+
+/** The answer must hold in every state that was tried, so the worst load and the busiest pods count. */
+function withStateLoad(outcome: FailureOutcome, { state, isPeak, load, busiest }: StateLoad): FailureOutcome {
+  const { survivors = {} } = outcome;
+  const isWorse = survivors.load === undefined || overloadWeightOf(load) > overloadWeightOf(survivors.load);
+  const isBusier = busiest !== undefined && busiest.fraction > (outcome.busiest?.fraction ?? 0);
+  return {
+    ...outcome,
+    ...(isBusier && { busiest }),
+    survivors: {
+      ...survivors,
+      ...(isWorse && { load, state }),
+      ...(isPeak && survivors.peak && { peak: "tried" }),
+    },
+  };
+}
+
+/** A lasting overload is the worst, and a longer one is worse than a shorter one. */
+export function overloadWeightOf(load: LoadAnswer): number {
+  if (load.kind === "tooFewCores") return Number.MAX_SAFE_INTEGER - 1;
+  if (load.kind !== "overloaded") return load.kind === "carried" ? -2 : -1;
+  return load.isLasting ? Number.MAX_SAFE_INTEGER : (load.seconds ?? 0);
 }
 
 interface LoadSources {
@@ -106,23 +134,22 @@ function loadFields(
 }
 
 /** The peak counts as tried if, in one of the runs, each failure begins while the traffic of every Service is at its highest. */
-function peakIn(runs: readonly LoadedRun[], { load, horizonUs }: Model): Survivors["peak"] {
+function peakIn(runs: readonly LoadedRun[], { load }: Model): Survivors["peak"] {
   const shapes = [...(load?.users.values() ?? [])]
     .map(({ demand }) => ({ ...demand, bursts: [] }))
     .filter(varies)
-    .map((shape) => ({ shape, highest: demandAt(shape, peakUs(shape, horizonUs + DAY)) }));
+    .map((shape) => ({ shape, highest: peakDemand(shape) }));
   if (shapes.length === 0) return undefined;
   const beginsAtPeak = ({ atUs }: InjectedFailure): boolean =>
     shapes.every(({ shape, highest }) => demandAt(shape, atUs) >= NEAR_PEAK * highest);
-  return runs.some((run) => failuresOf(run).every(beginsAtPeak)) ? "tried" : "untried";
+  // A run in another state has other traffic than the model.
+  return runs.some((run) => run.facts?.state === undefined && failuresOf(run).every(beginsAtPeak))
+    ? "tried"
+    : "untried";
 }
 
 /** Returns the worst overload that any of the runs has after its first failure. */
-export function overloadIn(
-  runs: readonly LoadedRun[],
-  facts: TrialFacts,
-  warmUpUs: Micros,
-): Overloaded | undefined {
+function overloadIn(runs: readonly LoadedRun[], facts: TrialFacts, warmUpUs: Micros): Overloaded | undefined {
   const [worst] = runs
     .flatMap((run) => overloadsOf(run, (run.endUs ?? facts.horizonUs) - warmUpUs))
     .sort((a, b) => Number(b.isLasting ?? false) - Number(a.isLasting ?? false) || b.seconds - a.seconds);

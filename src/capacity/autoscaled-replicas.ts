@@ -1,21 +1,16 @@
 /**
- * Finds how many pods the workloads with a HorizontalPodAutoscaler run today. Their manifests often leave out `replicas`,
- * and then show only minReplicas. Measured pods and the CPU cost of the requests say more.
+ * Finds how many pods the workloads with a HorizontalPodAutoscaler run today, at the peak of the traffic. Their manifests
+ * often leave out `replicas`, and then show only minReplicas. Measured pods and the CPU cost of the requests say more.
  */
+import { StatedDay } from "../assessment/states/day.js";
+import { autoscaledWorkloads, podsWanted, toleranceOf } from "../assessment/states/replicas.js";
 import { quantileSorted } from "../base/metrics/quantiles.js";
-import { groupedBy, sumOf } from "../base/units/lists.js";
-import { milliValue } from "../base/units/quantity.js";
-import { coresUsed } from "../cluster/load/rules/cost.js";
-import { demandAt } from "../cluster/load/rules/demand.js";
+import { groupedBy } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
-import { requestRates } from "../cluster/model/request-rates.js";
-import type { HorizontalPodAutoscalerSpec } from "../kube/api/autoscaling.js";
-import { type PodSpec, sidecarsOf } from "../kube/api/pods.js";
-import type { WorkloadObject } from "../kube/api/workloads.js";
 import type { PodUsage } from "../kube/read/usage.js";
 import { keyOf } from "../kube/rules/snapshot/controllers.js";
-import { isScalable, subjectOf } from "../kube/rules/workload-kinds.js";
-import { autoscalersOf, requestOf, usageByWorkload } from "./measured-use.js";
+import { subjectOf } from "../kube/rules/workload-kinds.js";
+import { usageByWorkload } from "./measured-use.js";
 
 export interface ReplicasToday {
   readonly replicas: number;
@@ -33,17 +28,16 @@ export function replicasToday(
   percentile = 100,
   isSteady = false,
 ): Map<string, ReplicasToday> {
-  const autoscalers = autoscalersOf(model.objects);
   const { measured } = usageByWorkload(model.objects, usage);
-  const { load, warmUpUs } = model;
-  const rates = load && requestRates(model, (name) => demandAt(load.users.get(name)?.demand ?? {}, warmUpUs));
+  const day = new StatedDay(model);
+  const peak = day.busiest();
   const found = new Map<string, ReplicasToday>();
-  for (const workload of model.objects.filter(isScalable)) {
-    const spec = autoscalers.get(keyOf(workload));
+  for (const autoscaled of autoscaledWorkloads(model.objects)) {
+    const { workload, spec } = autoscaled;
     const { replicas } = workload;
-    if (spec === undefined || replicas === 0 || replicas === spec.maxReplicas) continue;
-    const needed = podsForLoad(workload, spec, model, rates?.get(subjectOf(workload))?.total);
-    const tolerance = spec.behavior?.scaleUp.tolerance ?? model.autoscaling?.horizontal?.flags.tolerance ?? 0;
+    if (replicas === spec.maxReplicas) continue;
+    const needed = podsWanted(autoscaled, model, day.rateOf(subjectOf(workload))(peak));
+    const tolerance = toleranceOf(autoscaled, model, "scaleUp");
     const isTolerated = isSteady && needed > replicas && needed <= replicas * (1 + tolerance);
     const known: ReplicasToday[] = [
       { source: "measured", replicas: podsAtOnce(measured.get(workload) ?? [], percentile) },
@@ -67,45 +61,4 @@ export function podsAtOnce(usage: readonly PodUsage[], percentile: number): numb
     return quantileSorted(Float64Array.from(byTime.values()).sort(), percentile / 100) ?? 0;
   });
   return Math.ceil(Math.max(0, ...counts));
-}
-
-/** The fractional pods at which the CPU use is at its target (pkg/controller/podautoscaler/replica_calculator.go). */
-function podsForLoad(
-  workload: WorkloadObject,
-  { metrics }: HorizontalPodAutoscalerSpec,
-  model: Model,
-  requestsPerSecond = 0,
-): number {
-  const cost = model.load?.costs.get(subjectOf(workload));
-  if (cost === undefined) return 0;
-  const cores = coresUsed(cost, requestsPerSecond);
-  // The CPU time of a request is rounded to microseconds, which must not add a pod.
-  const roundingCores = coresUsed({ ...cost, cpuUs: 0.5 }, requestsPerSecond);
-  const { spec } = workload.template;
-  const counts = metrics.map((metric) => {
-    if (!("resource" in metric) || metric.resource !== "cpu") return 0;
-    const container = metric.type === "ContainerResource" ? metric.container : undefined;
-    // As in the simulation, the first container serves the requests.
-    if (container !== undefined && container !== spec.containers[0]?.name) return 0;
-    const { target } = metric;
-    const perPod =
-      target.type === "Utilization"
-        ? (coresRequested(spec, container) * target.percent) / 100
-        : target.milli / 1000;
-    return perPod > 0 ? (cores - Math.min(roundingCores, perPod / 2)) / perPod : 0;
-  });
-  return Math.max(0, ...counts);
-}
-
-/**
- * What a utilisation is a fraction of (calculateRequests in the same file). Unlike the scheduler, the controller leaves
- * out init containers that end. Returns 0 if a container has no request, because the controller then does not scale.
- */
-function coresRequested(spec: PodSpec, container: string | undefined): number {
-  const hasPodLevel = Object.keys(spec.resources?.requests ?? {}).length > 0;
-  if (hasPodLevel && container === undefined) return requestOf(spec, "cpu");
-  const requests = [...spec.containers, ...sidecarsOf(spec)]
-    .filter(({ name }) => container === undefined || name === container)
-    .map(({ resources }) => resources.requests.cpu);
-  return requests.every((cpu) => cpu !== undefined) ? sumOf(requests, milliValue) / 1000 : 0;
 }

@@ -19,7 +19,6 @@ import { centreOfPool } from "../placement/pools/counts.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { strictestDrivers } from "../placement/pools/volume-limits.js";
 import { clusterAssumptions } from "./cluster-assumptions.js";
-import { peakAssumptions } from "./peak-traffic.js";
 import { fixedPricesOf, type PlanPool } from "./pools.js";
 import type { CountSearchResult } from "./search/search.js";
 import type { PlanSetup } from "./setup.js";
@@ -40,7 +39,6 @@ export function assumptionsOf(
     ...nodeAssumptions(setup, search),
     ...trafficAssumptions(setup),
     ...clusterAssumptions(setup, proofs),
-    ...(cluster.survive.length > 0 ? peakAssumptions(sizing.applyTo(setup.model)) : []),
     ...kueueAssumptions(cluster),
     ...declaredAssumptions(setup),
     ...podAssumptions(cluster),

@@ -2,11 +2,11 @@
 
 import { join, resolve } from "node:path";
 import { challengeAlone } from "../assessment/assess.js";
-import type { Risk } from "../assessment/challenge/risks.js";
+import { decidingMisses, type Risk } from "../assessment/challenge/risks.js";
 import { type WitnessBases, witnessOf } from "../assessment/challenge/witness-scenario.js";
 import type { ChallengeDepth } from "../assessment/depth.js";
 import type { PlanChallenge } from "../assessment/plan/refutation.js";
-import { decidingMisses, resultInNewCluster } from "../assessment/plan/refutation.js";
+import { resultInNewCluster } from "../assessment/plan/refutation.js";
 import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
@@ -37,7 +37,8 @@ export interface ChallengeContext {
   readonly depth?: ChallengeDepth;
 }
 
-export const REFUTED_TEXT = "the simulation fails on a placement that a new cluster can get";
+export const REFUTED_TEXT =
+  "the simulation fails on a placement or at a time of day that a new cluster can have";
 
 /** Returns undefined with `--no-challenge`. Throws {@link PlanStopped} if it is aborted. */
 export async function challengePlanned(

@@ -2,24 +2,26 @@
  * Derives the scenarios that a capacity plan simulates. They have different node counts, and the losses to survive
  * replace the original scenario's failures.
  */
+
+import { stateFields } from "../assessment/states/state-fields.js";
+import { peakStateOf } from "../assessment/states/table.js";
 import { type ClassifiedFailure, type FailureSelector, selects } from "../base/failures/failure-selectors.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
-import { formatDuration, type Micros, SECOND } from "../base/units/time.js";
+import { formatDuration, type Micros } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
+import { withFields } from "../experiments/input/derived-scenario.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
 import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.js";
 import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { isOnLatency, selectorsOf } from "../scenario/objectives.js";
-import { durationUs } from "../scenario/scalars.js";
 import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ActorInput } from "../scenario/schema/actors.js";
 import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { ObjectiveInput, PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
-import { busiestUs } from "./peak-traffic.js";
 
 export type NameSelector = Extract<FailureSelector, { name: string }>;
 type PlaceSelector = Exclude<FailureSelector, NameSelector>;
@@ -75,7 +77,7 @@ export function lossUs({ warmUpUs }: Pick<Model, "warmUpUs">): Micros {
 /**
  * Returns the scenario that confirms a plan. It has the planned counts, and the losses to survive replace its failures.
  * Each loss has runs of its own, which last until the cluster has settled. The drains come first, and
- * the losses wait until the cluster has settled from that too. They also wait for the peak of the traffic, which then stays.
+ * the losses wait until the cluster has settled from that too. The runs start at the peak of the traffic, which stays.
  */
 export async function plannedScenario(
   opened: OpenedScenario,
@@ -96,7 +98,7 @@ export async function plannedScenario(
     ...drain,
   }));
   const drainedUs = drains.length === 0 ? 0 : lossUs(model) + settlingUs(model);
-  const atUs = Math.max(lossUs(model), drainedUs, peakReachedUs(model) + BEFORE_FAILURE_US);
+  const atUs = Math.max(lossUs(model), drainedUs);
   const losses = SURVIVALS.toReversed().filter((kind) => survive.includes(kind));
   const failures = losses
     .flatMap((kind) => failuresOf(kind, model))
@@ -113,10 +115,13 @@ export async function plannedScenario(
   // The wait for the loss would dilute a metric of all requests, so the measured period moves with the loss.
   const isDiluted = objectives.some((one) => one.metric === "availability" || isOnLatency(one));
   const delayUs = failures.length > 0 && isDiluted ? atUs - lossUs(model) : 0;
+  const peak = peakStateOf(spec, model);
+  // Without a loss or a drain, the file's own run is the test, if it reaches the peak.
+  const startsAtPeak = peak !== undefined && (settledUs > 0 || (peak.atUs ?? 0) >= model.horizonUs);
   return {
     ...scenario,
     spec: {
-      ...(settledUs > 0 ? withHeldPeak(spec, model) : spec),
+      ...(startsAtPeak ? withFields(scenario, stateFields(peak, spec)).spec : spec),
       horizon: formatDuration(Math.max(model.horizonUs + delayUs, settledUs)),
       ...((opened.options.warmUp !== undefined || delayUs > 0) && {
         warmUp: formatDuration(model.warmUpUs + delayUs),
@@ -138,31 +143,12 @@ function isPlannedDrain({ name, onlyWith, do: steps }: ActorInput, { metadata }:
   return isOfPlan && isDeepEqual(steps, [{ drain: { node } }]);
 }
 
-/** Returns the scenario with a warm-up that lasts until the peak of its traffic, which then stays. */
+/** Returns the scenario that starts at the peak of its traffic. */
 export async function atPeakTraffic<Opened extends OpenedScenario>(opened: Opened): Promise<Opened> {
   const { scenario } = opened.parsed;
   if (!scenario.spec.workload?.traffic?.some(({ shape }) => shape)) return opened;
-  const { model } = (await compileAndValidate(opened)).compiled;
-  const delayUs = Math.max(0, peakReachedUs(model) - model.warmUpUs);
-  const [warmUp, horizon] = [model.warmUpUs + delayUs, model.horizonUs + delayUs];
-  const options = { ...opened.options, warmUp, ...(opened.options.horizon !== undefined && { horizon }) };
-  const spec = { ...withHeldPeak(scenario.spec, model), horizon: formatDuration(horizon) };
-  return withScenario({ ...opened, options }, { ...scenario, spec });
-}
-
-/** The whole second by which the traffic has reached its peak. */
-function peakReachedUs(model: Model): Micros {
-  return Math.ceil(busiestUs(model) / SECOND) * SECOND;
-}
-
-function withHeldPeak(spec: ScenarioSpec, model: Model): ScenarioSpec {
-  if (!spec.workload?.traffic?.some(({ shape }) => shape)) return spec;
-  const atUs = busiestUs(model);
-  const traffic = spec.workload.traffic.map((one) => {
-    const isHeld = one.shape?.holdFrom !== undefined && durationUs(one.shape.holdFrom) <= atUs;
-    return one.shape && !isHeld ? { ...one, shape: { ...one.shape, holdFrom: formatDuration(atUs) } } : one;
-  });
-  return { ...spec, workload: { ...spec.workload, traffic } };
+  const peak = peakStateOf(scenario.spec, (await compileAndValidate(opened)).compiled.model);
+  return peak ? withScenario(opened, withFields(scenario, stateFields(peak, scenario.spec))) : opened;
 }
 
 /** Returns the entries of `spec.failures` that inject each failure of a class, or the loss of a place. */

@@ -1,5 +1,6 @@
 /** Turns each group of workloads, or the whole cluster, into a self-contained scenario for a worker. */
 
+import { autoscaledWorkloads, minimumScaleOf } from "../assessment/states/replicas.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { namePattern } from "../base/name-pattern.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
@@ -9,7 +10,7 @@ import type { Mapping } from "../kube/read/operators/manifest.js";
 import { type ManifestGroup, reducedSnapshot } from "../kube/read/snapshot.js";
 import { completeSnapshot } from "../kube/rules/snapshot/complete.js";
 import { topControllers, topLevelObjects } from "../kube/rules/snapshot/workloads.js";
-import { isScalable, isWorkload, podSpecOf, subjectOf, workloadSize } from "../kube/rules/workload-kinds.js";
+import { isWorkload, podSpecOf, subjectOf, workloadSize } from "../kube/rules/workload-kinds.js";
 import type { ClusterFacts } from "../scenario/init/facts.js";
 import { scenarioName } from "../scenario/init/name.js";
 import { combined, mergedFields, type Part } from "../scenario/init/part.js";
@@ -25,7 +26,7 @@ import { deletionPolicyOf } from "../scenario/storage/longhorn.js";
 import type { CheckedCluster } from "./cluster.js";
 import { outerEntryPointsPart } from "./entry-points.js";
 import { excerptOf } from "./excerpt.js";
-import { GROUPED_KINDS, type Group, minimumReplicas } from "./groups.js";
+import { GROUPED_KINDS, type Group } from "./groups.js";
 import { estimatedNodes, namedNodes, withNodesFor, withoutSurplusNodes } from "./nodes.js";
 import { isSwitchoverBudget } from "./operator-drains.js";
 import { standInProfiles } from "./other-schedulers.js";
@@ -261,18 +262,18 @@ function keyOf(job: TrialJob): string {
   });
 }
 
-/** An autoscaled workload has only `minReplicas` pods whenever its load is low, whatever its manifest says. */
+/** Writes the state `minReplicas` (assessment/states/table.ts) into the manifests, which state no load. */
 function atMinimumScale(objects: readonly KubernetesObject[], manifests: readonly Mapping[]): Mapping[] {
-  const minimums = minimumReplicas(objects);
+  const minimums = new Map<KubernetesObject | undefined, number>(
+    autoscaledWorkloads(objects).map((autoscaled) => [autoscaled.workload, minimumScaleOf(autoscaled)]),
+  );
   return manifests.map((manifest, index) => {
-    const object = objects[index];
-    const replicas =
-      object && isScalable(object) && object.replicas > 0 ? minimums.get(subjectOf(object)) : undefined;
+    const replicas = minimums.get(objects[index]);
     return replicas === undefined
       ? manifest
       : {
           ...manifest,
-          spec: { ...(isMapping(manifest.spec) && manifest.spec), replicas: Math.max(1, replicas) },
+          spec: { ...(isMapping(manifest.spec) && manifest.spec), replicas },
         };
   });
 }

@@ -15,7 +15,7 @@ import { type ApplicationModel, instancesOf, ROLES } from "../cluster/applicatio
 import { centresOf } from "../cluster/failures/failure-targets.js";
 import { providerOutageAfter } from "../cluster/failures/provider-api.js";
 import { exceedsGracePeriod } from "../cluster/kubelets/termination-time.js";
-import { demandAt, peakUs } from "../cluster/load/rules/demand.js";
+import { demandAt, peakDemand } from "../cluster/load/rules/demand.js";
 import type { DataModel } from "../cluster/model/data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
@@ -258,10 +258,11 @@ function peakFactorsOf({ load, warmUpUs, horizonUs }: Model): Record<string, num
   const entries = Array.from(load?.users ?? [], ([name, { demand = {}, isSeries }]) => {
     // `busy` refers to the rates in `from`. A series replaces those, so it then refers to the rate at the end of the warm-up.
     const usualDemand = isSeries ? demandAt({ steps: demand.steps ?? [] }, warmUpUs) : 1;
-    // `peakUs` ignores bursts, so the start of each is a further candidate.
-    const timesUs = [peakUs(demand, horizonUs), ...(demand.bursts ?? []).map(({ fromUs }) => fromUs)];
-    const peakDemand = Math.max(...timesUs.map((us) => (us < horizonUs ? demandAt(demand, us) : 0)));
-    return [`service/${name}`, peakDemand / (usualDemand || 1)] as const;
+    // `peakDemand` ignores bursts, so the start of each is a further candidate.
+    const inBursts = (demand.bursts ?? []).map(({ fromUs }) =>
+      fromUs < horizonUs ? demandAt(demand, fromUs) : 0,
+    );
+    return [`service/${name}`, Math.max(peakDemand(demand), ...inBursts) / (usualDemand || 1)] as const;
   });
   return Object.fromEntries(entries);
 }

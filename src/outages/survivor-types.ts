@@ -1,5 +1,8 @@
 /** What can be said about the capacity that a failure leaves. Every statement of the terminal and the pages derives from it. */
 
+import type { StateName } from "../base/metrics/cluster-state.js";
+import type { BusyWorkload } from "../base/metrics/replication.js";
+
 /** The answer of a plan's placement test for one loss, on the scenario's own nodes. Shards store it. */
 export interface LossFit {
   /** The workloads with a pod that finds no node in some order of the pods. It is empty if the nodes are enough. */
@@ -27,11 +30,24 @@ export type LoadAnswer =
   | { readonly kind: "notRecovered" }
   | { readonly kind: "carried" };
 
+/** The same answer for one run of the challenge in another state. Shards store it. */
+export interface StateLoad {
+  readonly policy: string;
+  readonly failure: string;
+  readonly state: StateName;
+  /** Whether the state has the peak of the traffic. */
+  readonly isPeak: boolean;
+  readonly load: LoadAnswer;
+  readonly busiest?: BusyWorkload;
+}
+
 export interface Survivors {
   /** It is absent unless the test was made. */
   readonly fit?: LossFit;
   /** It is absent unless requests have a cost. */
   readonly load?: LoadAnswer;
+  /** Set if `load` comes from another state than the written one. */
+  readonly state?: StateName;
   /** The cores that the workloads which lose pods use at normal traffic. It is absent unless that is known for all of them. */
   readonly workCores?: number;
   /** The workloads that requests need and whose load is not given, apart from data stores. */

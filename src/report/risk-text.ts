@@ -2,7 +2,7 @@
 
 import type { ReportedFindings, ReportedRisk } from "../assessment/challenge/reported-risks.js";
 import type { RiskFix, RiskPlacement, WitnessFile } from "../assessment/challenge/risks.js";
-import { unreachable } from "../base/assert.js";
+import { present, unreachable } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { counted } from "../base/text-table.js";
 import { groupedBy } from "../base/units/lists.js";
@@ -10,6 +10,8 @@ import { isDeepEqual } from "../base/units/plain-data.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import type { PlacementHistory } from "../outages/placement-kinds.js";
+import { missClause } from "./miss-text.js";
+import { stateClause } from "./state-text.js";
 import type { Explanation } from "./summary/types.js";
 
 const HISTORIES: Readonly<Record<PlacementHistory, string>> = {
@@ -29,13 +31,20 @@ const PENDING_REMEDY =
 
 /** For example `after a node upgrade, 2 of 3 members of shop/zk can be in centre a`. */
 export function riskClause(risk: RiskPlacement): string {
-  const { history, repaired, kind, of } = risk;
-  if (kind === "preempted") return `after an update of DaemonSet ${nameText(of)}, ${placementClause(risk)}`;
-  const after = repaired === undefined ? HISTORIES[history] : `after the loss and repair of ${repaired}`;
-  return `${after}, ${placementClause(risk)}`;
+  const { state, history, of } = risk;
+  const when = [
+    ...(state ? [stateClause(state, of)] : []),
+    ...(state && history === "new" ? [] : [historyClause(risk)]),
+  ];
+  return `${when.join(" and ")}, ${placementClause(risk)}`;
 }
 
-function placementClause({ of, kind, count, size, place, dependent = "" }: RiskPlacement): string {
+function historyClause({ history, repaired, kind, of }: RiskPlacement): string {
+  if (kind === "preempted") return `after an update of DaemonSet ${nameText(of)}`;
+  return repaired === undefined ? HISTORIES[history] : `after the loss and repair of ${repaired}`;
+}
+
+function placementClause({ of, kind, count, size, place, dependent = "", missed }: RiskPlacement): string {
   const name = nameText(of);
   const where = `can be ${place.startsWith("node") ? "on" : "in"} ${place}`;
   const part = (noun: string, plural: string): string =>
@@ -43,6 +52,8 @@ function placementClause({ of, kind, count, size, place, dependent = "" }: RiskP
       ? `the ${noun}`
       : `${count < size ? `${count} of ${size}` : size === 2 ? "both" : `all ${size}`} ${plural}`;
   switch (kind) {
+    case "anyPlacement":
+      return missClause(present(missed, "a risk without an exposure has a measured miss"));
     case "pods":
       return `${part("only pod", "pods")} of ${name} ${where}`;
     case "running":

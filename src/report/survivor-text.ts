@@ -1,6 +1,7 @@
 /** Says whether the remaining nodes hold the workloads, and whether the survivors carry the load (assessment/survivors.ts). */
 
 import { CAPACITY_MIN } from "../assessment/simplifications/busy-limit.js";
+import { overloadWeightOf } from "../assessment/survivors.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.js";
 import { secondsText } from "../base/units/duration-text.js";
@@ -8,6 +9,7 @@ import { capitalised, inClustersText, listText, nameText } from "../base/words.j
 import type { LoadAnswer } from "../outages/survivor-types.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
+import { STATE_PHRASES } from "./state-text.js";
 import { whenText } from "./summary/objective-text.js";
 import type { Summary } from "./summary/types.js";
 
@@ -43,7 +45,7 @@ function carriedSentence(
     const { load } = outcome.survivors ?? {};
     return load ? { ...outcome, load } : [];
   });
-  const [worst] = loaded.toSorted((a, b) => weightOf(b.load) - weightOf(a.load));
+  const [worst] = loaded.toSorted((a, b) => overloadWeightOf(b.load) - overloadWeightOf(a.load));
   const refusal = worst && notCarriedText(worst);
   if (worst && refusal)
     return `The survivors do not carry the load${isTemporary(worst.load) ? " at first" : ""}: ${refusal}${when(worst)}.`;
@@ -66,20 +68,18 @@ function carriedSentence(
   return `${claim}${cluster || runs}${peak ? ", also at the peak" : ""}${use && `; ${use}`}.`;
 }
 
-/** A lasting overload is the worst, and a longer one is worse than a shorter one. */
-function weightOf(load: LoadAnswer): number {
-  if (load.kind === "tooFewCores") return Number.MAX_SAFE_INTEGER - 1;
-  if (load.kind !== "overloaded") return -1;
-  return load.isLasting ? Number.MAX_SAFE_INTEGER : (load.seconds ?? 0);
-}
-
 export function isTemporary(load: LoadAnswer): boolean {
   return load.kind === "overloaded" && !load.isLasting && load.seconds !== undefined;
 }
 
 /** For example `the pods of web are overloaded for 6m`. It is undefined unless the load is too high. */
 export function notCarriedText({ survivors }: FailureOutcome): string | undefined {
-  const { load } = survivors ?? {};
+  const { load, state } = survivors ?? {};
+  const text = overloadText(load);
+  return text && state ? `${text} ${STATE_PHRASES[state]}` : text;
+}
+
+function overloadText(load: LoadAnswer | undefined): string | undefined {
   if (load?.kind === "tooFewCores") return "there is more work than cores";
   if (load?.kind !== "overloaded") return undefined;
   if (load.seconds === undefined) return `requests to ${nameText(load.of)} wait in long queues`;

@@ -13,7 +13,13 @@ const BUILDING_BLOCKS = [
   "outcomesOf",
 ];
 /** These simulate the challenge. Outside the assessment, only `assess` and `challengeAlone` start it. */
-const CHALLENGE = ["challengeScenario", "challengePlacements", "challengeWithDoubts", "FailureTrials"];
+const CHALLENGE = [
+  "challengeScenario",
+  "challengePlacements",
+  "challengeWithDoubts",
+  "challengeInAllStates",
+  "FailureTrials",
+];
 
 /** A drill has measurements instead of runs, so it states its own outcome. */
 const DRILL = "drill/objectives.ts: judgeOutcomes";

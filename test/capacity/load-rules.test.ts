@@ -1,11 +1,11 @@
 /** Tests what a plan derives from the traffic and the load of a scenario, without simulating it. */
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { StatedDay } from "../../src/assessment/states/day.js";
 import { HOUR, MILLISECOND, MINUTE } from "../../src/base/units/time.js";
 import { bottlenecksOf, bottlenecksText } from "../../src/capacity/bottlenecks.js";
 import { withMeasuredLoad } from "../../src/capacity/measured-load.js";
 import { withBusiestMonths } from "../../src/capacity/months/busiest-months.js";
-import { busiestUs, peakAssumptions } from "../../src/capacity/peak-traffic.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import type { Model } from "../../src/cluster/model/model.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
@@ -117,17 +117,9 @@ describe("the busiest moment", () => {
       { shape: doubledAt(1), rate: 900 },
       2 * HOUR - MILLISECOND,
     ],
-    ["is within the horizon", { shape: doubledAt(1) }, { shape: doubledAt(12), rate: 900 }, HOUR],
+    ["can be beyond the horizon", { shape: doubledAt(1) }, { shape: doubledAt(12), rate: 900 }, 12 * HOUR],
   ])("%s", (_, web, api, atUs) => {
-    expect(busiestUs(modelOf({ web, api }))).toBe(atUs);
-  });
-
-  it("is stated as an assumption only if a Service peaks at another time", () => {
-    const web = { shape: doubledAt(1) };
-    expect(peakAssumptions(modelOf({ web, api: web }))).toEqual([]);
-    expect(peakAssumptions(modelOf({ web, api: { shape: doubledAt(3) } }))).toEqual([
-      expect.objectContaining({ text: expect.stringMatching(/as at 1h,.* peak of default\/api$/) }),
-    ]);
+    expect(new StatedDay(modelOf({ web, api })).busiest().atUs).toBe(atUs);
   });
 });
 

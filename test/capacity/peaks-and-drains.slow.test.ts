@@ -46,9 +46,9 @@ describe("planned.yaml", () => {
   it.each([
     [SPIKE, 3],
     [{ daily: { peak: 3, at: "5h" } }, 3],
-    [{ daily: { peak: 3, at: "12h" } }, 2],
-    [{ series: "rates.csv" }, 3],
-  ])("has the peak of %j within the horizon, from the loss to the end", async (shape, peak) => {
+    [{ daily: { peak: 3, at: "12h" } }, 3],
+    [{ series: "rates.csv" }, 9],
+  ])("has the peak of %j from the loss to the end, even if that is beyond the horizon", async (shape, peak) => {
     write("rates.csv", "seconds,requests\n0,100\n3600,300\n3660,100\n90000,900\n");
     for (const drained of [0, 1]) {
       const { load, failures, horizonUs } = await plannedOf(shopOf(shape), {
@@ -129,6 +129,6 @@ describe("a plan", () => {
 it("starts the trials of designs at the peak of the traffic", async () => {
   const opened = await openScenario(shopOf(SPIKE, { warmUp: "1m", horizon: "10m" }), {}, "first");
   const { load, warmUpUs } = (await compileAndValidate(await atPeakTraffic(opened))).compiled.model;
-  expect(warmUpUs).toBe(3 * MINUTE);
-  expect(demandAt(load?.users.get("default/web")?.demand ?? {}, HOUR)).toBe(3);
+  expect(warmUpUs).toBe(MINUTE);
+  for (const atUs of [0, HOUR]) expect(demandAt(load?.users.get("default/web")?.demand ?? {}, atUs)).toBe(3);
 });

@@ -3,8 +3,8 @@
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { challengePlacements } from "../../src/assessment/challenge/placements.js";
 import type { Risk } from "../../src/assessment/challenge/risks.js";
+import { decidingMisses } from "../../src/assessment/challenge/risks.js";
 import { distinctMisses } from "../../src/assessment/challenge/witnessed-risks.js";
-import { decidingMisses } from "../../src/assessment/plan/refutation.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import type { PlacementHistory } from "../../src/outages/placement-kinds.js";

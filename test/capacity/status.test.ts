@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
+import { decidingMisses } from "../../src/assessment/challenge/risks.js";
 import { type PlanEnd, planFails } from "../../src/assessment/exit-code.js";
 import type { JudgedResult, ReasonKind } from "../../src/assessment/judgement/reasons.js";
-import { decidingMisses } from "../../src/assessment/plan/refutation.js";
 import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
 import type { MultiPoolPlan } from "../../src/capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../src/capacity/plan-capacity.js";

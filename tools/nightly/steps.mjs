@@ -105,6 +105,7 @@ export function nightlySteps(seed) {
     ]),
     // A seed of these takes 4 to 8 s, so each law has two steps.
     ...laws(2, [
+      "laws/any-time",
       "laws/bystander",
       "laws/confirmed-plans",
       "laws/harm-is-no-gain",

@@ -9,9 +9,10 @@
  *               samples.ts there says which are sampled, and how often.
  *   placements  screening.ts lists what makes a sample suspect, and search.ts chooses the samples to simulate.
  *   doubts      `DOUBTS` in doubts/table.ts has the worse reading of each. A reading gets own runs and a search for placements too.
+ *   states      `STATES` in states/table.ts has the other times of the day, such as the peak. Each gets all of the above.
  *
- * The depth (depth.ts) ends the work early: `passesAt` in passes.ts leaves out the histories, and doubts/search.ts the doubts.
- * All of it starts from the one state that the files describe, which {@link challengeScenario} passes on as `version`.
+ * The depth (depth.ts) ends the work early: `passesAt` in passes.ts leaves out the histories, doubts/search.ts the doubts, and
+ * states/search.ts the states that can only warn.
  *
  * For example, `web` has two replicas that are spread over nodes, and must recover within 3m from the loss of centre a. Its three
  * own runs take at most 50s. The record has 280 samples, 2 simulations, the risk that both pods are in centre a, and a chosen
@@ -35,7 +36,7 @@ import { missingChallenge, type Reason } from "../judgement/reasons.js";
 import type { ChosenRun } from "./chosen-runs.js";
 import { policyErrorOf } from "./policy-errors.js";
 import type { PlacementFindings } from "./risks.js";
-import { canChallenge, coverageOf, lacksFixedTimes } from "./scope.js";
+import { canChallenge, coverageOf, lacksFixedTimes, statesToTry } from "./scope.js";
 import { type WitnessBases, witnessBases } from "./witness-scenario.js";
 
 /** The result of a challenge. It is plain data, which a shard stores. */
@@ -68,18 +69,19 @@ export async function challengeScenario(
   const { purpose } = subject;
   const { opened, version, policy, known } = underItsPolicy(subject);
   const emptyRecord = recordWithoutFindings(version, policy);
-  const hasDoubts = doubtsAbout(opened.parsed.scenario.spec, version.compiled.model).length > 0;
-  if (!canChallenge(version) && !hasDoubts) return emptyRecord;
+  const { spec } = opened.parsed.scenario;
+  const hasDoubts = doubtsAbout(spec, version.compiled.model).length > 0;
+  if (!canChallenge(version) && !hasDoubts && statesToTry(spec, version).length === 0) return emptyRecord;
 
   // This module loads the simulator, which the main thread otherwise does not need.
-  const { challengeWithDoubts } = await import("../doubts/search.js");
+  const { challengeInAllStates } = await import("../states/search.js");
   const isOneOfSeveral = subject.compiled.policies.length > 1;
   const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
   const isCovered = coverageOf(version);
   const isWanted = (turn: FailureModel): boolean => isCovered(turn) && (runner.isWanted?.(turn) ?? true);
   const options = { ...runner, depth, purpose, isWanted, known, ...(onProgress && { onProgress }) };
   try {
-    const challenge = await challengeWithDoubts(opened, version, options);
+    const challenge = await challengeInAllStates(opened, version, options);
     if (challenge === undefined) return undefined;
     const { chosenRuns, ...findings } = challenge;
     const hasWitness = [...findings.risks, ...findings.untried, ...(findings.deciding ?? [])].length > 0;

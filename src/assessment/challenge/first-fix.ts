@@ -8,13 +8,16 @@
 
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { ExposureKind } from "../../outages/placement-kinds.js";
 import { ChangeSet, caveatsOf } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
+import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS } from "../../remedies/list/remedy.js";
 import { needsOf } from "../fixes/needs.js";
+import type { VersionResults } from "../version-results.js";
 import type { PlacementSearch } from "./placements.js";
 import type { PlacementFindings, RiskFix, SubjectMiss } from "./risks.js";
 import { mergedRisks, type RiskEvidence } from "./witnessed-risks.js";
@@ -39,27 +42,49 @@ export function withFirstFixes({ files, findings, byStartTime }: PlacementSearch
   return { ...findings, risks: mergedRisks(risks) };
 }
 
+/** The same for the misses of a run whose placement is not to blame. */
+export function fixForMisses(
+  files: OpenedScenario,
+  results: VersionResults,
+  misses: readonly SubjectMiss[],
+  subject: string,
+): RiskFix | null {
+  return firstPatchable(needsOfMisses(results, misses), new EditedFiles(files), subject);
+}
+
 function firstFix(evidence: RiskEvidence, files: EditedFiles): RiskFix | null {
-  for (const need of rankedNeeds(evidence))
+  const fix = firstPatchable(needsOfRisk(evidence), files, evidence.risk.of);
+  return fix ?? (hasOnlyMovedRoles(evidence) ? SWITCH_BACK : null);
+}
+
+function firstPatchable(
+  needs: readonly DiagnosedNeed[],
+  files: EditedFiles,
+  subject: string,
+): RiskFix | null {
+  for (const need of needs.toSorted((a, b) => FIX_RANKS[a.fix] - FIX_RANKS[b.fix]))
     for (const alternative of FIXES[need.fix].alternatives) {
       const candidate = new ChangeSet(files).with(need, alternative);
       if (!candidate?.isPatchable()) continue;
-      const fix = describedFix(candidate, evidence.risk.of);
+      const fix = describedFix(candidate, subject);
       // A descheduler does the work of a restart, but no edit can install one.
       const hasAlternative = need.fix === "restart" && need.model.descheduler === undefined;
       return hasAlternative
         ? { ...fix, changes: fix.changes.map((change) => `${change}, or run a descheduler`) }
         : fix;
     }
-  return hasOnlyMovedRoles(evidence) ? SWITCH_BACK : null;
+  return null;
 }
 
-function rankedNeeds({ risk, blamedTrials }: RiskEvidence) {
+function needsOfRisk({ risk, blamedTrials }: RiskEvidence): DiagnosedNeed[] {
   const { results, run, misses } = present(blamedTrials[0], "a risk has a trial");
   const { model } = results;
   const ofPlacement = (risk.needs ?? []).map((need) => ({ ...need, model, run, failures: model.failures }));
-  const ofCauses = misses.flatMap((miss) => needsOf(results, { kind: harmKindOfMiss(miss), of: miss.of }));
-  return [...ofPlacement, ...ofCauses].sort((a, b) => FIX_RANKS[a.fix] - FIX_RANKS[b.fix]);
+  return [...ofPlacement, ...needsOfMisses(results, misses)];
+}
+
+function needsOfMisses(results: VersionResults, misses: readonly SubjectMiss[]): DiagnosedNeed[] {
+  return misses.flatMap((miss) => needsOf(results, { kind: harmKindOfMiss(miss), of: miss.of }));
 }
 
 function harmKindOfMiss({ objective }: SubjectMiss): "state" | "data" | "requests" {

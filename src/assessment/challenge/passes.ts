@@ -54,8 +54,11 @@ export async function searchInPasses(
   if (areOwnRunsJudged(options)) {
     // Under an objective on the mean, a placement that only some runs had can still be a risk.
     const mustBeInEach = !trials.original.objectives.every(isOnEveryRun);
-    for (const search of searches) search.clear(ownPlacements, mustBeInEach);
-  } else offered.inNewCluster.push(...ownPlacements);
+    for (const search of searches)
+      if (!(options.hasOtherMachines && search.family.isInterchangeable))
+        search.clear(ownPlacements, mustBeInEach);
+  }
+  if (!areOwnRunsJudged(options) || options.hasOtherMachines) offered.inNewCluster.push(...ownPlacements);
 
   const passes = passesAt(options);
   const byFamily = await concurrently(searches, trials.pool, async (search) => {

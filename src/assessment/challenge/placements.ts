@@ -44,6 +44,10 @@ import { worseRuns } from "./worse-runs.js";
 export interface ChallengeOptions extends TrialOptions {
   /** Without it, every failure is challenged. */
   readonly isWanted?: (failure: FailureModel) => boolean;
+  /** Nothing is searched for these. */
+  readonly excluded?: readonly ObjectiveOrRequirements[];
+  /** Set if the failed machines were selected for other pods, so that the own runs do not stand for the loss of every machine. */
+  readonly hasOtherMachines?: boolean;
   /** Called before each sampling. There is none if the scenario's own runs have left nothing open. */
   readonly onSampling?: () => void;
 }
@@ -105,7 +109,7 @@ export async function searchPlacements(
   const witnessFiles = new Set<string>();
   const byStartTime: StartTimeSearch[] = [];
   for (const { families, trials } of groups) {
-    trials.baselines.exclude(missed);
+    trials.baselines.exclude([...missed, ...(options.excluded ?? [])]);
     const passes = await searchInPasses(files, families, trials, options);
     const risks = await witnessedRisks(files, passes.simulated, trials, witnessFiles);
     byStartTime.push({ ...passes, trials, risks });

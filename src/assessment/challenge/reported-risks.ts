@@ -15,14 +15,14 @@ export interface ReportedUntried extends Omit<UntriedPlacement, "witness"> {
   readonly witness?: WitnessFile;
 }
 
-export interface ReportedFindings extends Pick<PlacementFindings, "samples" | "simulations"> {
+export interface ReportedFindings extends Pick<PlacementFindings, "samples" | "simulations" | "states"> {
   readonly untried: readonly ReportedUntried[];
   readonly risks: readonly ReportedRisk[];
   readonly doubts?: readonly ReportedDoubt[];
 }
 
 export function reportedFindings(findings: PlacementFindings): ReportedFindings {
-  const { samples, simulations, risks, untried, deciding = [] } = findings;
+  const { samples, simulations, risks, untried, deciding = [], states = [] } = findings;
   const doubts = deciding.length > 0 && { doubts: deciding.map(reportedDoubt) };
   return {
     samples,
@@ -30,6 +30,7 @@ export function reportedFindings(findings: PlacementFindings): ReportedFindings 
     risks: risks.map(reportedRisk),
     untried: untried.map(reportedUntried),
     ...doubts,
+    ...(states.length > 0 && { states }),
   };
 }
 

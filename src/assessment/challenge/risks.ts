@@ -3,14 +3,18 @@
  * its keys are released.
  */
 
+import type { ClusterState } from "../../base/metrics/cluster-state.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { ExposureKind, PlacementHistory } from "../../outages/placement-kinds.js";
+import type { StateLoad } from "../../outages/survivor-types.js";
 import type { REQUIREMENTS } from "../../outages/types.js";
 import type { RiskNeed } from "../../remedies/list/risks.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { DoubtFindings } from "../doubts/findings.js";
+import type { ObjectiveMeasurement } from "../judgement/judge.js";
 import type { ChosenRun } from "./chosen-runs.js";
+import { isOnEveryRun } from "./misses.js";
 
 /** An objective that a run has missed for one subject. Without `objective`, it is `spec.requirements`. */
 export interface SubjectMiss {
@@ -33,11 +37,15 @@ export interface Risk {
   /** For the history `siteLoss`, such as `site city`. */
   readonly repaired?: string;
   /** These five fields describe the exposure of the witness, as in "2 of 3 members in centre a". */
-  readonly kind: ExposureKind;
+  readonly kind: ExposureKind | "anyPlacement";
   readonly count: number;
   readonly size: number;
   readonly place: string;
   readonly dependent?: string | undefined;
+  /** Set if it takes another state than the written one. */
+  readonly state?: RiskState | undefined;
+  /** Set for the kind `anyPlacement`, which the own runs of a state miss. It has no exposure, but the values of such a run. */
+  readonly missed?: MeasuredMiss | undefined;
   /** The first is that of the witness. */
   readonly misses: readonly SubjectMiss[];
   /** The file in the results folder, and the fields in which it differs from the user's scenario. */
@@ -46,6 +54,20 @@ export interface Risk {
   readonly needs?: readonly RiskNeed[];
   /** It is null if no remedy applies, and at the depth `placements`. */
   readonly fix: RiskFix | null;
+}
+
+export interface RiskState extends ClusterState {
+  /** Set if a miss in it cannot fail the scenario. */
+  readonly isWarningOnly?: true;
+}
+
+export interface MeasuredMiss {
+  readonly miss: SubjectMiss;
+  /** What the run has reached. It is absent for a miss of `spec.requirements`. */
+  readonly measured?: Pick<ObjectiveMeasurement, "value" | "worst" | "unit"> & {
+    /** Whether an outage of that run lasts until the failure is repaired. */
+    readonly needsRepair: boolean;
+  };
 }
 
 export interface WitnessFile {
@@ -78,6 +100,10 @@ export interface PlacementFindings extends DoubtFindings {
   readonly risks: readonly Risk[];
   /** The subjects with a suspect placement that could not be simulated. */
   readonly untried: readonly UntriedPlacement[];
+  /** The states that were tried besides the written one. */
+  readonly states?: readonly ClusterState[];
+  /** Whether the survivors carry the load in those states. It is absent without a load model. */
+  readonly stateLoads?: readonly StateLoad[];
   /** The policies that were searched. The shards of version 0.5.0 lack it. */
   readonly searches?: readonly RiskSearch[];
 }
@@ -104,7 +130,7 @@ export interface Challenge extends PlacementFindings {
 /** The part of a risk from which its sentence is made. */
 export type RiskPlacement = Pick<
   Risk,
-  "of" | "history" | "repaired" | "kind" | "count" | "size" | "place" | "dependent"
+  "of" | "history" | "repaired" | "kind" | "count" | "size" | "place" | "dependent" | "state" | "missed"
 >;
 
 export function placementOf({
@@ -116,6 +142,30 @@ export function placementOf({
   size,
   place,
   dependent,
+  state,
+  missed,
 }: Risk): RiskPlacement {
-  return { of, history, ...(repaired !== undefined && { repaired }), kind, count, size, place, dependent };
+  return {
+    of,
+    history,
+    ...(repaired !== undefined && { repaired }),
+    kind,
+    count,
+    size,
+    place,
+    dependent,
+    ...(state && { state }),
+    ...(missed && { missed }),
+  };
+}
+
+/**
+ * Returns the misses of a risk that count like those of the scenario's own runs, and so can fail it or refute a plan. One
+ * placement does not decide an objective on the mean, but the own runs of a state do.
+ */
+export function decidingMisses({ history, kind, state, misses }: Risk): SubjectMiss[] {
+  if (history !== "new" || state?.isWarningOnly) return [];
+  return misses.filter(
+    ({ needsHistory, objective }) => !needsHistory && (kind === "anyPlacement" || isOnEveryRun(objective)),
+  );
 }

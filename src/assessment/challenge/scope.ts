@@ -6,6 +6,7 @@
  * are not either, and the answer says so.
  */
 
+import type { ClusterState } from "../../base/metrics/cluster-state.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { trialFactsOf } from "../../outages/trial-facts.js";
@@ -14,6 +15,7 @@ import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { doubtsAbout } from "../doubts/table.js";
 import { coversAny } from "../judgement/coverage.js";
 import { requirementsOf } from "../judgement/requirements.js";
+import { statesOf } from "../states/table.js";
 import { failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
 import { stepFamilies } from "./step-families.js";
@@ -33,6 +35,16 @@ export function canChallenge(version: Version): boolean {
   const { model } = version.compiled;
   const atFixedTimes = turnsOf(model).filter((turn) => firstFailureUs(turn, model) !== undefined);
   return failureFamilies(atFixedTimes, model, false).length > 0 || stepFamilies(version).length > 0;
+}
+
+/** Returns the other states in which the failures and steps with fixed times are repeated. */
+export function statesToTry(spec: ScenarioSpec, version: Version): ClusterState[] {
+  const { model } = version.compiled;
+  const timesUs = [
+    ...turnsOf(model).flatMap((turn) => firstFailureUs(turn, model) ?? []),
+    ...stepFamilies(version).map(({ atUs }) => atUs),
+  ];
+  return timesUs.length === 0 ? [] : statesOf(spec, version, timesUs);
 }
 
 /**

@@ -3,6 +3,7 @@
  * finds the fields in which it differs, and its file name. witness-scenario.ts makes the whole scenario.
  */
 
+import type { StateName } from "../../base/metrics/cluster-state.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -108,6 +109,11 @@ export function witnessFile(of: string, place: string, taken: Set<string>): stri
 /** For example `risks/web-unlisted-call.yaml`. It adds the name to `taken`. */
 export function doubtFile(of: string, name: SimplificationName, taken: Set<string>): string {
   return fileNamed(`${parseSubject(of).name || "cluster"}-${name.replace(/[A-Z]/g, "-$&")}`, taken);
+}
+
+/** For example `risks/web-lowest-scale.yaml`. */
+export function stateFile(of: string, name: StateName): string {
+  return fileNamed(`${parseSubject(of).name || "cluster"}-${name.replace(/[A-Z]/g, "-$&")}`, new Set());
 }
 
 /** Adds a number to a name that is taken. It adds the result to `taken`. */

@@ -11,6 +11,7 @@
 
 import { groupedBy } from "../../base/units/lists.js";
 import { effectsBetween } from "../fixes/effects.js";
+import type { VersionResults } from "../version-results.js";
 import type { ChosenRun } from "./chosen-runs.js";
 import type { PlacementSearch } from "./placements.js";
 import type { PlacementTrial } from "./search.js";
@@ -33,8 +34,13 @@ export async function worseRuns({ files, byStartTime }: PlacementSearch): Promis
 async function isWorseThanOwnRuns(trial: PlacementTrial, trials: FailureTrials): Promise<boolean> {
   if (trial.misses.length > 0) return true;
   const { results: ownRuns } = await trials.baselines.of(trial.failure.turn);
+  return isWorseThanEach(ownRuns, trial.results);
+}
+
+/** Whether one measure of a run is clearly worse than in each of `ownRuns`. */
+export function isWorseThanEach(ownRuns: readonly VersionResults[], results: VersionResults): boolean {
   const worseEffects = ownRuns
-    .flatMap((ownRun) => effectsBetween(ownRun, trial.results).worse)
+    .flatMap((ownRun) => effectsBetween(ownRun, results).worse)
     .filter(({ failure }) => failure !== null);
   const byMeasure = groupedBy(worseEffects, ({ measure, of }) => `${measure} ${of}`);
   return [...byMeasure.values()].some((effects) => effects.length >= ownRuns.length);

@@ -9,7 +9,7 @@ import { ChallengeStopped } from "../challenge/errors.js";
 import { turnsOf } from "../challenge/failure-runs.js";
 import { isOnEveryRun, missesIn } from "../challenge/misses.js";
 import { challengePlacements } from "../challenge/placements.js";
-import type { Challenge, Risk, SubjectMiss } from "../challenge/risks.js";
+import { type Challenge, decidingMisses, type SubjectMiss } from "../challenge/risks.js";
 import type { Reliance } from "../simplifications/table.js";
 import type { VersionResults } from "../version-results.js";
 import type { ScenarioReading } from "./scenario-reading.js";
@@ -63,7 +63,8 @@ export async function challengeAsWritten(written: ScenarioReading): Promise<Chal
   const failsInOwnRun = byFailure.some(({ ownMisses }) =>
     ownMisses.some(({ objective }) => isOnEveryRun(objective)),
   );
-  const failsInChosenRun = challenge.chosenRuns.length > 0 && challenge.risks.some(failsInNewCluster);
+  const failsInChosenRun =
+    challenge.chosenRuns.length > 0 && challenge.risks.flatMap(decidingMisses).length > 0;
   return {
     challenge,
     baselines: byFailure.map(({ baseline }) => baseline),
@@ -101,16 +102,8 @@ async function challengeAndRecordReliances(
   return { challenge, onPlacements };
 }
 
-function challengedFailures({ version, options }: ScenarioReading): FailureModel[] {
+export function challengedFailures({ version, options }: ScenarioReading): FailureModel[] {
   const { model } = version.compiled;
   if (model.failures.length === 0) return [NO_FAILURE];
   return turnsOf(model).filter((failure) => options.isWanted?.(failure) ?? true);
-}
-
-/** A run on a placement of a new cluster counts among the scenario's runs. A miss that needs a history is only a WARN. */
-function failsInNewCluster({ history, misses }: Risk): boolean {
-  return (
-    history === "new" &&
-    misses.some(({ objective, needsHistory }) => !needsHistory && isOnEveryRun(objective))
-  );
 }

@@ -9,11 +9,10 @@
  */
 
 import { isDeepEqual } from "../../base/units/plain-data.js";
-import { missesIn } from "../challenge/misses.js";
-import type { Risk, SubjectMiss } from "../challenge/risks.js";
+import { measuredMiss, missesIn } from "../challenge/misses.js";
+import type { MeasuredMiss, Risk, SubjectMiss } from "../challenge/risks.js";
 import type { VersionResults } from "../version-results.js";
 import { isNamedBy, type WrittenBaseline } from "./as-written.js";
-import type { DecidingDoubt } from "./findings.js";
 import type { ScenarioReading } from "./scenario-reading.js";
 import type { Doubt } from "./table.js";
 
@@ -29,8 +28,6 @@ export interface Counterexample {
   /** Set if it needs the placement of this risk. Otherwise one of the reading's own runs has the miss. */
   readonly risk?: Risk;
 }
-
-export type NewMiss = Pick<DecidingDoubt, "miss" | "measured">;
 
 /** `reading` has the worse readings of `doubts`. */
 export async function findCounterexample(
@@ -57,7 +54,7 @@ export async function repeatMiss(
   reading: ScenarioReading,
   doubts: readonly Doubt[],
   { baseline, risk }: Counterexample,
-): Promise<NewMiss | undefined> {
+): Promise<MeasuredMiss | undefined> {
   if (risk === undefined) return firstNewMiss(await reading.ownResults(baseline.failure), baseline, doubts);
   const results = await reading.repeatWitness(risk, baseline.failure);
   return results && newMissIn(results, baseline, doubts);
@@ -72,7 +69,7 @@ function firstNewMiss(
   runs: readonly VersionResults[],
   baseline: WrittenBaseline,
   doubts: readonly Doubt[],
-): NewMiss | undefined {
+): MeasuredMiss | undefined {
   return runs.map((results) => newMissIn(results, baseline, doubts)).find((miss) => miss !== undefined);
 }
 
@@ -81,7 +78,7 @@ function newMissIn(
   results: VersionResults,
   baseline: WrittenBaseline,
   doubts: readonly Doubt[],
-): NewMiss | undefined {
+): MeasuredMiss | undefined {
   const concernsDoubts = ({ objective }: SubjectMiss): boolean =>
     objective === undefined || doubts.some(({ metrics }) => metrics?.includes(objective.metric) ?? true);
   const isInBaseline = ({ of, objective }: SubjectMiss): boolean =>
@@ -89,14 +86,5 @@ function newMissIn(
   const miss = missesIn(results, baseline.failure.name).find(
     (candidate) => concernsDoubts(candidate) && !isInBaseline(candidate),
   );
-  if (miss === undefined) return undefined;
-
-  const verdict = results.verdicts.find(
-    ({ of, objective }) => of === miss.of && objective === miss.objective,
-  );
-  // A miss of `spec.requirements` has no measured value.
-  if (verdict === undefined) return { miss };
-  const { value, worst, unit } = verdict;
-  const needsRepair = results.table.failures.some(({ course }) => course === "untilRepair");
-  return { miss, measured: { value, worst, unit, needsRepair } };
+  return miss && measuredMiss(miss, results);
 }

@@ -13,10 +13,10 @@
 import { present } from "../../base/assert.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { portableScenario } from "../../experiments/input/scenario-file.js";
-import { placementOf, type SubjectMiss } from "../challenge/risks.js";
+import { type MeasuredMiss, placementOf, type SubjectMiss } from "../challenge/risks.js";
 import { doubtFile } from "../challenge/witness.js";
 import { fieldOf } from "../simplifications/table.js";
-import { type Counterexample, isSameBound, type NewMiss, repeatMiss } from "./counterexamples.js";
+import { type Counterexample, isSameBound, repeatMiss } from "./counterexamples.js";
 import type { DecidingDoubt } from "./findings.js";
 import { changesBy, joinedFields, type ScenarioReading } from "./scenario-reading.js";
 import type { Doubt } from "./table.js";
@@ -48,7 +48,7 @@ export async function decidingDoubtOf(
 }
 
 /** Doubts under whose worse readings the counterexample still has a new miss. */
-interface SufficientDoubts extends NewMiss {
+interface SufficientDoubts extends MeasuredMiss {
   readonly doubts: readonly Doubt[];
   readonly reading: ScenarioReading;
 }

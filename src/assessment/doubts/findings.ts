@@ -18,8 +18,7 @@
 
 import type { SimplificationName } from "../../base/simplification-names.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { RiskPlacement, SubjectMiss, WitnessFile } from "../challenge/risks.js";
-import type { ObjectiveMeasurement } from "../judgement/judge.js";
+import type { MeasuredMiss, RiskPlacement, RiskState, WitnessFile } from "../challenge/risks.js";
 import type { Reason } from "../judgement/reasons.js";
 import type { Reliance } from "../simplifications/table.js";
 import { useKey } from "../simplifications/use-key.js";
@@ -58,7 +57,7 @@ export interface OpenDoubt {
 }
 
 /** A doubt under whose worse reading a run has missed an objective that the scenario meets. */
-export interface DecidingDoubt {
+export interface DecidingDoubt extends MeasuredMiss {
   readonly policy: string;
   /** The layout, variant or month, if there are several. */
   readonly candidate?: string;
@@ -68,12 +67,8 @@ export interface DecidingDoubt {
   readonly worse: string;
   /** The field below `spec` in which the user can say what is true. */
   readonly field: string;
-  readonly miss: SubjectMiss;
-  /** What the run has reached. It is absent for a miss of `spec.requirements`. */
-  readonly measured?: Pick<ObjectiveMeasurement, "value" | "worst" | "unit"> & {
-    /** Whether an outage of that run lasts until the failure is repaired. */
-    readonly needsRepair: boolean;
-  };
+  /** Set if the miss takes another state than the written one. */
+  readonly state?: RiskState;
   /** Set if the miss needs a placement that the reading's own runs did not have. */
   readonly placement?: RiskPlacement;
   /** The scenario that repeats the miss: its file, and the fields in which it differs from the user's. */

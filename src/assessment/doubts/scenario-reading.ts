@@ -14,6 +14,7 @@ import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { durationUs } from "../../scenario/scalars.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
@@ -34,7 +35,7 @@ const RANDOM_ROUNDS_MAX = 20;
 
 /** The scenario as it is written is the reading without any doubt. {@link withWorse} derives the others from it. */
 export class ScenarioReading {
-  readonly files: OpenedScenario;
+  readonly files: OpenedScenario<ExperimentInputOptions>;
   readonly version: Version;
   /** The options of every search on this reading. They remember its own runs, so that each is simulated once. */
   readonly options: ChallengeOptions;
@@ -54,12 +55,19 @@ export class ScenarioReading {
 
   /** Returns undefined if the scenario contradicts one of the readings: it becomes invalid, or a NetworkPolicy denies an added call. */
   withWorse(doubts: readonly Doubt[]): ScenarioReading | undefined {
-    const { parsed } = this.files;
+    return this.withFields(changesBy(doubts, this.files.parsed.scenario));
+  }
+
+  /** Derives a reading with any fields, and with `changed` options. Fields with a topology must have the counts of `--nodes`. */
+  withFields(fields: ScenarioFields, changed: Partial<ChallengeOptions> = {}): ScenarioReading | undefined {
+    const { parsed, options: given } = this.files;
     const { compiled, objectives } = this.version;
-    const changes = changesBy(doubts, parsed.scenario);
-    const scenario = withFields(parsed.scenario, changes);
-    const horizonUs = changes.horizon === undefined ? compiled.model.horizonUs : durationUs(changes.horizon);
-    const files = { ...this.files, parsed: withDerivedScenario(parsed, scenario) };
+    const files = {
+      ...this.files,
+      parsed: withDerivedScenario(parsed, withFields(parsed.scenario, fields)),
+      options: fields.topology ? { ...given, nodes: [] } : given,
+    };
+    const horizonUs = fields.horizon === undefined ? compiled.model.horizonUs : durationUs(fields.horizon);
     const model = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled.model;
     if (model === undefined || deniedCallCount(model) > deniedCallCount(compiled.model)) return undefined;
 
@@ -71,7 +79,7 @@ export class ScenarioReading {
     };
     // The runs that are known here are not those of the new reading.
     const { known: _known, onTrial: _onTrial, ...options } = this.options;
-    return new ScenarioReading(files, version, options);
+    return new ScenarioReading(files, version, { ...options, ...changed });
   }
 
   /** Returns the doubts about this scenario. A worse reading can raise some that the scenario as written does not have. */

@@ -25,10 +25,9 @@ import { present } from "../../base/assert.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import { unlessStopped } from "../challenge/errors.js";
-import { type ChallengeOptions, challengePlacements } from "../challenge/placements.js";
+import { challengePlacements } from "../challenge/placements.js";
 import type { Challenge, Risk } from "../challenge/risks.js";
 import { reaches } from "../depth.js";
 import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../simplifications/table.js";
@@ -44,19 +43,15 @@ import {
   type OpenDoubt,
   type SettledDoubt,
 } from "./findings.js";
-import { ScenarioReading } from "./scenario-reading.js";
+import type { ScenarioReading } from "./scenario-reading.js";
 import { type Doubt, doubtRowOf } from "./table.js";
 
 /**
- * Challenges the scenario on other placements, and then under the worse readings of its doubts. `version` is `files`, compiled
- * with one policy. Returns undefined if it was interrupted.
+ * Challenges the scenario on other placements, and then under the worse readings of its doubts. Returns undefined if it was
+ * interrupted.
  */
-export async function challengeWithDoubts(
-  files: OpenedScenario,
-  version: Version,
-  options: ChallengeOptions,
-): Promise<Challenge | undefined> {
-  const written = new ScenarioReading(files, version, options);
+export async function challengeWithDoubts(written: ScenarioReading): Promise<Challenge | undefined> {
+  const { files, version, options } = written;
   const doubts = written.doubts().filter((doubt) => canAffectLabel(doubt, version));
   if (doubts.length === 0 || !reaches(options.depth, "doubts"))
     return challengePlacements(files, version, options);

@@ -13,8 +13,7 @@
 
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { objectiveKey } from "../../scenario/objectives.js";
-import { isOnEveryRun } from "../challenge/misses.js";
-import type { PlacementFindings, Risk, SubjectMiss } from "../challenge/risks.js";
+import { decidingMisses, type PlacementFindings, type Risk, type SubjectMiss } from "../challenge/risks.js";
 import type { SetAside } from "./loss.js";
 
 export interface PlanChallenge extends PlacementFindings {
@@ -61,12 +60,6 @@ export async function concludeForPools(
   const needMoreNodes = avoidedBy(await otherNodes.ample()).map(({ of }) => qualifiedName(of));
   if (needMoreNodes.length > 0) return { inNewCluster: "missed", needMoreNodes };
   return { inNewCluster: avoidedBy(await otherNodes.today()).length > 0 ? "missed" : "missedAsToday" };
-}
-
-/** Returns the misses of a risk that can refute a plan. One placement does not decide an objective on the mean. */
-export function decidingMisses({ history, misses }: Risk): SubjectMiss[] {
-  if (history !== "new") return [];
-  return misses.filter(({ needsHistory, objective }) => !needsHistory && isOnEveryRun(objective));
 }
 
 function isSetAside({ objective, of }: SubjectMiss, setAside: readonly SetAside[]): boolean {

@@ -7,6 +7,7 @@ import type { RecordedKind } from "../failures/failure-kinds.js";
 import type { Slowdown } from "../failures/fault-injector.js";
 import type { Micros } from "../units/time.js";
 import type { CauseRow, RequestTotals } from "./causes.js";
+import type { RunState } from "./cluster-state.js";
 import type { ConditionRow } from "./conditions.js";
 import type { IsolationTables } from "./isolation.js";
 import type { OutageRow } from "./outages.js";
@@ -87,6 +88,8 @@ export interface RunValue {
   /** For an RTO that includes the outage of a runbook's step: that of the failures alone. */
   readonly ofFailures?: Pick<RunValue, "value" | "censored">;
   readonly byFailure?: readonly RtoOfFailure[];
+  /** Set for a run of the challenge in another state than the written one. */
+  readonly state?: RunState;
 }
 
 /** What differs between seeds: the arriving pods, only the cluster's delays and decisions, or nothing. */
@@ -440,6 +443,8 @@ export interface Replication {
     readonly usedStandby?: true;
     /** Set if the placement was chosen as a bad one. The run then counts for the worst case, and for no mean. */
     readonly hasChosenPlacement?: true;
+    /** Set if such a run started in another state than the written one. */
+    readonly state?: RunState;
     /** Set if a pod or a role could not start where `workload.placement` puts it. */
     readonly isPlacementRefused?: true;
     /** The workloads that lost pods, or all if there is an objective on latency. */

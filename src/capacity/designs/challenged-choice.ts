@@ -1,8 +1,8 @@
 /** Finds the cheapest design that passes its trials, and also holds on the other placements of a new cluster. */
 
 import type { Risk } from "../../assessment/challenge/risks.js";
+import { decidingMisses } from "../../assessment/challenge/risks.js";
 import { choose } from "../../assessment/choice/choose.js";
-import { decidingMisses } from "../../assessment/plan/refutation.js";
 import { present } from "../../base/assert.js";
 import type { PlanRisks } from "../risks.js";
 import type { Design } from "./design.js";

@@ -14,7 +14,6 @@ import { compileObjectives, type Objective } from "../../scenario/objectives.js"
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
-import { peakAssumptions } from "../peak-traffic.js";
 import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.js";
 import { flagOf, type PlanHooks, type PlanOptions, PlanStopped, SEARCH_OPTIONS } from "../plan-options.js";
 import { challengePlanned, type PlanRisks, refutingRisks } from "../risks.js";
@@ -108,9 +107,7 @@ export async function findDesign(
       `${refused.join(", ")}: expected no --layouts; choose the design first, and then plan the nodes of its planned.yaml`,
     ]);
   const given = await openScenario(file, options, "first");
-  const held = await atPeakTraffic(given);
-  const peaks = held === given ? [] : peakAssumptions((await compileAndValidate(given)).compiled.model);
-  const basis = await basisOf(held);
+  const basis = await basisOf(await atPeakTraffic(given));
   const objectives = await objectivesOf(basis);
   return withPlanFolder({ file, options, execution, isOfDesigns: true }, async (folder) => {
     folder.claim(basis.model.name, basis.opened.read);
@@ -119,7 +116,6 @@ export async function findDesign(
       (await compileAndValidate(basis.opened)).compiled,
     );
     for (const warning of basis.warnings) execution.onWarning?.(formatMessage(warning));
-    for (const { text } of peaks) execution.onWarning?.(`warning: ${text}`);
     const runner = new TrialRunner(basis, execution, folder.path, journal);
     const proceed = async (): Promise<true> => {
       await execution.onSearching?.(undefined);

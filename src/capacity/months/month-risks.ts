@@ -1,8 +1,8 @@
 /** The peak has the least free capacity, but few replicas gather more easily. A plan therefore challenges each simulated month. */
 
 import { least } from "d3-array";
+import { decidingMisses } from "../../assessment/challenge/risks.js";
 import { asCandidate, joinedFindings } from "../../assessment/choice/candidates.js";
-import { decidingMisses } from "../../assessment/plan/refutation.js";
 import { present } from "../../base/assert.js";
 import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
 import { groupedBy } from "../../base/units/lists.js";

@@ -18,6 +18,8 @@ export interface RequestRate {
   readonly total: number;
   /** Those of one pod. In a store whose primary and replicas get different requests, it is the busier kind. */
   readonly perPod: number;
+  /** The requests per second in each cluster that gets any, by its name. */
+  readonly byCluster: ReadonlyMap<string, number>;
   /** The workload in the first cluster in which it serves. */
   readonly workload: WorkloadObject;
 }
@@ -82,7 +84,8 @@ export function requestRates(model: Model, factorOf: (service: string) => number
     if (serving[0] === undefined) continue;
     const perPod =
       sumOf(serving, (one) => one.pods * perPodOf(model, one)) / sumOf(serving, ({ pods }) => pods);
-    rates.set(of, { total: sumOf(serving, totalOf), perPod, workload: serving[0].workload });
+    const byCluster = new Map(serving.map((instance) => [instance.cluster.name, totalOf(instance)]));
+    rates.set(of, { total: sumOf(serving, totalOf), perPod, byCluster, workload: serving[0].workload });
   }
   return rates;
 }

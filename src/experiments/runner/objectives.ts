@@ -10,6 +10,7 @@ import {
   selectorsText,
   untestedSelectors,
 } from "../../base/failures/failure-selectors.js";
+import type { StateName } from "../../base/metrics/cluster-state.js";
 import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
@@ -17,6 +18,7 @@ import type { RtoOfFailure, RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { isWaitOfGroup } from "../../base/metrics/waits.js";
 import { namePattern } from "../../base/name-pattern.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { rowsByFailure } from "../statistics/failure-runs.js";
@@ -51,6 +53,8 @@ export interface Verdict {
   readonly mean: number | null;
   /** The value of the worst run, or null if no run has one. */
   readonly worst: Omit<RunValue, "replication"> | null;
+  /** Set if that run started in another state than the written one. */
+  readonly state?: StateName;
   /** The number of runs that were evaluated, including those in which no failure affected the subject. */
   readonly runs: number;
   /** How many of them were outside the bound or ended before the value could be measured. */
@@ -270,7 +274,25 @@ function withoutRemainders(row: SummaryRow): SummaryRow {
   };
 }
 
-function verdictOf(objective: Objective, all: SummaryRow, finishedRuns: number): Verdict {
+/**
+ * The own runs of another state, such as the peak, are a sample of their own. They are few, so they decide an objective on the
+ * mean or on a fraction of the runs only if each of them misses it.
+ */
+function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number): Verdict {
+  const verdict = verdictOfSample(objective, row, finishedRuns);
+  if (!verdict.met || objective.runsFraction === 1) return verdict;
+  const inStates = (row.chosenRuns ?? []).filter(({ state }) => state?.isOwnRun);
+  const byState = Array.from(
+    groupedBy(inStates, ({ state }) => `${state?.name} ${state?.atUs}`).values(),
+    (runs) => {
+      const sample = summaryRow(row.policy, row, new Map(runs.map((run) => [run.replication, run])));
+      return verdictOfSample(objective, sample, runs.length);
+    },
+  );
+  return byState.find(({ met, runs, missedRuns }) => !met && missedRuns === runs) ?? verdict;
+}
+
+function verdictOfSample(objective: Objective, all: SummaryRow, finishedRuns: number): Verdict {
   const { atLeast, atMost, runsFraction } = objective;
   const row = withoutRemainders(runsFraction === undefined ? withOutagesOnly(all) : all);
   assert((atLeast === undefined) !== (atMost === undefined), "an objective has exactly one bound");
@@ -288,7 +310,7 @@ function verdictOf(objective: Objective, all: SummaryRow, finishedRuns: number):
   const worstFirst = [...(values ?? [])].sort(worseFirst(atLeast === undefined ? "lower" : "higher"));
   const [first] = worstFirst;
   const worst = first === undefined ? null : { value: first.value, censored: first.censored };
-  const counts = { mean, worst, runs, missedRuns };
+  const counts = { mean, worst, runs, missedRuns, ...(first?.state && { state: first.state.name }) };
   const expected = `expected ${boundText(objective, unit)}`;
   if (runsFraction === undefined) {
     const measured =

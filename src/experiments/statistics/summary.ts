@@ -170,6 +170,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
   for (const run of replications) {
     const { policy, replication, metrics } = run;
     const isExact = isExactRun(run);
+    const state = run.facts?.state;
     const failureRtos = metrics.filter(({ metric }) => metric === "failureRto");
     for (const value of metrics) {
       const own = value.metric === "rto" && failureRtos.find(({ of }) => of === value.of);
@@ -186,6 +187,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
           censored: value.censored === true,
           ...(value.untilRepair && { untilRepair: true }),
           ...(isExact && { isExact }),
+          ...(state && { state }),
           ...(own && { ofFailures: { value: own.value, censored: own.censored === true } }),
           ...(value.byFailure && { byFailure: value.byFailure }),
         });

@@ -85,7 +85,7 @@ export function estimateLines(estimate: Estimate, quantity: Quantity): string[] 
       : []),
     ...(runs[0]
       ? [
-          `Worst run: ${worstText(estimate, quantity)} (${estimate.isWorstChosen ? "a sampled placement" : `replication ${runs[0].replication}`})`,
+          `Worst run: ${worstText(estimate, quantity)} (${estimate.isWorstChosen ? "a run of the challenge" : `replication ${runs[0].replication}`})`,
         ]
       : []),
   ];

@@ -6,7 +6,8 @@ import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/sce
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { isOneCluster, qualifiedName } from "../../base/metrics/subject.js";
-import { listText } from "../../base/words.js";
+import { capitalised, listText } from "../../base/words.js";
+import { chosenRunClause } from "../state-text.js";
 import { pendingGroups, queueResults, requestedResources } from "../summary/facts/capacity.js";
 import { isolationResults } from "../summary/facts/isolation.js";
 import { objectiveHealth } from "../summary/objectives.js";
@@ -208,12 +209,13 @@ function queueTable(results: PolicyResults): ResultTable {
 
 function pendingTable({ runs }: PolicyResults): ResultTable {
   const { replication, groups } = pendingGroups(runs);
+  const worst = runs.find((run) => run.replication === replication);
   return {
     place: "capacity",
     title: "Pending pods at the end",
     note:
       runs.length > 1
-        ? `${isChosen(runs.find((run) => run.replication === replication)) ? "On a sampled placement" : `In replication ${replication}`}, which had the most.`
+        ? `${isChosen(worst) ? capitalised(chosenRunClause(worst?.facts?.state)) : `In replication ${replication}`}, which had the most.`
         : "",
     columns: [{ title: "Reason" }, ...numeric("Pods"), { title: "Workloads" }],
     rows: groups.map(({ reason, pods, workloads, message }) => [

@@ -12,7 +12,7 @@ import type { DesignAlternative } from "../../capacity/designs/trade-offs.js";
 import { judgeDesign } from "../../capacity/plan-evidence.js";
 import { addedLatencyText } from "../added-latency.js";
 import { type PlanOpening, planOpening } from "../plan/opening.js";
-import { conditionText } from "../plan/risks.js";
+import { conditionText, refutingCircumstance } from "../plan/risks.js";
 import { omissionSentence } from "../summary/omissions.js";
 import { assumptionsOf } from "./assumptions.js";
 import { designReasonSentence, notesOf, unsearchedTexts } from "./caveats.js";
@@ -198,6 +198,8 @@ function methodText({ designs, best, placements }: DesignPlan): string {
   const others = `${listText(parts.flatMap(([number, text]) => (number > 0 ? `${number} ${text}` : [])))} (designs.csv).`;
   if (best === undefined) return `Of the designs, ${others}`;
   const runs = best.trials.reduce((sum, trial) => sum + trial.runs, 0);
-  const further = conditionText(placements) ? "but failed on another placement" : "also on a new seed";
+  const further = conditionText(placements)
+    ? `but failed ${refutingCircumstance(placements)}`
+    : "also on a new seed";
   return `It passed ${countText(runs, "run")}, ${further}.${designs.length > 1 ? ` Of the others, ${others}` : ""}`;
 }

@@ -18,7 +18,7 @@ import { goalText, plannedNote } from "./planned.js";
 import { type PlanBlock, questionBlocks } from "./questions.js";
 import { planReasonSentence } from "./reason-text.js";
 import { poolNames, unitOf } from "./resources.js";
-import { conditionText } from "./risks.js";
+import { conditionText, refutingCircumstance } from "./risks.js";
 import { type ChangesAnswer, changesAnswer } from "./second-plan.js";
 import { singlePoolAnswer } from "./single-pool.js";
 import { unevenZonesText } from "./uneven-zones.js";
@@ -117,7 +117,7 @@ function refutationOf({ placements }: CapacityPlan): string | undefined {
       : "";
   return (
     conditionText(placements) &&
-    `Not confirmed: the simulation failed on a placement that a new cluster can get.${asToday}`
+    `Not confirmed: the simulation failed ${refutingCircumstance(placements)}.${asToday}`
   );
 }
 

@@ -3,7 +3,6 @@
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails, labelOf, planLabelOf } from "../../assessment/label.js";
 import type { FailureSelector } from "../../base/failures/failure-selectors.js";
-import { listText, nameText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { lossThatTests } from "../../outages/survivals.js";
 import type { Note } from "../data/report.js";
@@ -12,6 +11,7 @@ import { simplificationsAmong } from "../summary/named-reasons.js";
 import { verdictOf } from "../summary/prose.js";
 import { reasonSentence } from "../summary/reason-text.js";
 import type { Answer, Headline } from "../summary/types.js";
+import { circumstancesText } from "./risks.js";
 
 export interface PlanOpening extends Pick<Answer, "verdict" | "judgement"> {
   /** The rest of the answer and the further reasons, for which the two sentences of the verdict have no space. */
@@ -84,8 +84,7 @@ function wordedReasons(
 }
 
 function riskSentence(placements: CapacityPlan["placements"]): string | undefined {
-  const names = new Set(placements?.risks.map(({ of }) => nameText(of) || "the pods"));
-  return names.size === 0 ? undefined : `The plan is at risk on some placements of ${listText([...names])}.`;
+  return placements?.risks.length ? `The plan is at risk ${circumstancesText(placements.risks)}.` : undefined;
 }
 
 /** The usual steps offer `--each-failure`, which no plan has, and `spec.failures`, which only a plan of one pool reads. */

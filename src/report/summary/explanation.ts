@@ -12,6 +12,7 @@ import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails, statusOf } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
+import type { CompactRun } from "../../base/metrics/replication.js";
 import { outageStartUs } from "../../base/metrics/replication.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { secondsText } from "../../base/units/duration-text.js";
@@ -23,6 +24,7 @@ import { type RankedCause, rankCauses } from "../causes.js";
 import { recoveryCourse } from "../course-text.js";
 import { idleRunbookSentences, refusalSentences } from "../disaster-text.js";
 import { riskClause, riskFixText } from "../risk-text.js";
+import { stateClause } from "../state-text.js";
 import { decidingStep, requiringStep } from "./deciding-step.js";
 import { conditionFacts } from "./facts/conditions.js";
 import { lossCause } from "./facts/data.js";
@@ -167,7 +169,7 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
     : [`${needs}${capitalised(cause.clause)}.`, cause.note];
   const needsEtcd =
     etcd !== undefined && (cause.roots.includes("noLeader") || cause.remedy === "" || refusals.length > 0);
-  const risk = isChosen(run) ? riskOf(cause.objects, sources) : undefined;
+  const risk = riskOf(run, cause.objects, sources);
   const hasOneCopy = input.dataStorages?.some((one) => one.of === culprit && one.hasOneCopy);
   const loss = hasOneCopy && isUnrecovered(service) ? lossExplanation(culprit, sources) : undefined;
   const sentences = [
@@ -176,7 +178,7 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
     // The refusal already says what etcd's loss has stopped.
     ...(needsEtcd && refusals.length > 0 ? [] : own),
     ...(loss?.cause ?? []),
-    risk ? `It depends on the placement: ${riskClause(risk)}.` : "",
+    risk ? circumstanceSentence(risk) : "",
     isUnrecovered(service)
       ? stuckPodSentence(cause, run.conditions)
       : lengthSentence(service, cause, outcome, sources),
@@ -259,7 +261,7 @@ function lossExplanation(of: string | undefined, sources: FactSources): Explanat
   const cause = store === undefined ? undefined : lossCause(sources, store).cause;
   if (store === undefined || cause === undefined) return undefined;
   const run = sources.results.run(stores.find((one) => one.store === store)?.rpo?.replication ?? -1);
-  const risk = isChosen(run) ? riskOf([store], sources) : undefined;
+  const risk = riskOf(run, [store], sources);
   if (risk === undefined) return { cause: [cause.sentence], remedy: cause.remedy };
   return { ...riskSteps(risk, sources), cause: [`${capitalised(riskClause(risk))}.`, cause.sentence] };
 }
@@ -312,10 +314,25 @@ function risksIn({ input: { placements }, results }: FactSources): ReportedRisk[
   );
 }
 
-/** Call it only for a run on a chosen placement. The scenario's own placements did better, so another one helps. */
-function riskOf(subjects: readonly string[], sources: FactSources): ReportedRisk | undefined {
-  const own = risksIn(sources).filter(({ misses, history }) => misses.length > 0 && history === "new");
-  return own.find(({ of }) => subjects.includes(of)) ?? own[0];
+/** Returns the risk that explains a run of the challenge. The scenario's own runs did better, so its remedy helps. */
+function riskOf(
+  run: Partial<Pick<CompactRun, "facts">> | undefined,
+  subjects: readonly string[],
+  sources: FactSources,
+): ReportedRisk | undefined {
+  if (!isChosen(run)) return undefined;
+  const { name, atUs } = run?.facts?.state ?? {};
+  const risks = risksIn(sources).filter(
+    ({ misses, history, state }) =>
+      misses.length > 0 && history === "new" && state?.name === name && state?.atUs === atUs,
+  );
+  return risks.find(({ of }) => subjects.includes(of)) ?? risks[0];
+}
+
+function circumstanceSentence(risk: ReportedRisk): string {
+  return risk.kind === "anyPlacement" && risk.state
+    ? `That happens ${stateClause(risk.state, risk.of)}.`
+    : `It depends on the placement: ${riskClause(risk)}.`;
 }
 
 function riskSteps(risk: ReportedRisk, sources: FactSources): Explanation {

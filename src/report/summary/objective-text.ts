@@ -8,6 +8,7 @@ import { boundText, percentText, preciseValueText, shortBoundText } from "../../
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { STATE_PHRASES } from "../state-text.js";
 import { underText } from "./prose.js";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
 
@@ -136,13 +137,12 @@ function valueText({ objective, value, worst, unit }: ObjectiveMeasurement, need
   return `${text(value)} or better in ${percentText(runsFraction)} of the runs`;
 }
 
-/** Names the failure and the policy of the worst verdict, unless all of them have the same value. */
+/** Names the failure, the state and the policy of the worst verdict, unless all of them have the same value. */
 function whereText(verdicts: ObjectiveVerdicts): string {
   const { worst, hasPolicies } = verdicts;
   const { isEachFailure, isEveryPolicy } = agreementOf(verdicts);
-  const under = isEachFailure
-    ? " under each failure"
-    : whenText({ failure: worst.causedBy ?? worst.failure });
+  const when = isEachFailure ? " under each failure" : whenText({ failure: worst.causedBy ?? worst.failure });
+  const under = worst.state ? `${when} ${STATE_PHRASES[worst.state]}` : when;
   if (!hasPolicies) return under;
   if (isEveryPolicy) return `${under} with every policy`;
   return `${under} with ${worst.policy}${worst.met ? " (the worst policy)" : ""}`;

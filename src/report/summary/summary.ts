@@ -227,6 +227,8 @@ function worstRunOf(
   const own = all.some(({ takesTurns }) => takesTurns)
     ? `${incidentSentence(incidentsOf({ runs }), input.terms).slice(0, -1)}; `
     : "";
-  if (runs.some(isChosen)) return { ...choice, text: own + choice.text, isChosen: true, command: null };
+  const state = runs[0]?.facts?.state;
+  if (runs.some(isChosen))
+    return { ...choice, text: own + choice.text, isChosen: true, ...(state && { state }), command: null };
   return { ...choice, text: own + choice.text, command: replayCommand?.(choice) ?? null };
 }

@@ -11,6 +11,7 @@ import type { Judgement } from "../../assessment/judgement/judge.js";
 import type { VerdictStatus } from "../../assessment/label.js";
 import type { Margins } from "../../assessment/margins/types.js";
 import type { Assumption } from "../../base/assumption.js";
+import type { RunState } from "../../base/metrics/cluster-state.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import type { UnmodelledRecord } from "../../base/released-problems.js";
@@ -178,6 +179,8 @@ export interface WorstRun {
   readonly replication: number;
   /** Set if it ran on a sampled placement. `--replication` cannot repeat it. */
   readonly isChosen?: true;
+  /** Set if it started in another state than the written one. */
+  readonly state?: RunState;
   /** What makes it the worst, as a clause such as `shop/cart recovered after 6m 27s`. */
   readonly text: string;
   /** The stages of that recovery, in order. */

@@ -30,6 +30,7 @@ import {
   yearlySentences,
 } from "../recovery-text.js";
 import { sampledText } from "../risk-text.js";
+import { triedStatesText } from "../state-text.js";
 import { whenText } from "../summary/objective-text.js";
 import type { Summary } from "../summary/types.js";
 import { growing, type Section, whole } from "./screen.js";
@@ -102,6 +103,7 @@ export function recoverySection(
     stepsText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
     recovery.sharedFailures ? sharedText(recovery.sharedFailures) : "",
+    triedStatesText(placements?.states),
     ...(showAll
       ? [
           Math.max(...runs) > 1

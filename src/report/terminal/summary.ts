@@ -14,6 +14,7 @@ import { shownStages } from "../phrases/stages.js";
 import { rankingTable } from "../ranking-table.js";
 import { selectionSentences, yearlySentences } from "../recovery-text.js";
 import { fixesLoss } from "../risk-text.js";
+import { chosenRunClause } from "../state-text.js";
 import {
   assumptionsText,
   baselineText,
@@ -161,7 +162,7 @@ function worstRunLines(
   const { policy, replication, text, stages, command } = worstRun;
   const isOnlyRun = runs === 1 && rankings.length === 0;
   if (isOnlyRun && stages.length === 0) return [];
-  const run = `${rankings.length > 0 ? `${policy}, ` : ""}${worstRun.isChosen ? "a sampled placement" : `replication ${replication}`}`;
+  const run = `${rankings.length > 0 ? `${policy}, ` : ""}${worstRun.isChosen ? chosenRunClause(worstRun.state) : `replication ${replication}`}`;
   const shown = shownStages(stages.map(({ stage, seconds }) => ({ stage, durationUs: seconds * SECOND })));
   const lines = [
     ...wrapped(`${isOnlyRun ? "" : `Worst run (${run}): `}${text}.`, proseWidth(width), "  "),

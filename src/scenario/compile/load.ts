@@ -156,7 +156,7 @@ function demandOf(
   place: Place,
   context: ObjectContext,
 ): RatePattern {
-  const { daily, steps, series, holdFrom } = shape;
+  const { daily, steps, series, holdFrom, holdAt } = shape;
   const input = (steps ?? []).map(({ at, times }) => ({ atUs: durationUs(at), times }));
   checkOrder(input, placeBelow(place, "steps"), context);
   const recorded =
@@ -169,6 +169,7 @@ function demandOf(
     ...(daily === undefined ? {} : { daily: { peak: daily.peak, atUs: durationUs(daily.at) } }),
     ...(all.length === 0 ? {} : { steps: all }),
     ...(holdFrom !== undefined && { heldFromUs: durationUs(holdFrom) }),
+    ...(holdAt !== undefined && { heldAtUs: durationUs(holdAt) }),
   };
 }
 

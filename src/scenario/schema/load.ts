@@ -52,7 +52,11 @@ export const shape = z.strictObject({
   ),
   holdFrom: optional(
     duration,
-    "From this time of the run on, `daily`, `steps` and `series` no longer change the rate. `seatrial plan` sets it in `planned.yaml`.",
+    "From this time of the run on, `daily`, `steps` and `series` no longer change the rate.",
+  ),
+  holdAt: optional(
+    duration,
+    "For the whole run, the rate stays as `daily`, `steps` and `series` have it at this time, which may lie beyond the horizon. Witnesses and `planned.yaml` use it to start at the peak. The challenge still tries the other times.",
   ),
   bursts: optional(
     z.strictObject({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Risk } from "../../../src/assessment/challenge/risks.js";
-import { decidingMisses } from "../../../src/assessment/plan/refutation.js";
+import { decidingMisses } from "../../../src/assessment/challenge/risks.js";
 import {
   challengeContextIn,
   extremeMonths,

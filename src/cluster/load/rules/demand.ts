@@ -10,6 +10,8 @@ export interface RatePattern {
   readonly steps?: readonly DemandStep[];
   /** From this time on, the daily cycle and the steps no longer change the rate. */
   readonly heldFromUs?: number;
+  /** For the whole run, the daily cycle and the steps give the rate of this time. */
+  readonly heldAtUs?: number;
   /** Periods of increased demand. The factors of overlapping bursts are multiplied. */
   readonly bursts?: readonly { readonly fromUs: number; readonly toUs: number; readonly times: number }[];
 }
@@ -21,8 +23,9 @@ export interface DemandStep {
 
 const DAY_US = 86_400_000_000;
 
-export function demandAt({ daily, steps, bursts, heldFromUs = Infinity }: RatePattern, atUs: number): number {
-  const shapeUs = Math.min(atUs, heldFromUs);
+export function demandAt(pattern: RatePattern, atUs: number): number {
+  const { daily, steps, bursts, heldFromUs = Infinity, heldAtUs = atUs } = pattern;
+  const shapeUs = Math.min(heldAtUs, heldFromUs);
   let factor = 1;
   if (daily !== undefined) factor *= 1 + (daily.peak - 1) * dayShape(shapeUs - daily.atUs);
   if (steps !== undefined && steps.length > 0) factor *= stepAt(steps, shapeUs);
@@ -35,17 +38,27 @@ export function varies({ daily, steps = [] }: RatePattern): boolean {
   return daily !== undefined || steps.length > 0;
 }
 
-/** Returns the first time before `untilUs` at which the daily cycle and the steps give their highest rate. */
-export function peakUs(pattern: RatePattern, untilUs: number): number {
-  const { daily, steps = [], heldFromUs = 0 } = pattern;
-  // The rate is monotonic between these times.
-  const timesUs = [heldFromUs, untilUs - 1, ...steps.flatMap(({ atUs }) => [atUs - 1, atUs])];
-  if (daily)
-    for (let atUs = daily.atUs % (DAY_US / 2); atUs < untilUs; atUs += DAY_US / 2) timesUs.push(atUs);
-  return timesUs
-    .filter((atUs) => atUs > 0 && atUs < untilUs)
-    .sort((a, b) => a - b)
-    .reduce((bestUs, atUs) => (demandAt(pattern, atUs) > demandAt(pattern, bestUs) ? atUs : bestUs), 0);
+/** Returns the factor that the daily cycle and the steps give at a time, whichever time a run holds. It leaves out bursts. */
+export function statedDemandAt(
+  { heldAtUs: _heldAtUs, bursts: _bursts, ...shape }: RatePattern,
+  atUs: number,
+): number {
+  return demandAt(shape, atUs);
+}
+
+/** Returns the times between which the stated rate is monotonic, until a day after its last step. They are not sorted. */
+export function turningPointsUs({ daily, steps = [], heldFromUs = 0 }: RatePattern): number[] {
+  // A file holds whole milliseconds.
+  const timesUs = [0, heldFromUs, ...steps.flatMap(({ atUs }) => [Math.max(0, atUs - 1_000), atUs])];
+  if (daily === undefined) return timesUs;
+  const untilUs = (steps.at(-1)?.atUs ?? 0) + DAY_US;
+  for (let atUs = daily.atUs % (DAY_US / 2); atUs < untilUs; atUs += DAY_US / 2) timesUs.push(atUs);
+  return timesUs;
+}
+
+/** Returns the highest factor that the daily cycle and the steps give at any time, also beyond the horizon. */
+export function peakDemand(pattern: RatePattern): number {
+  return turningPointsUs(pattern).reduce((peak, atUs) => Math.max(peak, statedDemandAt(pattern, atUs)), 0);
 }
 
 /**

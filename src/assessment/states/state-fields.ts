@@ -1,0 +1,50 @@
+/** Writes a state (table.ts) as fields of the scenario, so that the simulator needs to know nothing of states. */
+
+import type { ClusterState, StateReplicas } from "../../base/metrics/cluster-state.js";
+import { formatDuration } from "../../base/units/time.js";
+import { fullReference } from "../../scenario/scalars.js";
+import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenario.js";
+import type { WorkloadInput } from "../../scenario/schema/workload.js";
+
+type OwnWorkload = Pick<WorkloadInput, "overrides" | "placement">;
+
+/** Returns the fields with which `spec` starts in the state. Those of `workload` replace the scenario's one by one. */
+export function stateFields({ atUs, replicas }: ClusterState, spec: ScenarioSpec): ScenarioFields {
+  const traffic = atUs !== undefined && {
+    traffic: spec.workload?.traffic?.map((entry) =>
+      entry.shape ? { ...entry, shape: { ...entry.shape, holdAt: formatDuration(atUs) } } : entry,
+    ),
+  };
+  const shared = replicas.filter(({ cluster }) => cluster === undefined);
+  const workload = {
+    ...traffic,
+    ...withoutPlacedNodes(spec.workload, replicas),
+    ...withReplicas(spec.workload, shared),
+  };
+  if (shared.length === replicas.length) return { workload };
+
+  const clusters = spec.clusters?.map((cluster) => {
+    const inCluster = replicas.filter((entry) => entry.cluster === cluster.name);
+    const changes = {
+      ...withoutPlacedNodes(cluster.workload, inCluster),
+      ...withReplicas(cluster.workload, inCluster),
+    };
+    return inCluster.length === 0 ? cluster : { ...cluster, workload: { ...cluster.workload, ...changes } };
+  });
+  return { workload, clusters };
+}
+
+function withReplicas(workload: OwnWorkload | undefined, replicas: readonly StateReplicas[]): OwnWorkload {
+  const added = replicas.map(({ of, count }) => ({ of, replicas: count }));
+  return added.length === 0 ? {} : { overrides: [...(workload?.overrides ?? []), ...added] };
+}
+
+/** The nodes that the user has named are those of the written replicas. Which of those pods remain is open. */
+function withoutPlacedNodes(
+  workload: OwnWorkload | undefined,
+  replicas: readonly StateReplicas[],
+): OwnWorkload {
+  const written = workload?.placement ?? [];
+  const placement = written.filter((entry) => !replicas.some(({ of }) => of === fullReference(entry.of)));
+  return placement.length === written.length ? {} : { placement };
+}

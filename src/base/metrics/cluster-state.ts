@@ -1,0 +1,27 @@
+/** A state in which a failure can find a cluster. assessment/states/table.ts says when a scenario reaches each. */
+
+import type { Micros } from "../units/time.js";
+
+export type StateName = "peak" | "lowestScale" | "beforeScaleUp" | "minReplicas";
+
+/** It is plain data, which shards store and `--json` prints. */
+export interface ClusterState {
+  readonly name: StateName;
+  /** The time of the stated traffic that it holds. It is absent if the traffic is constant. */
+  readonly atUs?: Micros;
+  /** The workloads that start with other replicas than the scenario gives them. */
+  readonly replicas: readonly StateReplicas[];
+}
+
+/** The state in which a run of the challenge started. */
+export interface RunState extends ClusterState {
+  /** Set if no placement was chosen in it. */
+  readonly isOwnRun?: true;
+}
+
+export interface StateReplicas {
+  readonly of: string;
+  /** Set if the scenario has several clusters. */
+  readonly cluster?: string;
+  readonly count: number;
+}

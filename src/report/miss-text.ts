@@ -1,0 +1,37 @@
+/** Says what one run of the challenge has missed. */
+
+import type { MeasuredMiss } from "../assessment/challenge/risks.js";
+import { METRICS } from "../base/metrics/metric-table.js";
+import { boundText } from "../base/metrics/metric-text.js";
+import { nameText } from "../base/words.js";
+import { DATA_METRICS } from "../experiments/runner/objectives.js";
+import { METRIC_NAMES } from "./recovery-text.js";
+import { whenText } from "./summary/objective-text.js";
+import { closeAmountText, metricPhrase } from "./summary/spread.js";
+
+/** For example `shop/web takes 6m to recover when centre b is lost`. `isOfPlacement` is set if only some placements have it. */
+export function missClause({ miss, measured }: MeasuredMiss, isOfPlacement = false): string {
+  const { objective, of, failure } = miss;
+  const when = failure === "" ? "" : whenText({ failure });
+  if (objective === undefined || measured === undefined) return `a requirement is missed${when}`;
+  const { value, worst, needsRepair } = measured;
+  const { metric } = objective;
+  const name = nameText(of);
+  const definition = METRICS.Scenario.find(metric);
+  const unit = definition?.unit ?? measured.unit;
+  if (metric === "rto" && worst === null) return `${name} is down even without a failure`;
+  if (value === null && DATA_METRICS.includes(metric)) return `${name} loses all its data${when}`;
+  if (metric === "rto" && needsRepair && value === null) return `${name} does not recover${when}`;
+  if (metric === "rto" && value === null && worst !== null)
+    return `${name} has not recovered after ${closeAmountText(worst.value, unit)}${when}`;
+  if (metric === "rto" && value !== null)
+    return `${name} ${isOfPlacement ? "can take" : "takes"} ${closeAmountText(value, unit)} to recover${when}`;
+  const { runsFraction: _, ...bound } = objective;
+  const title = METRIC_NAMES[metric]
+    ? `${METRIC_NAMES[metric]} of ${name}`
+    : definition
+      ? metricPhrase(definition, of)
+      : metric;
+  const reached = value === null ? "not" : `${closeAmountText(value, unit)} instead of`;
+  return `the ${title} is ${reached} ${boundText(bound, unit)}${when}`;
+}

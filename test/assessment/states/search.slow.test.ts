@@ -1,0 +1,98 @@
+/** A lost pod is replaced after about 6m, and the objective is 3m. The other pods serve again after about 1m, if they can. */
+
+import { describe, expect, it } from "vitest";
+import { challengeAlone } from "../../../src/assessment/assess.js";
+import { decidingMisses } from "../../../src/assessment/challenge/risks.js";
+import { witnessOf } from "../../../src/assessment/challenge/witness-scenario.js";
+import { present } from "../../../src/base/assert.js";
+import { limitSamples } from "../challenge/few-samples.js";
+import { openedOf, resultOf, rto } from "../challenge/support.js";
+import { cpuTarget, type ShopService, shopOf } from "./shops.js";
+
+limitSamples(2);
+
+const WEB = "deployment/default/web";
+const LOSS = {
+  replications: 1,
+  failures: [{ kind: "power", scope: { centre: "a" }, at: "3m" }],
+  horizon: "12m",
+};
+const EACH = { eachFailure: true, replications: 1 };
+
+/** At the peak, the four pods that survive have 4.8 cores of work. */
+const BUSY_AT_NOON: ShopService = {
+  name: "web",
+  replicas: 6,
+  cores: 1.6,
+  shape: { daily: { peak: 3, at: "12h" } },
+};
+
+async function challenged(spec: object, eachFailure = false, isWanted = (_: { name: string }) => true) {
+  const { opened, version } = await openedOf(spec, eachFailure);
+  const record = await challengeAlone({ opened, ...version, purpose: "verdict" }, "doubts", {
+    workers: 0,
+    isWanted,
+  });
+  return present(record, "nothing interrupts it");
+}
+
+describe("a miss at the peak", () => {
+  it("fails even an objective on the mean under --each-failure, and is named in the verdict", async () => {
+    const objectives = [rto(WEB, { over: "mean", under: [{ centre: "a" }] })];
+    const { answer } = await resultOf(shopOf([BUSY_AT_NOON], { objectives }), EACH);
+    expect(answer.verdict).toMatchObject({ status: "fail", headline: expect.stringContaining("peak") });
+    expect(answer.placements?.risks).toMatchObject([{ kind: "anyPlacement", state: { name: "peak" } }]);
+  });
+
+  it("is a risk if the user has chosen the time, and its witness repeats it", async () => {
+    const { findings, chosenRuns, bases } = await challenged(shopOf([BUSY_AT_NOON], LOSS));
+    const risk = present(findings.risks[0], "there is a risk");
+    expect([risk.state?.isWarningOnly, decidingMisses(risk), chosenRuns]).toEqual([true, [], []]);
+    const { scenario } = witnessOf(risk, present(bases.default, "the risk has a scenario"));
+    const { answer } = await resultOf(scenario.spec, { challenge: false });
+    expect(answer.verdict.status).toBe("fail");
+  });
+
+  it("is not sought for a bound on the size of a workload", async () => {
+    const autoscaled = {
+      ...BUSY_AT_NOON,
+      cores: 0.6,
+      autoscaler: { minReplicas: 6, metrics: [cpuTarget(20)] },
+    };
+    const objectives = [rto(WEB), { metric: "replicasMax", of: WEB, atMost: 7, over: "worst" }];
+    const { findings } = await challenged(shopOf([autoscaled], { ...LOSS, objectives }));
+    expect(findings.states).toContainEqual(expect.objectContaining({ replicas: [{ of: WEB, count: 9 }] }));
+    expect(findings.risks).toEqual([]);
+  });
+});
+
+it("only warns of minReplicas, and finds the node of the only pod although another was failed", async () => {
+  const objectives = [rto(WEB, { under: ["anyNode"] })];
+  const spec = shopOf([{ name: "web", replicas: 6, autoscaler: {} }], { objectives });
+  const { version } = await openedOf(spec, true);
+  const nodeLosses = version.compiled.model.failures.filter(({ targets }) => targets[0]?.kind === "node");
+  const { findings, chosenRuns } = await challenged(spec, true, ({ name }) => name === nodeLosses[0]?.name);
+  expect(findings.risks).toMatchObject([{ of: WEB, state: { name: "minReplicas", isWarningOnly: true } }]);
+  expect(findings.risks[0]?.fix?.edits).toMatchObject([{ to: 2 }]);
+  expect(chosenRuns).toEqual([]);
+});
+
+it("starts the peak with the nodes that a node autoscaler has added by then", async () => {
+  // Nine pods of one core need two nodes in each centre. A new node takes longer than the run has before its failure.
+  const nodePools = [{ name: "w", count: 1, max: 4, allocatable: { cpu: "2", memory: "8Gi" } }];
+  const topology = {
+    sites: [{ name: "city", centres: ["a", "b", "c"].map((name) => ({ name, nodePools })) }],
+  };
+  const autoscaler = { minReplicas: 9, metrics: [cpuTarget(50)] };
+  const service = {
+    name: "web",
+    replicas: 3,
+    cores: 0.5,
+    shape: { daily: { peak: 9, at: "12h" } },
+    autoscaler,
+  };
+  const spec = shopOf([service], { ...LOSS, topology, autoscaling: { nodes: { provisioning: "10m" } } });
+  const { findings } = await challenged(spec);
+  expect(findings.states).toContainEqual(expect.objectContaining({ name: "peak" }));
+  expect(findings.risks).toEqual([]);
+});

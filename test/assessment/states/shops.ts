@@ -1,0 +1,93 @@
+/** Builds small shops whose traffic follows the day, and whose pods follow the traffic. */
+
+import { present } from "../../../src/base/assert.js";
+import { RandomStreams } from "../../../src/engine/random.js";
+import { serviceOf, workloadOf } from "../../small-scenario.js";
+import { HOST, rto, specOf, spread, ZONE } from "../challenge/support.js";
+
+export interface ShopService {
+  readonly name: string;
+  readonly replicas: number;
+  /** Its work at the lowest traffic. Each pod requests one core, and may use no more. Without it, no load is stated. */
+  readonly cores?: number;
+  readonly shape?: object;
+  /** Fields of the `spec` of a HorizontalPodAutoscaler, whose target is 70 % by default. */
+  readonly autoscaler?: object;
+}
+
+const REQUESTS_PER_SECOND = 100;
+
+export function cpuTarget(averageUtilization: number): object {
+  return { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } };
+}
+
+/** Each Service must recover within 3m from the loss of a centre. Its pods are always spread evenly over the three. */
+export function shopOf(services: readonly ShopService[], more: object = {}) {
+  const traffic = services.map(({ name, shape }) => ({
+    service: `default/${name}`,
+    from: { city: `${REQUESTS_PER_SECOND}/s` },
+    timeout: "2s",
+    ...(shape && { shape }),
+  }));
+  const load = services.flatMap(({ name, cores }) =>
+    cores === undefined
+      ? []
+      : { of: `deployment/default/${name}`, cpu: `${(1000 * cores) / REQUESTS_PER_SECOND}ms`, queue: 20 },
+  );
+  const objectives = [rto("deployment/default/*")];
+  return specOf(
+    services.flatMap(objectsOf),
+    { objectives, ...more },
+    { traffic, load, defaultTraffic: undefined },
+  );
+}
+
+function objectsOf({ name, replicas, autoscaler }: ShopService): object[] {
+  const resources = { requests: { cpu: "1", memory: "1Gi" }, limits: { cpu: "1" } };
+  const overZones = spread(name, ZONE, "DoNotSchedule", { matchLabelKeys: ["pod-template-hash"] });
+  const constraints = [overZones, spread(name, HOST, "ScheduleAnyway")].flatMap(
+    ({ topologySpreadConstraints }) => topologySpreadConstraints,
+  );
+  const pod = { containers: [{ name, image: name, resources }], topologySpreadConstraints: constraints };
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name };
+  const scaling = autoscaler && {
+    apiVersion: "autoscaling/v2",
+    kind: "HorizontalPodAutoscaler",
+    metadata: { name },
+    spec: { scaleTargetRef, minReplicas: 1, maxReplicas: 12, metrics: [cpuTarget(70)], ...autoscaler },
+  };
+  return [workloadOf(name, replicas, pod), serviceOf(name), ...(scaling ? [scaling] : [])];
+}
+
+/** Returns a shop, and the hours within the first six of the run at which one of its Services has its peak. */
+export function generatedShop(seed: number) {
+  const random = new RandomStreams(`shop/${seed}`).stream("choices");
+  const pick = <Item>(items: readonly Item[]): Item =>
+    present(items[random.below(items.length)], "there is a choice");
+  const peakHours: number[] = [];
+  const shapeOf = (): object | undefined => {
+    const [peak, hour] = [pick([1.5, 2, 3]), pick([1, 2, 3, 5, 14, 16])];
+    const kind = pick(["daily", "daily", "daily", "constant"]);
+    if (kind === "constant") return undefined;
+    if (hour < 6) peakHours.push(hour);
+    return { daily: { peak, at: `${hour}h` } };
+  };
+  const services = ["web", "api"].slice(0, pick([1, 1, 2])).map((name): ShopService => {
+    const shape = shapeOf();
+    const isAutoscaled = shape === undefined || pick([true, true, false]);
+    const autoscaler = {
+      minReplicas: pick([1, 2, 3, 3, 6]),
+      maxReplicas: pick([6, 12, 12]),
+      metrics: [cpuTarget(pick([30, 40, 50, 70]))],
+    };
+    return {
+      name,
+      replicas: isAutoscaled ? 6 : pick([3, 6, 9]),
+      cores: pick([0.2, 0.4, 0.8, 1.2]),
+      ...(shape && { shape }),
+      ...(isAutoscaled && { autoscaler }),
+    };
+  });
+  const objectives = [rto("deployment/default/*", { over: pick(["worst", "mean"]) })];
+  return { spec: shopOf(services, { objectives }), peakHours, laterHour: pick([0.5, 1.5, 2.5, 4]) };
+}

@@ -1,0 +1,34 @@
+/**
+ * Law 15. The reference starts in no state: it simulates the hours until the later failure, with the real autoscalers.
+ * The generated traffic changes slowly, because a sudden rise can overload the pods without any failure.
+ */
+
+import { fails, statusOf } from "../../src/assessment/label.js";
+import { resultOf } from "../assessment/challenge/support.js";
+import { generatedShop } from "../assessment/states/shops.js";
+import { testLaw } from "./law.js";
+
+testLaw("a PASS holds at another time of the day, and after the autoscalers have settled", {
+  seeds: [7, 1],
+  decidedFractionMin: 0.25,
+  async check(seed) {
+    const { spec, peakHours, laterHour } = generatedShop(seed);
+    const { answer } = await resultOf(spec, { eachFailure: true, replications: 1 });
+    if (statusOf(answer.judgement) !== "pass") return { isDecided: false, violations: [] };
+
+    const violations = [];
+    for (const hour of new Set([laterHour, ...peakHours])) {
+      const minutes = hour * 60;
+      const later = {
+        ...spec,
+        replications: 3,
+        warmUp: `${minutes - 2}m`,
+        horizon: `${minutes + 10}m`,
+        failures: [{ kind: "power", scope: { eachCentre: true }, at: `${minutes}m`, separateRuns: true }],
+      };
+      const { judgement, verdict } = (await resultOf(later, { challenge: false })).answer;
+      if (fails(judgement)) violations.push({ hour, headline: verdict.headline });
+    }
+    return { isDecided: true, violations };
+  },
+});
