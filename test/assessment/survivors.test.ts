@@ -3,6 +3,7 @@ import { withSurvivors } from "../../src/assessment/survivors.js";
 import type { CauseRow } from "../../src/base/metrics/causes.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { HOUR, MINUTE } from "../../src/base/units/time.js";
+import type { StateLoad } from "../../src/outages/survivor-types.js";
 import { trialFactsOf } from "../../src/outages/trial-facts.js";
 import { partly, seconds } from "../hand-made.js";
 import { app, company } from "../outages/company.js";
@@ -17,14 +18,18 @@ function modelOf(shape?: object) {
 const CONSTANT = modelOf();
 
 /** The failure begins at 60s. The users send 10 requests a second. */
-function survivorsOf(more: Partial<Run>, model = CONSTANT, isLasting = false) {
+function survivorsOf(more: Partial<Run>, model = CONSTANT, isLasting = false, stateLoads: StateLoad[] = []) {
   const requests = [{ of: SERVICE, sent: 5400, answered: 5400, failed: 0, waiting: 0 }];
   const run = runOf(0, [{ name: "web", seconds: 50, isLasting }], {
     requests,
   });
   const input = inputOf([run], [], { trialFacts: trialFactsOf(model) });
   const { recovery } = withSurvivors(
-    { ...input, runs: [{ ...run, backends: { [SERVICE]: [WEB] }, ...more }] },
+    {
+      ...input,
+      placements: partly({ stateLoads }),
+      runs: [{ ...run, backends: { [SERVICE]: [WEB] }, ...more }],
+    },
     model,
   );
   return recovery?.[0]?.failures[0]?.survivors;
@@ -93,4 +98,21 @@ it.each([
 ])("a daily peak at %d µs is %s by a failure at 1m", (atUs, peak) => {
   const model = modelOf({ daily: { peak: 3, at: `${atUs / MINUTE}m` } });
   expect(survivorsOf({}, model)?.peak).toBe(peak);
+});
+
+it.each<[Partial<StateLoad>, object]>([
+  [{}, { load: { kind: "carried" }, peak: "tried" }],
+  [{ isPeak: false }, { load: { kind: "carried" }, peak: "untried" }],
+  [{ policy: "other" }, { load: { kind: "carried" }, peak: "untried" }],
+  [{ load: { kind: "tooFewCores" } }, { load: { kind: "tooFewCores" }, state: "peak", peak: "tried" }],
+])("a run in another state with %j gives %j", (fields, expected) => {
+  const model = modelOf({ daily: { peak: 3, at: "12h" } });
+  const atPeak = {
+    policy: "default",
+    failure: "lost",
+    state: "peak",
+    isPeak: true,
+    load: { kind: "carried" },
+  } as const;
+  expect(survivorsOf({}, model, false, [{ ...atPeak, ...fields }])).toEqual(expected);
 });

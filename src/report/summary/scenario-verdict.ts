@@ -145,7 +145,7 @@ export function scenarioVerdict(
   if (only.facts[0]?.kind === "alreadyDown" && !failsOnRequests(reason))
     return ordered(...outcome.slice(0, 2), ...why);
   if (status === "fail") {
-    const missed = stated.filter(({ objective }) => objective.status !== "pass" && !objective.untested);
+    const missed = stated.filter(({ objective }) => objective.status === "fail" && !objective.untested);
     const first: Statement[] = failsRequirement(reason) ? [...why, ...missed] : missed;
     return ordered(
       ...first.toSpliced(1, 0, ...countStatements(failures, noun), ...coldStartStatements(only, reason)),
