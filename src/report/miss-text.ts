@@ -13,6 +13,9 @@ import { closeAmountText, metricPhrase } from "./summary/spread.js";
 export function missClause({ miss, measured }: MeasuredMiss, isOfPlacement = false): string {
   const { objective, of, failure } = miss;
   const when = failure === "" ? "" : whenText({ failure });
+  if (miss.hiddenBy === "wasDown") return `${nameText(of)} is down even without a failure`;
+  if (miss.hiddenBy === "overload")
+    return `requests to ${nameText(of)} wait in long queues${when}, and their users have no timeout`;
   if (objective === undefined || measured === undefined) return `a requirement is missed${when}`;
   const { value, worst, needsRepair } = measured;
   const { metric } = objective;

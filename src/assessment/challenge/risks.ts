@@ -23,6 +23,10 @@ export interface SubjectMiss {
   readonly objective?: Objective;
   /** Set in the risk of a new cluster, if only placements with a history had this miss. */
   readonly needsHistory?: true;
+  /** Set if each own run of a state has it, which decides even an objective on the mean. */
+  readonly isInEachRun?: true;
+  /** Set if an own run of a state does not miss the objective, but has this reason not to trust its result. */
+  readonly hiddenBy?: "wasDown" | "overload";
 }
 
 /** A placement of one workload or store on which a simulated failure has missed an objective. */
@@ -163,9 +167,10 @@ export function placementOf({
  * Returns the misses of a risk that count like those of the scenario's own runs, and so can fail it or refute a plan. One
  * placement does not decide an objective on the mean, but the own runs of a state do.
  */
-export function decidingMisses({ history, kind, state, misses }: Risk): SubjectMiss[] {
+export function decidingMisses({ history, state, misses }: Risk): SubjectMiss[] {
   if (history !== "new" || state?.isWarningOnly) return [];
   return misses.filter(
-    ({ needsHistory, objective }) => !needsHistory && (kind === "anyPlacement" || isOnEveryRun(objective)),
+    ({ needsHistory, hiddenBy, isInEachRun, objective }) =>
+      !needsHistory && !hiddenBy && (isInEachRun || isOnEveryRun(objective)),
   );
 }

@@ -36,6 +36,8 @@ export interface TrialOptions extends RunnerOptions {
   readonly known?: (replication: number) => CompactRun | undefined;
   /** Makes every paired run and finds every shortage, even if nothing reads it. Tests compare the two. */
   readonly unoptimised?: boolean;
+  /** What is read of the own runs, if that is more than a search for placements reads. */
+  readonly ownRunUse?: TrialUse;
   /** The most own runs of each failure that the baselines take into account. */
   readonly roundsMax?: number;
   /** Called for each run of the scenario itself. */
@@ -77,7 +79,7 @@ export class FailureTrials {
       original,
       this.#simulator,
       options,
-      use === "misses" ? "misses" : "recovery",
+      options.ownRunUse ?? (use === "misses" ? "misses" : "recovery"),
     );
   }
 

@@ -78,7 +78,7 @@ export class ScenarioReading {
       compiled: { ...compiled, model: { ...model, failures, onlyFailure, earlyEnd } },
     };
     // The runs that are known here are not those of the new reading.
-    const { known: _known, onTrial: _onTrial, ...options } = this.options;
+    const { known: _known, onTrial: _onTrial, ownRunUse: _ownRunUse, ...options } = this.options;
     return new ScenarioReading(files, version, { ...options, ...changed });
   }
 
@@ -138,7 +138,10 @@ export class ScenarioReading {
    * Returns what `seatrial run` needs, besides the fields of the doubts, to repeat the own runs of a failure. That is nothing
    * if the file lists the failure and the command has not selected it.
    */
-  witnessOf(failure: FailureModel, { objective }: SubjectMiss): Omit<Risk["witness"], "file"> {
+  witnessOf(
+    failure: FailureModel,
+    { objective }: Pick<SubjectMiss, "objective">,
+  ): Omit<Risk["witness"], "file"> {
     const { compiled, objectives } = this.version;
     const { model } = compiled;
     // A standard failure is one of `--each-failure`. The witness states it as its only failure, if a scope can express it.

@@ -69,6 +69,8 @@ async function challengeIn(
 ): Promise<Challenge> {
   const { reading, inState } = await readingIn(state, written, {
     excluded,
+    // These runs can be shown, and their response times tell whether the pods are overloaded.
+    ownRunUse: "everything",
     // The search goes on after a miss, because the pods of a state can be in any place, and the own runs show only one.
     purpose: written.options.purpose === "plan" ? "plan" : "comparison",
   });
@@ -76,7 +78,7 @@ async function challengeIn(
   const found = await challengeOf(reading);
   const counts = countsForVerdict(state, written);
   const isShown = counts && written.options.purpose !== "plan";
-  const ownChosen = isShown ? await worseRunsIn(reading, ownRuns) : [];
+  const ownChosen = isShown ? worseRunsIn(reading, ownRuns) : [];
 
   const riskState = { ...state, ...(!counts && { isWarningOnly: true as const }) };
   const withState = <Found extends Pick<Risk, "witness">>({ witness, ...finding }: Found) => ({

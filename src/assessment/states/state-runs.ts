@@ -13,14 +13,14 @@ import { concurrently } from "../../experiments/runner/concurrency.js";
 import type { StateLoad } from "../../outages/survivor-types.js";
 import type { ChosenRun } from "../challenge/chosen-runs.js";
 import { fixForMisses } from "../challenge/first-fix.js";
-import { isOnEveryRun, measuredMiss, missesIn } from "../challenge/misses.js";
+import { measuredMiss, missesIn } from "../challenge/misses.js";
 import type { Risk, SubjectMiss } from "../challenge/risks.js";
-import { TrialSimulator, withOnlyTurn } from "../challenge/trial-simulator.js";
 import { stateFile } from "../challenge/witness.js";
 import { isWorseThanEach } from "../challenge/worse-runs.js";
-import { challengedFailures } from "../doubts/as-written.js";
+import { challengedFailures, wasDownBeforeFailure } from "../doubts/as-written.js";
 import { isSameBound } from "../doubts/counterexamples.js";
 import type { ScenarioReading } from "../doubts/scenario-reading.js";
+import { judgeResults } from "../judgement/judge-scenario.js";
 import { withSurvivors } from "../survivors.js";
 import type { VersionResults } from "../version-results.js";
 
@@ -28,9 +28,14 @@ export interface StateRuns {
   readonly failure: FailureModel;
   /** One for each round. */
   readonly results: readonly VersionResults[];
-  /** What these runs miss, and those of the scenario as written do not. */
-  readonly misses: readonly SubjectMiss[];
+  /** What these runs miss, and those of the scenario as written do not. Each comes with a run that has it. */
+  readonly misses: readonly MissInRun[];
   readonly isWorse: boolean;
+}
+
+interface MissInRun {
+  readonly miss: SubjectMiss;
+  readonly results: VersionResults;
 }
 
 export function ownRunsIn(reading: ScenarioReading, written: ScenarioReading): Promise<StateRuns[]> {
@@ -38,10 +43,15 @@ export function ownRunsIn(reading: ScenarioReading, written: ScenarioReading): P
   return concurrently(challengedFailures(reading), reading.options, async (failure) => {
     const results = await reading.ownResults(failure);
     const writtenResults = await written.ownResults(failure);
-    const writtenMisses = certainMisses(writtenResults, failure);
-    const misses = certainMisses(results, failure).filter(
-      (miss) => !excluded.includes(miss.objective) && !writtenMisses.some((known) => isSameMiss(known, miss)),
+    const known = missesOfRounds(writtenResults, failure);
+    const isNew = ({ miss }: MissInRun): boolean =>
+      !excluded.includes(miss.objective) &&
+      !known.some((entry) => isSameMiss(entry.miss, miss) && (entry.miss.isInEachRun || !miss.isInEachRun));
+    const hidden = results.flatMap((round) =>
+      hiddenMisses(round, failure, writtenResults.some(wasDownBeforeFailure)),
     );
+    const missed = missesOfRounds(results, failure);
+    const misses = (missed.length > 0 ? missed : hidden.slice(0, 1)).filter(isNew);
     const isWorse = misses.length > 0 || results.every((round) => isWorseThanEach(writtenResults, round));
     return { failure, results, misses, isWorse };
   });
@@ -54,15 +64,15 @@ export function risksOfOwnRuns(
   state: ClusterState,
 ): Risk[] {
   const policy = present(reading.version.compiled.policies[0], "a version has a policy").name;
-  const found = all.flatMap((runs) => runs.misses.map((miss) => ({ runs, miss })));
+  const found = all.flatMap(({ failure, misses }) => misses.map((entry) => ({ ...entry, failure })));
+  // The witness is that of a miss which decides, if there is one.
+  const certainFirst = found.toSorted(
+    (a, b) => Number(b.miss.isInEachRun ?? false) - Number(a.miss.isInEachRun ?? false),
+  );
   return Array.from(
-    groupedBy(found, ({ miss }) => miss.of),
+    groupedBy(certainFirst, ({ miss }) => miss.of),
     ([of, ofSubject]) => {
-      const { runs, miss } = present(ofSubject[0], "a group is not empty");
-      const missing = runs.results.find((results) =>
-        missesIn(results, miss.failure).some((other) => isSameMiss(other, miss)),
-      );
-      const results = present(missing, "a run has the miss");
+      const { failure, miss, results } = present(ofSubject[0], "a group is not empty");
       return {
         policy,
         of,
@@ -73,7 +83,7 @@ export function risksOfOwnRuns(
         place: "",
         missed: measuredMiss(miss, results),
         misses: ofSubject.map((entry) => entry.miss),
-        witness: { ...reading.witnessOf(runs.failure, miss), file: stateFile(of, state.name) },
+        witness: { ...reading.witnessOf(failure, miss), file: stateFile(of, state.name) },
         needs: [],
         fix: fixForMisses(reading.files, results, [miss], of),
       };
@@ -81,17 +91,12 @@ export function risksOfOwnRuns(
   );
 }
 
-/** Repeats the runs that went worse than those of the written scenario, with all that it takes to show them. */
-export async function worseRunsIn(reading: ScenarioReading, all: readonly StateRuns[]): Promise<ChosenRun[]> {
-  const { version, options } = reading;
-  const simulator = new TrialSimulator(version, 0, options);
-  const wanted = all.flatMap(({ failure, results, misses, isWorse }) =>
-    isWorse ? results.map((_, round) => ({ failure, round, misses })) : [],
-  );
-  return concurrently(wanted, options, async ({ failure, round, misses }) => {
-    const { run } = await simulator.simulate(withOnlyTurn(version, failure).compiled, "everything", round);
-    const { fields } = reading.witnessOf(failure, misses[0] ?? { failure: failure.name, of: "cluster" });
-    return { failure: failure.name, run, fields };
+/** Returns the runs that went worse than those of the written scenario. */
+export function worseRunsIn(reading: ScenarioReading, all: readonly StateRuns[]): ChosenRun[] {
+  return all.flatMap(({ failure, results, misses, isWorse }) => {
+    if (!isWorse) return [];
+    const { fields } = reading.witnessOf(failure, misses[0]?.miss ?? {});
+    return results.flatMap(({ runs }) => runs.map((run) => ({ failure: failure.name, run, fields })));
   });
 }
 
@@ -122,15 +127,29 @@ export function isSameMiss(a: SubjectMiss, b: SubjectMiss): boolean {
   return a.of === b.of && isSameBound(a.objective, b.objective);
 }
 
-/** One run decides an objective on every run. Any other must be missed in each of them. */
-function certainMisses(rounds: readonly VersionResults[], { name }: FailureModel): SubjectMiss[] {
-  const misses = rounds.flatMap((results) => missesIn(results, name));
-  const distinct = misses.filter(
-    (miss, index) => misses.findIndex((other) => isSameMiss(other, miss)) === index,
-  );
-  return distinct.filter(
-    (miss) =>
-      isOnEveryRun(miss.objective) ||
-      misses.filter((other) => isSameMiss(other, miss)).length === rounds.length,
+/** Lists each miss once. */
+function missesOfRounds(rounds: readonly VersionResults[], { name }: FailureModel): MissInRun[] {
+  const all = rounds.flatMap((results) => missesIn(results, name).map((miss) => ({ miss, results })));
+  return all.flatMap((entry) => {
+    const same = all.filter(({ miss }) => isSameMiss(miss, entry.miss));
+    if (same[0] !== entry) return [];
+    return same.length < rounds.length ? entry : { ...entry, miss: { ...entry.miss, isInEachRun: true } };
+  });
+}
+
+/**
+ * A Service that is down before the failure has no recovery to miss, and users without a timeout never fail. The written
+ * scenario gets no PASS with either, so a state must not get one.
+ */
+function hiddenMisses(
+  results: VersionResults,
+  { name }: FailureModel,
+  wasDownAsWritten: boolean,
+): MissInRun[] {
+  const objective = results.verdicts.find(({ untested }) => !untested)?.objective;
+  return judgeResults(results.whole).reasons.flatMap(({ kind, of }) =>
+    kind === "overload" || (kind === "wasDown" && !wasDownAsWritten)
+      ? { results, miss: { failure: name, of, ...(objective && { objective }), hiddenBy: kind } }
+      : [],
   );
 }

@@ -53,6 +53,20 @@ describe("a miss at the peak", () => {
     expect(answer.verdict.status).toBe("fail");
   });
 
+  it("is not hidden by users who wait without a timeout", async () => {
+    // The queues grow until the lost pods are back, and then empty again.
+    const { workload, ...spec } = shopOf([BUSY_AT_NOON], {
+      ...LOSS,
+      failures: [{ kind: "power", scope: { centre: "a" }, at: "3m", for: "4m" }],
+      horizon: "15m",
+      objectives: [rto(WEB, { atMost: "10m", under: undefined })],
+    });
+    const traffic = [{ service: "default/web", from: { city: "100/s" }, shape: BUSY_AT_NOON.shape }];
+    const load = [{ of: WEB, cpu: "16ms" }];
+    const { findings } = await challenged({ ...spec, workload: { ...workload, traffic, load } });
+    expect(findings.risks).toMatchObject([{ state: { name: "peak" }, misses: [{ hiddenBy: "overload" }] }]);
+  });
+
   it("is not sought for a bound on the size of a workload", async () => {
     const autoscaled = {
       ...BUSY_AT_NOON,

@@ -473,7 +473,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
       ]);
     },
   },
-  "late-links": { chance: 0.05, centres: 2, apply: (d) => d.set("linksAfterPower", d.pick(["0s", "90s"])) },
+  "late-links": {
+    chance: 0.05,
+    centres: 2,
+    apply: (d) => Object.assign(d.spec, { linksAfterPower: d.pick(["0s", "90s"]) }),
+  },
   latency: { chance: 0.15, apply: (d) => d.set("metrics", { latency: true }) },
 
   // Autoscaling
