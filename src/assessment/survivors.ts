@@ -40,9 +40,7 @@ export interface LossFits {
 type LoadedRun = ScenarioResults["runs"][number];
 type Overloaded = Extract<LoadAnswer, { kind: "overloaded" }>;
 
-/** A queue of limited length refuses a few requests at any load. A smaller fraction of them is no overload. */
-const FAILING_FRACTION_MIN = 0.001;
-/** A burst that fails less than this much of the traffic is none either. */
+/** A burst that fails less than this much of the traffic is no overload. */
 const LOST_TRAFFIC_MIN_US = SECOND;
 
 /** A daily cycle stays above this fraction of its peak for about an hour. */
@@ -124,7 +122,7 @@ function loadFields(
   const withoutLoad = workloadsWithoutLoad(runs, facts);
   const peak = peakIn(runs, model);
   return {
-    load: overloadIn(runs, facts, model.warmUpUs) ?? {
+    load: overloadIn(runs, facts, model) ?? {
       kind: lacksCores ? "tooFewCores" : hasRecovered ? "carried" : "notRecovered",
     },
     ...(workCores !== undefined && { workCores }),
@@ -149,17 +147,30 @@ function peakIn(runs: readonly LoadedRun[], { load }: Model): Survivors["peak"] 
 }
 
 /** Returns the worst overload that any of the runs has after its first failure. */
-function overloadIn(runs: readonly LoadedRun[], facts: TrialFacts, warmUpUs: Micros): Overloaded | undefined {
+function overloadIn(
+  runs: readonly LoadedRun[],
+  facts: TrialFacts,
+  { warmUpUs, metrics }: Model,
+): Overloaded | undefined {
   const [worst] = runs
-    .flatMap((run) => overloadsOf(run, (run.endUs ?? facts.horizonUs) - warmUpUs))
+    .flatMap((run) =>
+      overloadsOf(run, (run.endUs ?? facts.horizonUs) - warmUpUs, 1 - metrics.recoveryThreshold),
+    )
     .sort((a, b) => Number(b.isLasting ?? false) - Number(a.isLasting ?? false) || b.seconds - a.seconds);
   if (worst !== undefined) return worst;
   const [backlog] = overloadsIn(runs, facts);
   return backlog && { kind: "overloaded", of: backlog.of };
 }
 
-/** Returns one for each Service whose users lost requests. It names the workload that failed the most. */
-function overloadsOf(run: LoadedRun, measuredUs: Micros): (Overloaded & { readonly seconds: number })[] {
+/**
+ * Returns one for each Service whose users lost requests. It names the workload that failed the most. A queue of limited length
+ * refuses a few requests at any load, so an overload must fail the fraction that also counts as an outage.
+ */
+function overloadsOf(
+  run: LoadedRun,
+  measuredUs: Micros,
+  failingFractionMin: number,
+): (Overloaded & { readonly seconds: number })[] {
   const failures = failuresOf(run);
   const overloads = rowsWithin(
     (run.causes ?? []).filter(({ kind, effect }) => effect === "overload" || OVERLOAD_CAUSES.includes(kind)),
@@ -169,7 +180,7 @@ function overloadsOf(run: LoadedRun, measuredUs: Micros): (Overloaded & { readon
     const ratePerUs = sent / measuredUs;
     const rows = overloads.filter(
       ({ of, failedRequests, fromUs, untilUs }) =>
-        of === service && failedRequests >= FAILING_FRACTION_MIN * ratePerUs * (untilUs - fromUs),
+        of === service && failedRequests >= failingFractionMin * ratePerUs * (untilUs - fromUs),
     );
     const [main] = rows.toSorted((a, b) => b.failedRequests - a.failedRequests);
     if (main === undefined || failedIn(rows) < ratePerUs * LOST_TRAFFIC_MIN_US) return [];

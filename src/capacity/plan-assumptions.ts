@@ -6,9 +6,11 @@
  * cheapest. With two such pools it lists that every node costs the same.
  */
 
+import { StatedDay } from "../assessment/states/day.js";
 import { type Assumption, assumed } from "../base/assumption.js";
 import { counted } from "../base/text-table.js";
 import { groupedBy } from "../base/units/lists.js";
+import { formatDuration } from "../base/units/time.js";
 import { listText } from "../base/words.js";
 import { hasKueue } from "../kube/api/kueue.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
@@ -39,6 +41,7 @@ export function assumptionsOf(
     ...nodeAssumptions(setup, search),
     ...trafficAssumptions(setup),
     ...clusterAssumptions(setup, proofs),
+    ...(cluster.survive.length > 0 ? peakAssumptions(setup.model) : []),
     ...kueueAssumptions(cluster),
     ...declaredAssumptions(setup),
     ...podAssumptions(cluster),
@@ -220,4 +223,10 @@ function volumeAssumptions(objects: readonly KubernetesObject[]): Assumption[] {
       ? `a node of any type attaches ${listText(limits)}`
       : "a node attaches any number of volumes (add the CSINode objects)";
   return [...(hasClaims ? [attachments] : []), ...storageAssumptions(objects)].map((text) => assumed(text));
+}
+
+function peakAssumptions(model: PlanSetup["model"]): Assumption[] {
+  const day = new StatedDay(model);
+  if (day.moments.length < 2) return [];
+  return [assumed(`each loss comes at the peak of the traffic (at ${formatDuration(day.busiest().atUs)})`)];
 }

@@ -6,6 +6,7 @@ export type PlacementHistory =
   | "upgrade"
   | "rollout"
   | "daemonUpdate"
+  | "scaleDown"
   | "nodeLoss"
   | "centreLoss"
   | "siteLoss"

@@ -1,11 +1,13 @@
 /** Says what one run of the challenge has missed. */
 
-import type { MeasuredMiss } from "../assessment/challenge/risks.js";
+import type { MeasuredMiss, StateHarm } from "../assessment/challenge/risks.js";
+import { present, unreachable } from "../base/assert.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import { boundText } from "../base/metrics/metric-text.js";
-import { nameText } from "../base/words.js";
+import { nameText, subjectText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { METRIC_NAMES } from "./recovery-text.js";
+import { stateText } from "./states.js";
 import { whenText } from "./summary/objective-text.js";
 import { closeAmountText, metricPhrase } from "./summary/spread.js";
 
@@ -13,9 +15,7 @@ import { closeAmountText, metricPhrase } from "./summary/spread.js";
 export function missClause({ miss, measured }: MeasuredMiss, isOfPlacement = false): string {
   const { objective, of, failure } = miss;
   const when = failure === "" ? "" : whenText({ failure });
-  if (miss.hiddenBy === "wasDown") return `${nameText(of)} is down even without a failure`;
-  if (miss.hiddenBy === "overload")
-    return `requests to ${nameText(of)} wait in long queues${when}, and their users have no timeout`;
+  if (miss.harm) return harmClause(miss.harm, of, when);
   if (objective === undefined || measured === undefined) return `a requirement is missed${when}`;
   const { value, worst, needsRepair } = measured;
   const { metric } = objective;
@@ -37,4 +37,28 @@ export function missClause({ miss, measured }: MeasuredMiss, isOfPlacement = fal
       : metric;
   const reached = value === null ? "not" : `${closeAmountText(value, unit)} instead of`;
   return `the ${title} is ${reached} ${boundText(bound, unit)}${when}`;
+}
+
+function harmClause({ kind, condition }: StateHarm, of: string, when: string): string {
+  const name = nameText(of);
+  switch (kind) {
+    case "wasDown":
+      return `${name} is down even without a failure`;
+    case "openOutage":
+    case "lastingOutage":
+      return `${name} does not recover${when}`;
+    case "overload":
+      return `requests to ${name} wait in long queues${when}, and their users have no timeout`;
+    case "dataLoss":
+      return `${name} loses acknowledged writes${when}`;
+    case "uncoveredOutage":
+      return `${name} has an outage${when}, which no objective covers`;
+    case "noRunningPod":
+      return `${subjectText(of)} is left without a running pod${when}`;
+    case "badState":
+    case "obstacle":
+      return `${subjectText(of)} ${stateText(present(condition, "a bad state has a condition"))}${condition === "drain" ? "" : when}`;
+    default:
+      return unreachable(kind);
+  }
 }

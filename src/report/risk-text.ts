@@ -18,6 +18,7 @@ const HISTORIES: Readonly<Record<PlacementHistory, string>> = {
   new: "in a new cluster",
   upgrade: "after a node upgrade",
   rollout: "after a rollout",
+  scaleDown: "after a scale-down",
   daemonUpdate: "after an update of a DaemonSet",
   nodeLoss: "after an earlier node failure",
   centreLoss: "after an earlier outage",
@@ -176,6 +177,8 @@ export function riskFixText(
   all: readonly ReportedRisk[],
 ): Pick<Explanation, "remedy" | "location" | "isSimulated"> {
   const { fix, kind, of } = risk;
+  if (fix === null && kind === "anyPlacement")
+    return { remedy: "Run the scenario below, which names the cause and its remedy." };
   if (fix === null)
     return {
       remedy:

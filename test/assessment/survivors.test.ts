@@ -60,7 +60,7 @@ describe("an overload of the survivors", () => {
     ["is not one before the failure", [refused(500, 0, 60)], { kind: "carried" }],
     [
       "lasts while any of its causes does",
-      [refused(6, 100, 400), refused(5, 300, 450, { kind: "retryStorm", effect: "direct" })],
+      [refused(60, 100, 400), refused(50, 300, 450, { kind: "retryStorm", effect: "direct" })],
       { kind: "overloaded", of: WEB, seconds: 350 },
     ],
     [

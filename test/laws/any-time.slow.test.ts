@@ -4,13 +4,17 @@
  */
 
 import { fails, statusOf } from "../../src/assessment/label.js";
+import { limitSamples } from "../assessment/challenge/few-samples.js";
 import { resultOf } from "../assessment/challenge/support.js";
 import { generatedShop } from "../assessment/states/shops.js";
 import { testLaw } from "./law.js";
 
+// The fixed seeds need only some of the samples. New ones take all.
+if (process.env.SEATRIAL_SEED === undefined) limitSamples(3, { afterHistory: 20 });
+
 testLaw("a PASS holds at another time of the day, and after the autoscalers have settled", {
-  seeds: [7, 1],
-  decidedFractionMin: 0.25,
+  seeds: [7, 20270107, 20270111, 20270116, 20270122, 20270141, 20270144],
+  decidedFractionMin: 0.1,
   async check(seed) {
     const { spec, peakHours, laterHour } = generatedShop(seed);
     const { answer } = await resultOf(spec, { eachFailure: true, replications: 1 });

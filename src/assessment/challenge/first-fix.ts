@@ -30,6 +30,16 @@ const SWITCH_BACK: RiskFix = {
   simulated: false,
 };
 
+/** A scale-down ignores every constraint, and only a search can tell which minimum leaves enough pods elsewhere. */
+const UNDO_SCALE_DOWN: RiskFix = {
+  changes: [
+    "raise minReplicas, or let a descheduler restore the spread (RemovePodsViolatingTopologySpreadConstraint)",
+  ],
+  edits: [],
+  caveats: [],
+  simulated: false,
+};
+
 const ROLE_KINDS: readonly ExposureKind[] = ["primary", "standby", "syncCopies"];
 
 /** Returns the findings of the search, with a fix for each risk to which one applies. */
@@ -53,6 +63,8 @@ export function fixForMisses(
 }
 
 function firstFix(evidence: RiskEvidence, files: EditedFiles): RiskFix | null {
+  if (evidence.blamedTrials.every(({ placement }) => placement.history === "scaleDown"))
+    return UNDO_SCALE_DOWN;
   const fix = firstPatchable(needsOfRisk(evidence), files, evidence.risk.of);
   return fix ?? (hasOnlyMovedRoles(evidence) ? SWITCH_BACK : null);
 }
@@ -87,7 +99,10 @@ function needsOfMisses(results: VersionResults, misses: readonly SubjectMiss[]):
   return misses.flatMap((miss) => needsOf(results, { kind: harmKindOfMiss(miss), of: miss.of }));
 }
 
-function harmKindOfMiss({ objective }: SubjectMiss): "state" | "data" | "requests" {
+function harmKindOfMiss({ objective, harm }: SubjectMiss): "state" | "data" | "requests" {
+  if (harm?.kind === "dataLoss") return "data";
+  if (harm !== undefined)
+    return harm.condition !== undefined || harm.kind === "noRunningPod" ? "state" : "requests";
   if (objective === undefined) return "state";
   return DATA_METRICS.includes(objective.metric) ? "data" : "requests";
 }

@@ -85,10 +85,11 @@ async function samplesFor(
   options: ChallengeOptions,
 ): Promise<ScreenedSamples> {
   options.onSampling?.();
-  if (options.unoptimised) return screenedSamples(original, { atUs, pool }, baselines.rounds);
+  const { scaledFrom } = options;
+  if (options.unoptimised) return screenedSamples(original, { atUs, pool, scaledFrom }, baselines.rounds);
   const divisions: Record<SearchPass, FailureFamily[]> = { inNewCluster: [], afterHistory: [] };
   for (const pass of passesAt(options)) divisions[pass] = await familiesToTry(families, baselines, pass);
-  return screenedSamples(original, { atUs, pool }, baselines.rounds, divisions);
+  return screenedSamples(original, { atUs, pool, scaledFrom }, baselines.rounds, divisions);
 }
 
 async function runPass(

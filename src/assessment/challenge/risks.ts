@@ -4,6 +4,7 @@
  */
 
 import type { ClusterState } from "../../base/metrics/cluster-state.js";
+import type { ConditionName } from "../../base/metrics/conditions.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { ExposureKind, PlacementHistory } from "../../outages/placement-kinds.js";
 import type { StateLoad } from "../../outages/survivor-types.js";
@@ -13,6 +14,7 @@ import type { Objective } from "../../scenario/objectives.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { DoubtFindings } from "../doubts/findings.js";
 import type { ObjectiveMeasurement } from "../judgement/judge.js";
+import type { ReasonKind } from "../judgement/reasons.js";
 import type { ChosenRun } from "./chosen-runs.js";
 import { isOnEveryRun } from "./misses.js";
 
@@ -25,8 +27,8 @@ export interface SubjectMiss {
   readonly needsHistory?: true;
   /** Set if each own run of a state has it, which decides even an objective on the mean. */
   readonly isInEachRun?: true;
-  /** Set if an own run of a state does not miss the objective, but has this reason not to trust its result. */
-  readonly hiddenBy?: "wasDown" | "overload";
+  /** Set if an own run of a state does not miss the objective, but has this other reason against a PASS. */
+  readonly harm?: StateHarm;
 }
 
 /** A placement of one workload or store on which a simulated failure has missed an objective. */
@@ -58,6 +60,24 @@ export interface Risk {
   readonly needs?: readonly RiskNeed[];
   /** It is null if no remedy applies, and at the depth `placements`. */
   readonly fix: RiskFix | null;
+}
+
+/** The reasons that a single run can show, and that are a WARN in the written scenario too. */
+export const STATE_HARMS = [
+  "wasDown",
+  "openOutage",
+  "overload",
+  "lastingOutage",
+  "dataLoss",
+  "uncoveredOutage",
+  "noRunningPod",
+  "badState",
+  "obstacle",
+] as const satisfies readonly ReasonKind[];
+
+export interface StateHarm {
+  readonly kind: (typeof STATE_HARMS)[number];
+  readonly condition?: ConditionName;
 }
 
 export interface RiskState extends ClusterState {
@@ -170,7 +190,7 @@ export function placementOf({
 export function decidingMisses({ history, state, misses }: Risk): SubjectMiss[] {
   if (history !== "new" || state?.isWarningOnly) return [];
   return misses.filter(
-    ({ needsHistory, hiddenBy, isInEachRun, objective }) =>
-      !needsHistory && !hiddenBy && (isInEachRun || isOnEveryRun(objective)),
+    ({ needsHistory, harm, isInEachRun, objective }) =>
+      !needsHistory && !harm && (isInEachRun || isOnEveryRun(objective)),
   );
 }

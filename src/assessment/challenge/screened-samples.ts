@@ -7,6 +7,7 @@
 
 import { range } from "d3-array";
 import { present } from "../../base/assert.js";
+import type { StateReplicas } from "../../base/metrics/cluster-state.js";
 import { PolicyRunError } from "../../base/policy-run-error.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
@@ -16,6 +17,7 @@ import { outcomesOf } from "../../experiments/runner/concurrency.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { workOfRuns } from "../../experiments/runner/work-estimate.js";
 import { actualPlacement, type SampledPlacement, simplestFirst } from "../../placement/sampling/samples.js";
+import type { StartedCluster } from "../../placement/sampling/started-cluster.js";
 import type { LostNodes, SamplingResult, SamplingTask } from "../../placement/sampling/task.js";
 import { ChallengeStopped, FailedTrial } from "./errors.js";
 import type { SearchPass } from "./passes.js";
@@ -30,6 +32,13 @@ export interface ScreenedSamples {
   readonly screening: Screening;
 }
 
+interface SamplingOptions {
+  readonly atUs: Micros;
+  readonly pool: PoolOptions;
+  /** The replicas that the autoscaled workloads have had before. */
+  readonly scaledFrom?: readonly StateReplicas[] | undefined;
+}
+
 /** All samples together take about as long as this many runs. */
 const RUNS_PER_SAMPLING = 10;
 
@@ -42,7 +51,7 @@ const PARTS_MAX = 20;
  */
 export async function screenedSamples(
   { compiled, objectives }: Version,
-  { atUs, pool }: { readonly atUs: Micros; readonly pool: PoolOptions },
+  { atUs, pool, scaledFrom = [] }: SamplingOptions,
   rounds: number,
   divisions?: Readonly<Record<SearchPass, readonly Division[]>>,
 ): Promise<ScreenedSamples> {
@@ -51,7 +60,7 @@ export async function screenedSamples(
   const task: SamplingTask = { kind: "sampling", model, policy, atUs };
   const starts = await runSampling(task, rounds, workOfRuns(compiled, rounds), pool);
   const startedByRound = starts.map(({ started }) => present(started, "a job starts its round"));
-  const started = present(startedByRound[0], "there is a first round");
+  const started = withScaleDowns(present(startedByRound[0], "there is a first round"), scaledFrom, model);
   const screening = new Screening(model, objectives, started);
 
   // A policy file can keep state between samples, which must not depend on the number of workers.
@@ -98,6 +107,21 @@ export async function runSampling(
     const { policyError: error } = outcome.result;
     if (error) throw Object.assign(new PolicyRunError(error.file, [error.line], error.message), error);
     return outcome.result;
+  });
+}
+
+function withScaleDowns(
+  started: readonly StartedCluster[],
+  scaledFrom: readonly StateReplicas[],
+  model: Model,
+): StartedCluster[] {
+  return started.map((cluster, index) => {
+    const name = model.clusters?.[index]?.name;
+    const workloads = cluster.workloads.map((workload) => {
+      const before = scaledFrom.find((entry) => entry.of === workload.name && entry.cluster === name);
+      return before ? { ...workload, scaledFrom: before.count } : workload;
+    });
+    return { ...cluster, workloads };
   });
 }
 

@@ -37,8 +37,10 @@ export function joinedFindings(parts: readonly PlacementFindings[]): PlacementFi
     settled: parts.flatMap(({ settled = [] }) => settled),
     open: parts.flatMap(({ open = [] }) => open),
     deciding: parts.flatMap(({ deciding = [] }) => deciding).map(withOwnFile),
-    states: parts.flatMap(({ states = [] }) => states),
-    stateLoads: parts.flatMap(({ stateLoads = [] }) => stateLoads),
+    ...(parts.some(({ states }) => states) && {
+      states: parts.flatMap(({ states = [] }) => states),
+      stateLoads: parts.flatMap(({ stateLoads = [] }) => stateLoads),
+    }),
     untried: parts.flatMap(({ untried }) => untried).map(withOwnFile),
     searches: parts.flatMap(({ searches = [] }) => searches),
   };

@@ -37,6 +37,8 @@ export interface SettledReplicas {
   readonly isStated: boolean;
   /** The fewest replicas that the autoscaler can have settled on. */
   fewestAt(moment: TrafficMoment): number;
+  /** The highest of those during the day. */
+  readonly highest: number;
   /** The replicas that it wants, which is the most that it settles on. */
   mostAt(moment: TrafficMoment): number;
 }
@@ -98,7 +100,7 @@ function scalingOf(
     const [written, wanted] = [whole(autoscaled.workload.replicas), podsPerRequest * peakRate];
     const scalesDown = wanted < written * (1 - toleranceOf(autoscaled, model, "scaleDown"));
     const settled = scalesDown ? whole(wanted) : written;
-    return { isStated, fewestAt: () => settled, mostAt: () => settled };
+    return { isStated, highest: settled, fewestAt: () => settled, mostAt: () => settled };
   }
 
   // The day is followed twice, so that its start has the replicas with which it ends.
@@ -112,6 +114,7 @@ function scalingOf(
   }
   return {
     isStated,
+    highest: fewest.reduce((a, b) => Math.max(a, b)),
     fewestAt: ({ index }) => present(fewest[index], "each moment has its replicas"),
     mostAt: (moment) => whole(wantedAt(moment)),
   };

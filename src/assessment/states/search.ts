@@ -42,6 +42,8 @@ export function challengeInAllStates(
   const states = statesToTry(files.parsed.scenario.spec, version).filter(
     (state) => reaches(options.depth, "doubts") || countsForVerdict(state, written),
   );
+  const { known: _known, ...withoutRuns } = options;
+  const comparable = new ScenarioReading(files, version, { ...withoutRuns, ownRunUse: "everything" });
   return unlessStopped(async () => {
     let challenge = await challengeOf(written);
     for (const state of states) {
@@ -49,7 +51,10 @@ export function challengeInAllStates(
       if (requiredOf(version).every((objective) => excluded.includes(objective))) break;
       // The table leaves out a peak that the written scenario or another state has.
       const isPeak = state.name === "peak" || states.every(({ name }) => name !== "peak");
-      challenge = joinedChallenges(challenge, await challengeIn(state, written, excluded, isPeak));
+      challenge = joinedChallenges(
+        challenge,
+        await challengeIn(state, { written, comparable }, excluded, isPeak),
+      );
     }
     return challenge;
   });
@@ -63,18 +68,19 @@ function countsForVerdict({ name }: ClusterState, { files, version, options }: S
 
 async function challengeIn(
   state: ClusterState,
-  written: ScenarioReading,
+  { written, comparable }: Readonly<Record<"written" | "comparable", ScenarioReading>>,
   excluded: readonly ObjectiveOrRequirements[],
   isPeak: boolean,
 ): Promise<Challenge> {
   const { reading, inState } = await readingIn(state, written, {
     excluded,
+    scaledFrom: state.scaledFrom,
     // These runs can be shown, and their response times tell whether the pods are overloaded.
     ownRunUse: "everything",
     // The search goes on after a miss, because the pods of a state can be in any place, and the own runs show only one.
     purpose: written.options.purpose === "plan" ? "plan" : "comparison",
   });
-  const ownRuns = await ownRunsIn(reading, written);
+  const ownRuns = await ownRunsIn(reading, written, comparable);
   const found = await challengeOf(reading);
   const counts = countsForVerdict(state, written);
   const isShown = counts && written.options.purpose !== "plan";

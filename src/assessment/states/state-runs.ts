@@ -14,10 +14,10 @@ import type { StateLoad } from "../../outages/survivor-types.js";
 import type { ChosenRun } from "../challenge/chosen-runs.js";
 import { fixForMisses } from "../challenge/first-fix.js";
 import { measuredMiss, missesIn } from "../challenge/misses.js";
-import type { Risk, SubjectMiss } from "../challenge/risks.js";
+import { type Risk, STATE_HARMS, type SubjectMiss } from "../challenge/risks.js";
 import { stateFile } from "../challenge/witness.js";
 import { isWorseThanEach } from "../challenge/worse-runs.js";
-import { challengedFailures, wasDownBeforeFailure } from "../doubts/as-written.js";
+import { challengedFailures } from "../doubts/as-written.js";
 import { isSameBound } from "../doubts/counterexamples.js";
 import type { ScenarioReading } from "../doubts/scenario-reading.js";
 import { judgeResults } from "../judgement/judge-scenario.js";
@@ -38,7 +38,12 @@ interface MissInRun {
   readonly results: VersionResults;
 }
 
-export function ownRunsIn(reading: ScenarioReading, written: ScenarioReading): Promise<StateRuns[]> {
+/** `comparable` is the written scenario too, but makes its runs as a state does, whichever runs this process has. */
+export function ownRunsIn(
+  reading: ScenarioReading,
+  written: ScenarioReading,
+  comparable: ScenarioReading,
+): Promise<StateRuns[]> {
   const { excluded = [] } = reading.options;
   return concurrently(challengedFailures(reading), reading.options, async (failure) => {
     const results = await reading.ownResults(failure);
@@ -47,11 +52,8 @@ export function ownRunsIn(reading: ScenarioReading, written: ScenarioReading): P
     const isNew = ({ miss }: MissInRun): boolean =>
       !excluded.includes(miss.objective) &&
       !known.some((entry) => isSameMiss(entry.miss, miss) && (entry.miss.isInEachRun || !miss.isInEachRun));
-    const hidden = results.flatMap((round) =>
-      hiddenMisses(round, failure, writtenResults.some(wasDownBeforeFailure)),
-    );
     const missed = missesOfRounds(results, failure);
-    const misses = (missed.length > 0 ? missed : hidden.slice(0, 1)).filter(isNew);
+    const misses = (missed.length > 0 ? missed : await newHarms(results, failure, comparable)).filter(isNew);
     const isWorse = misses.length > 0 || results.every((round) => isWorseThanEach(writtenResults, round));
     return { failure, results, misses, isWorse };
   });
@@ -138,18 +140,29 @@ function missesOfRounds(rounds: readonly VersionResults[], { name }: FailureMode
 }
 
 /**
- * A Service that is down before the failure has no recovery to miss, and users without a timeout never fail. The written
- * scenario gets no PASS with either, so a state must not get one.
+ * Returns the worst harm that only the state has, such as a drain that a budget blocks at the lowest scale. The written scenario
+ * would get no PASS with it, although it misses no objective.
  */
-function hiddenMisses(
-  results: VersionResults,
-  { name }: FailureModel,
-  wasDownAsWritten: boolean,
-): MissInRun[] {
+async function newHarms(
+  rounds: readonly VersionResults[],
+  failure: FailureModel,
+  comparable: ScenarioReading,
+): Promise<MissInRun[]> {
+  const found = rounds.flatMap((results) => harmsIn(results, failure));
+  if (found.length === 0) return [];
+  const known = (await comparable.ownResults(failure)).flatMap((results) => harmsIn(results, failure));
+  // Which pod or node has a condition depends on the placement.
+  const keyOf = ({ miss: { harm, of } }: MissInRun): string =>
+    `${harm?.kind} ${harm?.condition} ${/^(node|pod)\//.test(of) || of}`;
+  return found.filter((entry) => !known.map(keyOf).includes(keyOf(entry))).slice(0, 1);
+}
+
+function harmsIn(results: VersionResults, { name }: FailureModel): MissInRun[] {
   const objective = results.verdicts.find(({ untested }) => !untested)?.objective;
-  return judgeResults(results.whole).reasons.flatMap(({ kind, of }) =>
-    kind === "overload" || (kind === "wasDown" && !wasDownAsWritten)
-      ? { results, miss: { failure: name, of, ...(objective && { objective }), hiddenBy: kind } }
-      : [],
-  );
+  return judgeResults(results.whole).reasons.flatMap((reason) => {
+    const kind = STATE_HARMS.find((candidate) => candidate === reason.kind);
+    if (kind === undefined) return [];
+    const harm = { kind, ...("condition" in reason && { condition: reason.condition }) };
+    return { results, miss: { failure: name, of: reason.of, ...(objective && { objective }), harm } };
+  });
 }

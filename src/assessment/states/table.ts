@@ -12,7 +12,7 @@
  */
 
 import { present } from "../../base/assert.js";
-import type { ClusterState, StateName } from "../../base/metrics/cluster-state.js";
+import type { ClusterState, StateName, StateReplicas } from "../../base/metrics/cluster-state.js";
 import { sumOf } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { Micros } from "../../base/units/time.js";
@@ -166,8 +166,9 @@ function atMinReplicas(sources: StateSources): FoundState[] {
 }
 
 function settledAt(moment: TrafficMoment, { workloads }: StateSources): FoundState {
+  // A metric that the scenario does not state can only add pods to those that the others need.
   const counts = workloads.map(({ scaling, writtenReplicas }) =>
-    scaling?.isStated ? scaling.fewestAt(moment) : writtenReplicas,
+    scaling?.isStated ? scaling.fewestAt(moment) : Math.max(writtenReplicas, scaling?.fewestAt(moment) ?? 0),
   );
   return { moment, counts };
 }
@@ -184,7 +185,10 @@ function standsFor(
   return isDeepEqual(tried.counts, state.counts) && (hasTraffic || !isRateBounded);
 }
 
+/** A new cluster has had no scale-down, even if it has the same pods. */
 function isAsWritten(state: FoundState, sources: StateSources, timesUs: readonly Micros[]): boolean {
+  if (sources.workloads.some((workload, index) => mostReplicasOf(workload) > countAt(state, index)))
+    return false;
   const counts = sources.workloads.map(({ writtenReplicas }) => writtenReplicas);
   return timesUs.every((atUs) => {
     const factors = sources.day.services.map(({ demand }) => demandAt(demand, atUs));
@@ -198,11 +202,26 @@ function describedState(
   { day, workloads }: StateSources,
   { clusters }: Model,
 ): ClusterState {
-  const replicas = workloads.flatMap(({ of, cluster, writtenReplicas }, index) => {
-    const count = countAt(state, index);
-    return count === writtenReplicas ? [] : { of, ...(clusters && { cluster }), count };
-  });
-  return { name, ...(day.moments.length > 1 && { atUs: state.moment.atUs }), replicas };
+  const listed = (countOf: (workload: LoadedWorkload, count: number) => number | false): StateReplicas[] =>
+    workloads.flatMap((workload, index) => {
+      const count = countOf(workload, countAt(state, index));
+      return count === false
+        ? []
+        : { of: workload.of, ...(clusters && { cluster: workload.cluster }), count };
+    });
+  const scaledFrom = listed(
+    (workload, count) => mostReplicasOf(workload) > count && mostReplicasOf(workload),
+  );
+  return {
+    name,
+    ...(day.moments.length > 1 && { atUs: state.moment.atUs }),
+    replicas: listed(({ writtenReplicas }, count) => count !== writtenReplicas && count),
+    ...(scaledFrom.length > 0 && { scaledFrom }),
+  };
+}
+
+function mostReplicasOf({ writtenReplicas, scaling }: LoadedWorkload): number {
+  return Math.max(writtenReplicas, scaling?.highest ?? 0);
 }
 
 function countAt({ counts }: FoundState, workloadIndex: number): number {

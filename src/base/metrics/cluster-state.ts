@@ -11,6 +11,8 @@ export interface ClusterState {
   readonly atUs?: Micros;
   /** The workloads that start with other replicas than the scenario gives them. */
   readonly replicas: readonly StateReplicas[];
+  /** The workloads that an autoscaler has reduced on the way to the state, with the most replicas that they had. */
+  readonly scaledFrom?: readonly StateReplicas[];
 }
 
 /** The state in which a run of the challenge started. */

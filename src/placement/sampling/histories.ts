@@ -17,6 +17,7 @@ import type { Sorting } from "../orders.js";
 import { preemptibleDaemonSets, updateDaemonSets } from "./daemon-updates.js";
 import type { Rehearsal } from "./rehearsal.js";
 import { rollOut } from "./rollouts.js";
+import { scaleDown } from "./scale-downs.js";
 import { loseAndRepairSite } from "./site-loss.js";
 
 /** Each entry changes the rehearsal. Only `new` starts from a cluster without replicas. `index` numbers the history's samples. */
@@ -27,6 +28,7 @@ export const HISTORIES: Readonly<Record<PlacementHistory, (rehearsal: Rehearsal,
     for (const workload of shuffled(rehearsal.started.workloads, rehearsal.random))
       rollOut(rehearsal, workload);
   },
+  scaleDown,
   daemonUpdate: updateDaemonSets,
   nodeLoss: (rehearsal) =>
     loseOneOf(
@@ -47,6 +49,8 @@ export const HISTORIES: Readonly<Record<PlacementHistory, (rehearsal: Rehearsal,
 
 /** Whether the history can make a difference to the cluster, which has all its replicas. Any other is not sampled. */
 export function canHave(history: PlacementHistory, rehearsal: Rehearsal): boolean {
+  if (history === "scaleDown")
+    return rehearsal.started.workloads.some(({ scaledFrom }) => scaledFrom !== undefined);
   if (history === "siteLoss") return rehearsal.started.model.siteRepairs !== undefined;
   return history !== "daemonUpdate" || preemptibleDaemonSets(rehearsal).length > 0;
 }

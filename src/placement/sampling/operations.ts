@@ -23,6 +23,7 @@ import { schedulePending } from "../schedule.js";
 import { Rehearsal } from "./rehearsal.js";
 import { deletionOrder } from "./rollouts.js";
 import { asSimulated } from "./samples.js";
+import { renamed } from "./scale-downs.js";
 import type { MovableWorkload, StartedCluster } from "./started-cluster.js";
 
 /** It does not depend on the scenario, so that the scenario's seed decides only where the pods start. */
@@ -215,10 +216,6 @@ function admittedPods({ started, cluster, pods }: PlacedWorkload, count: number)
 
 function runningOf(pods: readonly Pod[], cluster: PlacementCluster): Pod[] {
   return pods.filter((pod) => cluster.find(podKey(pod))?.node !== undefined);
-}
-
-function renamed({ metadata, ...pod }: Pod, index: number): Pod {
-  return { ...pod, metadata: { ...metadata, name: `${metadata.name}.${index}` } };
 }
 
 /** With a seed, the copy has its own volumes. */

@@ -66,6 +66,7 @@ const SAMPLE_COUNTS: ReadonlyMap<PlacementHistory, number> = new Map([
   ["new", 100],
   ["upgrade", 100],
   ["rollout", 20],
+  ["scaleDown", 100],
   ["daemonUpdate", 50],
   ["nodeLoss", 20],
   ["centreLoss", 30],

@@ -42,6 +42,8 @@ export interface MovableWorkload {
   readonly isPinned: boolean;
   /** Set if each pod is created only when the previous one is Ready. */
   readonly startsInTurn: boolean;
+  /** Set if an autoscaler has reduced it from this many pods. */
+  readonly scaledFrom?: number;
   /** The Services that select its pods, as `namespace/name`. */
   readonly services: readonly string[];
   /** The limits of a Deployment's rollout, in pods. */

@@ -16,6 +16,8 @@ export interface RiskNeed {
 
 /** `size` is the number of pods or members. No rule can spread one of them, nor move a role. */
 export function fixesForRisk(kind: ExposureKind, size: number, history: PlacementHistory): RiskNeed["fix"][] {
+  // No constraint applies to a scale-down. With a higher minimum, some pods remain elsewhere.
+  if (history === "scaleDown") return ["replicas"];
   const fixes = constraintsFor(kind, size);
   // A restart costs nothing in normal operation, whereas a required spread keeps pods Pending while a site is down.
   return history === "siteLoss" ? ["restart", ...fixes] : fixes;

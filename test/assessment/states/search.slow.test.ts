@@ -6,7 +6,7 @@ import { decidingMisses } from "../../../src/assessment/challenge/risks.js";
 import { witnessOf } from "../../../src/assessment/challenge/witness-scenario.js";
 import { present } from "../../../src/base/assert.js";
 import { limitSamples } from "../challenge/few-samples.js";
-import { openedOf, resultOf, rto } from "../challenge/support.js";
+import { openedOf, resultOf, rto, specOf } from "../challenge/support.js";
 import { cpuTarget, type ShopService, shopOf } from "./shops.js";
 
 limitSamples(2);
@@ -64,7 +64,9 @@ describe("a miss at the peak", () => {
     const traffic = [{ service: "default/web", from: { city: "100/s" }, shape: BUSY_AT_NOON.shape }];
     const load = [{ of: WEB, cpu: "16ms" }];
     const { findings } = await challenged({ ...spec, workload: { ...workload, traffic, load } });
-    expect(findings.risks).toMatchObject([{ state: { name: "peak" }, misses: [{ hiddenBy: "overload" }] }]);
+    expect(findings.risks).toMatchObject([
+      { state: { name: "peak" }, misses: [{ harm: { kind: "overload" } }] },
+    ]);
   });
 
   it("is not sought for a bound on the size of a workload", async () => {
@@ -109,4 +111,30 @@ it("starts the peak with the nodes that a node autoscaler has added by then", as
   const { findings } = await challenged(spec);
   expect(findings.states).toContainEqual(expect.objectContaining({ name: "peak" }));
   expect(findings.risks).toEqual([]);
+});
+
+it("warns of a drain that a budget blocks only at the lowest scale", async () => {
+  const budget = {
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata: { name: "web" },
+    spec: { minAvailable: 2, selector: { matchLabels: { app: "web" } } },
+  };
+  const drains = ["a", "b", "c"].map((centre) => ({ drain: { node: `${centre}-w-0` } }));
+  const { workload, ...spec } = shopOf([{ name: "web", replicas: 3, autoscaler: { minReplicas: 2 } }], {
+    replications: 1,
+    horizon: "25m",
+    topology: specOf([], {}, {}, { a: 1, b: 1, c: 1 }).topology,
+    actors: [
+      { name: "maintenance", at: "3m", do: drains.flatMap((step) => [step, { uncordon: step.drain }]) },
+    ],
+    objectives: [rto(WEB, { under: undefined })],
+  });
+  const { findings } = await challenged({
+    ...spec,
+    workload: { ...workload, objects: [...workload.objects, budget] },
+  });
+  expect(findings.risks).toMatchObject([
+    { state: { name: "minReplicas" }, misses: [{ harm: { condition: "drain" } }] },
+  ]);
 });

@@ -78,6 +78,17 @@ describe("the states of a scenario", () => {
     ["have minReplicas without a load", [web({ autoscaler: { minReplicas: 2 } })], ["minReplicas web=2"]],
     ["lack it if the manifest has the minimum", [web({ autoscaler: { minReplicas: 3 } })], []],
     [
+      "scale for the peak even if a further metric is unknown",
+      [
+        web({
+          cores: 1,
+          shape: { steps: [{ at: "2h", times: 5 }] },
+          autoscaler: { minReplicas: 3, metrics: [cpuTarget(70), perPod] },
+        }),
+      ],
+      ["lowestScale 0s", "peak 2h web=7"],
+    ],
+    [
       "only guess the scale if one metric is unknown",
       [web({ cores: 1, autoscaler: { metrics: [cpuTarget(70), perPod] } })],
       ["minReplicas web=2"],

@@ -1,0 +1,62 @@
+/**
+ * Lets the autoscaled workloads grow to their largest size and shrink again, while no time passes.
+ *
+ * The scheduler spreads new pods, but a ReplicaSet chooses the pods to delete without regard to zones or to spread constraints
+ * (getPodsToDelete in pkg/controller/replicaset/replica_set.go). For example, six pods have one node each, two in each centre.
+ * One scale-down in five to two pods leaves both in one centre.
+ */
+
+import { range } from "d3-array";
+import { present } from "../../base/assert.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { shuffled } from "../../engine/random.js";
+import type { Pod } from "../../kube/api/pods.js";
+import { podKey } from "../cluster.js";
+import type { Rehearsal } from "./rehearsal.js";
+import { deletionOrder } from "./rollouts.js";
+import type { MovableWorkload } from "./started-cluster.js";
+
+export function scaleDown(rehearsal: Rehearsal, index: number): void {
+  const isAtOnce = index % 2 === 1;
+  const { cluster, started } = rehearsal;
+  // A StatefulSet deletes its highest ordinals, which leaves the pods that it started with.
+  const scaled = started.workloads.filter(
+    ({ scaledFrom, name }) => scaledFrom !== undefined && !name.startsWith("statefulset/"),
+  );
+  const podsByWorkload = new Map(scaled.map((workload) => [workload, addPods(rehearsal, workload)]));
+  rehearsal.schedule();
+
+  for (const [{ replicas }, pods] of podsByWorkload) {
+    const existing = pods.filter((pod) => cluster.find(podKey(pod)) !== undefined);
+    const running = existing.filter((pod) => cluster.pod(podKey(pod)).node !== undefined);
+    const keptNodes = (isAtOnce ? orderInOneStep : deletionOrder)(rehearsal, running)
+      .slice(-replicas.length)
+      .map((pod) => cluster.pod(podKey(pod)).node);
+    for (const pod of existing) rehearsal.delete(pod);
+    for (const [position, replica] of replicas.entries())
+      rehearsal.create(replica, rehearsal.podOf(replica), keptNodes[position]);
+  }
+  rehearsal.schedule();
+}
+
+/** In a single step, the ReplicaSet ranks the pods only once, so it empties the nodes that have the most. */
+function orderInOneStep({ cluster, random }: Rehearsal, pods: readonly Pod[]): Pod[] {
+  const nodeOf = (pod: Pod): string | undefined => cluster.pod(podKey(pod)).node;
+  const byNode = groupedBy(pods, nodeOf);
+  const sharingCount = (pod: Pod): number => byNode.get(nodeOf(pod))?.length ?? 0;
+  return shuffled(pods, random).sort((a, b) => sharingCount(b) - sharingCount(a));
+}
+
+/** Returns all pods of the workload, of which the new ones are Pending. */
+function addPods(rehearsal: Rehearsal, { replicas, scaledFrom = 0 }: MovableWorkload): Pod[] {
+  const pods = replicas.map((replica) => rehearsal.podOf(replica));
+  const template = present(pods[0], "a started workload has a pod");
+  const added = range(scaledFrom - pods.length).map((index) => renamed(template, index));
+  rehearsal.enqueue(added.map((pod) => rehearsal.cluster.addPod(pod)));
+  return [...pods, ...added];
+}
+
+/** Returns a further pod of the same workload. */
+export function renamed({ metadata, ...pod }: Pod, index: number): Pod {
+  return { ...pod, metadata: { ...metadata, name: `${metadata.name}.${index}` } };
+}
