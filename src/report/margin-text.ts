@@ -4,7 +4,8 @@ import type { InputKind, InputValue, Margin } from "../assessment/margins/types.
 import { durationText, secondsText } from "../base/units/duration-text.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { MILLISECOND, SECOND } from "../base/units/time.js";
-import { nameText } from "../base/words.js";
+import { listText, nameText } from "../base/words.js";
+import { STATE_PHRASES } from "./state-text.js";
 import type { ObjectiveResult, Summary } from "./summary/types.js";
 
 /** Each completes "The objective holds while". */
@@ -60,6 +61,8 @@ export function marginRows({ margins, objectives }: Pick<Summary, "margins" | "o
     if (result === undefined || result.status === "fail") return [];
     const notes = one.unknown.map(({ field, reason }) => `(unknown for ${field}: ${reason})`);
     if (notes.length + one.margins.length === 0) notes.push("(no varied input takes part)");
+    const excepted = (one.exceptStates ?? []).map((name) => STATE_PHRASES[name]);
+    if (excepted.length > 0) notes.push(`(except ${listText(excepted)}, where it is missed already)`);
     return { result, margins: one.margins.map(marginText), notes };
   });
 }

@@ -20,13 +20,16 @@ import { runPlan } from "../../experiments/runner/runner.js";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
+import { canHaveStates, keyOf, StateSimulator } from "./margin-states.js";
 
-/** `outcomes` are the completed runs of the unchanged scenario, and `chosenRuns` those on its worst placements. */
+/** `outcomes` are the completed runs of the unchanged scenario, and without a `challenge` no other state is tried. */
 export async function marginsOf(
-  { opened, compiled, objectives, outcomes = [] }: AssessedScenario,
-  chosenRuns: readonly ChosenRun[],
+  subject: AssessedScenario,
+  challenge: { readonly chosenRuns: readonly ChosenRun[] } | undefined,
   { progressOf, ...runner }: FollowUpOptions,
 ): Promise<Margins> {
+  const { opened, compiled, objectives, outcomes = [] } = subject;
+  const chosenRuns = challenge?.chosenRuns ?? [];
   const own = outcomes.flatMap((outcome) => (outcome.status === "done" ? outcome.read() : []));
   const placed = numberedRuns(chosenRuns, separateFailuresOf(compiled.model), own.length);
   const chosen = new Map(
@@ -41,16 +44,19 @@ export async function marginsOf(
     WorseInput["input"],
     { readonly key: string; readonly scenario: ScenarioModel }
   >();
+  const optionsFor = (worse: WorseInput | undefined) => {
+    const onProgress = progressOf?.(worse ? `margin of ${worse.input.input}` : "margins in other states");
+    return { ...runner, ...(onProgress && { onProgress, onRunning: onProgress }) };
+  };
   const simulate: SimulateWorseInput = async (worse, replications) => {
-    const { input, value, mayLengthen } = worse;
-    const key = [input.input, input.of, input.field, value, mayLengthen].join();
+    const { input } = worse;
+    const key = keyOf(worse);
     const missing = replications.filter((one) => !known.has(`${key}/${one}`)).sort((a, b) => a - b);
     if (missing.length > 0) {
       const before = latest.get(input);
       const changed = before?.key === key ? before.scenario : scenarioWithWorseInput(opened, compiled, worse);
       latest.set(input, { key, scenario: changed });
-      const onProgress = progressOf?.(`margin of ${input.input}`);
-      const options = { ...runner, ...(onProgress && { onProgress, onRunning: onProgress }) };
+      const options = optionsFor(worse);
       const planned = missing.filter((one) => !chosen.has(one));
       for (const sample of await simulateRuns(changed, planned, objectives, options))
         known.set(`${key}/${sample.replication}`, sample);
@@ -65,10 +71,17 @@ export async function marginsOf(
     }
     return replications.map((one) => present(known.get(`${key}/${one}`), "each run has been simulated"));
   };
-  const original = { compiled, spec: opened.parsed.scenario.spec, objectives, runs: [...own, ...placed] };
+  const states =
+    challenge && canHaveStates(subject)
+      ? new StateSimulator(subject, runner, (scenario, replications, worse) =>
+          simulateRuns(scenario, replications, objectives, optionsFor(worse)),
+        )
+      : undefined;
+  const { spec } = opened.parsed.scenario;
+  const original = { compiled, spec, objectives, runs: [...own, ...placed], states };
   return {
     objectives: await keepingWorkers(() => findMargins(original, simulate, runner)),
-    runs: known.size,
+    runs: known.size + (states?.runCount ?? 0),
   };
 }
 

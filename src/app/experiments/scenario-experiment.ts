@@ -218,7 +218,7 @@ export async function openScenarioExperiment(
       const margins =
         options.margins &&
         !isStopped() &&
-        (await (await import("./margins.js")).marginsOf(subject, only?.chosenRuns ?? [], runner));
+        (await (await import("./margins.js")).marginsOf(subject, only, runner));
       parts.ended(PENDING.margins);
       return {
         ...setup,

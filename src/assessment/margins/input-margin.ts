@@ -16,8 +16,9 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { type MarginGroup, readingOf } from "./groups.js";
 import { inputValueOf, type MarginInputRow } from "./inputs/row.js";
-import { AIM_FRACTION, findLimit, type MarginPoint, type MarginRange } from "./limit.js";
+import { AIM_FRACTION, findLimit, type MarginPoint, type MarginRange, type MarginReading } from "./limit.js";
 import type { MarginSample } from "./samples.js";
+import { changesStates, type ObjectiveStates, readingIn, replicationsOf } from "./states.js";
 import type { Margin } from "./types.js";
 import type { WorseInput } from "./worse-scenario.js";
 
@@ -37,10 +38,11 @@ export type SimulateWorseInput = (
 ) => Promise<MarginSample[]>;
 
 /** A group with the range in which its limit is expected. */
-type GroupWithRange = MarginGroup & Pick<MarginRange, "start" | "estimate" | "max">;
+type GroupWithRange = MarginGroup &
+  Pick<MarginRange, "start" | "estimate" | "max"> & { readonly isInStates?: true };
 
-/** Simulates the groups with the input at `value`. */
-type SimulateGroups = (groups: readonly MarginGroup[], value: number) => Promise<MarginSample[]>;
+/** Simulates the groups with the input at `value`, and returns a reading of each. */
+type ReadGroups = (groups: readonly GroupWithRange[], value: number) => Promise<MarginReading[]>;
 
 interface MissInGroup {
   readonly group: GroupWithRange;
@@ -52,25 +54,26 @@ export async function marginOf(
   { metric }: Objective,
   groups: readonly MarginGroup[],
   simulate: SimulateWorseInput,
+  states?: ObjectiveStates,
 ): Promise<Margin> {
   const mayLengthen = METRICS.Scenario.find(metric)?.onlyAfterFailure === true;
-  const simulateGroups: SimulateGroups = (simulated, value) => {
-    const replications = simulated.flatMap(({ samples }) => samples.map(({ replication }) => replication));
-    return simulate({ input, value, mayLengthen }, replications);
-  };
+  const readGroups: ReadGroups = (batch, value) =>
+    readingsOf(batch, { input, value, mayLengthen }, simulate, states);
 
-  let ranked = tightestFirst(groups, input);
+  let ranked = withStates(tightestFirst(groups, input), input, states);
   let searched = present(ranked[0], "an input that took part can affect a run");
   const { max } = searched;
   let missed: MarginPoint | undefined;
   for (;;) {
     const { start, estimate, failure } = searched;
     const range = { unit: input.unit, step: input.step, start, estimate, missed, max };
-    const { holdsAt, missedAt } = await findLimit(range, (value) => pointOf(searched, value, simulateGroups));
+    const { holdsAt, missedAt } = await findLimit(range, async (value) =>
+      present((await readGroups([searched], value))[0], "each group has a reading"),
+    );
     assert(missed === undefined || holdsAt < missed.value, "each search lowers the limit");
 
     // At the scenario's own value, every group is known to meet the objective.
-    const miss = holdsAt === input.value ? undefined : await findMiss(ranked, holdsAt, simulateGroups);
+    const miss = holdsAt === input.value ? undefined : await findMiss(ranked, holdsAt, readGroups);
     if (miss === undefined) {
       const used = usedFraction(input, holdsAt);
       return { ...inputValueOf(input), holdsAt, missedAt, failure: missedAt === null ? null : failure, used };
@@ -89,6 +92,21 @@ function tightestFirst(groups: readonly MarginGroup[], input: MarginInputRow): G
     .filter(canBeAffected)
     .map((group) => withRange(group, input))
     .sort((a, b) => a.estimate - b.estimate || b.start.used - a.start.used);
+}
+
+/** A load reaches its limit at the peak, so its search starts in the states. Any other input is only confirmed there. */
+function withStates(
+  asWritten: readonly GroupWithRange[],
+  input: MarginInputRow,
+  states: ObjectiveStates | undefined,
+): GroupWithRange[] {
+  if (states === undefined || !(states.exist || changesStates(input))) return [...asWritten];
+  const inStates = tightestFirst(states.groups, input).map((group) => ({
+    ...group,
+    isInStates: true as const,
+  }));
+  const startsInStates = states.exist && states.missed.length === 0 && changesStates(input);
+  return startsInStates ? [...inStates, ...asWritten] : [...asWritten, ...inStates];
 }
 
 /** The estimate assumes that the harm grows in proportion to the length of the outage. */
@@ -110,27 +128,37 @@ function withRange(group: MarginGroup, input: MarginInputRow): GroupWithRange {
   return { ...group, start, estimate: valueThatAdds(spareSeconds), max };
 }
 
-async function pointOf(
-  group: MarginGroup,
-  value: number,
-  simulateGroups: SimulateGroups,
-): Promise<MarginPoint> {
-  return { ...readingOf(group, await simulateGroups([group], value)), value };
+/** One request for all groups keeps the workers busy. Each group then only reads its runs. */
+async function readingsOf(
+  groups: readonly GroupWithRange[],
+  worse: WorseInput,
+  simulate: SimulateWorseInput,
+  states: ObjectiveStates | undefined,
+): Promise<MarginReading[]> {
+  const asWritten = replicationsOf(groups.filter(({ isInStates }) => !isInStates));
+  const inStates = replicationsOf(groups.filter(({ isInStates }) => isInStates));
+  const samples = asWritten.length > 0 ? await simulate(worse, asWritten) : [];
+  const stateSamples = states && inStates.length > 0 ? await states.simulate(worse, inStates) : [];
+  return groups.map((group) => {
+    if (group.isInStates) return readingIn(stateSamples, group);
+    const sampleOf = (replication: number): MarginSample =>
+      present(samples[asWritten.indexOf(replication)], "each run has a sample");
+    return readingOf(group, replicationsOf([group]).map(sampleOf));
+  });
 }
 
 /** Simulates the groups at `value` in growing batches, and returns the worst miss of the first batch that has one. */
 async function findMiss(
   ranked: readonly GroupWithRange[],
   value: number,
-  simulateGroups: SimulateGroups,
+  readGroups: ReadGroups,
 ): Promise<MissInGroup | undefined> {
   for (let from = 0, to = FIRST_BATCH_SIZE; from < ranked.length; from = to, to *= 3) {
     const batch = ranked.slice(from, to);
-    // One request for the whole batch keeps the workers busy. Each group then only reads its runs.
-    await simulateGroups(batch, value);
-    const readings = await Promise.all(
-      batch.map(async (group) => ({ group, point: await pointOf(group, value, simulateGroups) })),
-    );
+    const readings = (await readGroups(batch, value)).map((reading, index) => ({
+      group: present(batch[index], "each reading has its group"),
+      point: { ...reading, value },
+    }));
     const misses = readings.filter(({ point }) => !point.holds);
     // The difference of two infinite values is NaN, which counts as a tie.
     const [worst] = misses.sort((a, b) => b.point.used - a.point.used || 0);

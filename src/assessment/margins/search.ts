@@ -6,6 +6,7 @@
  * 1. Its runs are divided into the smallest groups that can miss it (groups.ts).
  * 2. The outages of these runs (outage.ts) show which inputs took part (inputs/table.ts). No other input gets a margin.
  * 3. Each of these inputs is raised, alone, until a group misses the objective (input-margin.ts).
+ *    That includes the runs in the scenario's other states, such as the peak of its traffic (states.ts).
  *
  * For example, the only pod of `web` recovers from the loss of its node in 354 seconds, and the objective is 420
  * (test/answers/run/margin-of-the-timers). The outage waits for the node's grace period of 50 seconds, and for the start of
@@ -33,6 +34,7 @@ import { inputValueOf } from "./inputs/row.js";
 import { inputsOf } from "./inputs/table.js";
 import { outageIn } from "./outage.js";
 import { samplesOf } from "./samples.js";
+import { type MarginStates, type ObjectiveStates, statesFor } from "./states.js";
 import type { Margin, ObjectiveMargins } from "./types.js";
 
 /** The user's scenario, with its own runs and those on chosen placements. */
@@ -41,6 +43,7 @@ export interface UnchangedScenario {
   readonly spec: ScenarioSpec;
   readonly objectives: readonly Objective[];
   readonly runs: readonly CompactRun[];
+  readonly states?: MarginStates | undefined;
 }
 
 interface MetObjective {
@@ -58,9 +61,16 @@ export async function findMargins(
   for (const { objective, groups } of metObjectives(original)) {
     const outages = groups.flatMap((group) => group.outages);
     const inputs = inputsOf({ ...original.compiled, spec: original.spec, outages });
+    const { model } = original.compiled;
+    // All inputs share it. If it fails, the margin of each is unknown.
+    let inStates: Promise<ObjectiveStates | undefined> | undefined;
+    let exceptStates: ObjectiveStates["missed"] = [];
     const searched = await concurrently(inputs, pool, async (input) => {
       try {
-        return await marginOf(input, objective, groups, simulate);
+        inStates ??= original.states && statesFor(objective, groups, model, original.states);
+        const states = await inStates;
+        exceptStates = states?.missed ?? [];
+        return await marginOf(input, objective, groups, simulate, states);
       } catch (error) {
         if (!(error instanceof BadInput)) throw error;
         return { ...inputValueOf(input), reason: error.message.split("\n", 1).join() };
@@ -68,7 +78,8 @@ export async function findMargins(
     });
     const margins = searched.filter((result): result is Margin => !("reason" in result));
     const unknown = searched.filter((result) => "reason" in result);
-    results.push({ objective, margins: margins.sort((a, b) => tightness(b) - tightness(a)), unknown });
+    margins.sort((a, b) => tightness(b) - tightness(a));
+    results.push({ objective, margins, unknown, ...(exceptStates.length > 0 && { exceptStates }) });
   }
   return results.sort((a, b) => tightness(b.margins[0]) - tightness(a.margins[0]));
 }

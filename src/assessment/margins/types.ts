@@ -1,5 +1,6 @@
 /** The result of `--margins`, as plain data. Its keys and values are released: `--json` and margins.csv have them. */
 
+import type { StateName } from "../../base/metrics/cluster-state.js";
 import type { Objective } from "../../scenario/objectives.js";
 
 export type InputKind =
@@ -52,6 +53,8 @@ export interface ObjectiveMargins {
   readonly margins: readonly Margin[];
   /** The inputs that took part, but whose margin could not be found. */
   readonly unknown: readonly (InputValue & { readonly reason: string })[];
+  /** The states in which the unchanged scenario misses the objective already. The margins hold in all others. */
+  readonly exceptStates?: readonly StateName[];
 }
 
 export interface Margins {

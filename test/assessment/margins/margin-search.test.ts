@@ -1,7 +1,9 @@
 /** Tests the search for margins without simulations: a function gives the RPO of each run at each lag. */
 import { describe, expect, it } from "vitest";
 import { findMargins } from "../../../src/assessment/margins/search.js";
+import type { MarginStates } from "../../../src/assessment/margins/states.js";
 import { scenarioWithWorseInput } from "../../../src/assessment/margins/worse-scenario.js";
+import type { StateName } from "../../../src/base/metrics/cluster-state.js";
 import type { CompactRun } from "../../../src/base/metrics/replication.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Model } from "../../../src/cluster/model/model.js";
@@ -18,7 +20,11 @@ describe("the margin of a lag of 10s", () => {
   const failures = [0, 1, 2, 3, 4, 5].map((run) => ({ ...LOSS, name: `loss-${run}`, separateRuns: true }));
   const compiled = company(1, app("web", 1), { data, failures, replications: failures.length });
 
-  async function search(rpoAt: (lag: number, run: number) => number, bounds = [100]) {
+  async function search(
+    rpoAt: (lag: number, run: number) => number,
+    bounds = [100],
+    lagFactors: readonly (readonly [StateName, number])[] = [],
+  ) {
     const runAt = (lag: number, replication: number): CompactRun =>
       partly({
         policy: compiled.policies[0]?.name ?? "",
@@ -30,8 +36,16 @@ describe("the margin of a lag of 10s", () => {
     const tried: { value: number; runs: readonly number[]; mayLengthen: boolean }[] = [];
     const objectives = bounds.map((atMost) => ({ metric: "rpo", of: WEB, atMost, runsFraction: 1 }));
     const original = { compiled, objectives, runs: failures.map((_, run) => runAt(10, run)) };
+    const states: MarginStates = {
+      exist: lagFactors.length > 0,
+      simulate: async (worse, runs) =>
+        lagFactors.map(([name, factor]) => ({
+          name,
+          samples: runs.map((run) => ({ ...runAt(factor * (worse?.value ?? 10), run), distortions: [] })),
+        })),
+    };
     const found = await findMargins(
-      { ...original, spec: partly({}) },
+      { ...original, spec: partly({}), states },
       async ({ value, mayLengthen }, runs) => {
         tried.push({ value, runs, mayLengthen });
         return runs.map((run) => ({ ...runAt(value, run), distortions: [] }));
@@ -63,6 +77,21 @@ describe("the margin of a lag of 10s", () => {
     expect(margin?.failure).toBe("loss-5");
     expect(margin?.holdsAt).toBeGreaterThan(29);
     expect(margin?.holdsAt).toBeLessThanOrEqual(30);
+  });
+
+  it("holds in the worst of the other states, except those that miss the objective already", async () => {
+    const { found, margin } = await search(
+      (lag) => lag,
+      [100],
+      [
+        ["lowestScale", 2],
+        ["peak", 4],
+        ["minReplicas", 20],
+      ],
+    );
+    expect(margin?.holdsAt).toBeGreaterThan(24);
+    expect(margin?.holdsAt).toBeLessThanOrEqual(25);
+    expect(found[0]?.exceptStates).toEqual(["minReplicas"]);
   });
 
   it("ends at twice the bound if the lag changes nothing", async () => {

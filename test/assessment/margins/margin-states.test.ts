@@ -1,0 +1,32 @@
+/** Tests which scenarios the search for margins simulates in other states. Nothing is simulated. */
+import { describe, expect, it } from "vitest";
+import { StateSimulator } from "../../../src/app/experiments/margin-states.js";
+import { load } from "../../../src/assessment/margins/inputs/load.js";
+import { present } from "../../../src/base/assert.js";
+import { isScalable } from "../../../src/kube/rules/workload-kinds.js";
+import { partly } from "../../hand-made.js";
+import { openedOf } from "../challenge/support.js";
+import { shopOf } from "../states/shops.js";
+
+describe("the states of a scenario with more traffic", () => {
+  it("have the pods that the autoscaler has at that traffic", async () => {
+    const shape = { daily: { peak: 3, at: "12h" } };
+    const failures = [{ kind: "power", scope: { centre: "a" }, at: "3m" }];
+    const spec = shopOf([{ name: "web", replicas: 3, cores: 1, shape, autoscaler: {} }], { failures });
+    const { opened, version } = await openedOf(spec, false);
+    const replicas: number[] = [];
+    const subject = { opened, ...version, purpose: "verdict" } as const;
+    const states = new StateSimulator(subject, { workers: 0 }, async ({ model }, runs) => {
+      replicas.push(present(model.objects.find(isScalable), "there is a workload").replicas);
+      return runs.map((replication) => partly({ replication }));
+    });
+    const input = present(load(partly({ spec: opened.parsed.scenario.spec }))[0], "the load is an input");
+
+    await states.simulate(undefined, [0]);
+    expect(Math.max(...replicas)).toBe(4);
+    await states.simulate({ input, value: 2, mayLengthen: false }, [0]);
+    expect(Math.max(...replicas)).toBe(8);
+    await states.simulate(undefined, [0]);
+    expect(replicas).toHaveLength(states.runCount);
+  });
+});
