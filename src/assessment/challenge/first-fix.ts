@@ -18,6 +18,7 @@ import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS } from "../../remedies/list/remedy.js";
 import { needsOf } from "../fixes/needs.js";
 import type { VersionResults } from "../version-results.js";
+import { poolLimitNeeds, raisesMinimumInVain } from "./futile-fixes.js";
 import type { PlacementSearch } from "./placements.js";
 import type { PlacementFindings, RiskFix, SubjectMiss } from "./risks.js";
 import { mergedRisks, type RiskEvidence } from "./witnessed-risks.js";
@@ -74,10 +75,12 @@ function firstPatchable(
   files: EditedFiles,
   subject: string,
 ): RiskFix | null {
-  for (const need of needs.toSorted((a, b) => FIX_RANKS[a.fix] - FIX_RANKS[b.fix]))
+  const ranked = needs.toSorted((a, b) => FIX_RANKS[a.fix] - FIX_RANKS[b.fix]);
+  // No change of a manifest helps pods that have no node even before the failure.
+  for (const need of [...poolLimitNeeds(ranked), ...ranked])
     for (const alternative of FIXES[need.fix].alternatives) {
       const candidate = new ChangeSet(files).with(need, alternative);
-      if (!candidate?.isPatchable()) continue;
+      if (!candidate?.isPatchable() || raisesMinimumInVain(need, files, candidate.files)) continue;
       const fix = describedFix(candidate, subject);
       // A descheduler does the work of a restart, but no edit can install one.
       const hasAlternative = need.fix === "restart" && need.model.descheduler === undefined;

@@ -1,0 +1,50 @@
+import { describe, expect, it } from "vitest";
+import {
+  AT_MAXIMUM,
+  poolLimitNeeds,
+  raisesMinimumInVain,
+} from "../../../src/assessment/challenge/futile-fixes.js";
+import { present } from "../../../src/base/assert.js";
+import { ChangeSet } from "../../../src/remedies/fixes/change-set.js";
+import { EditedFiles } from "../../../src/remedies/fixes/files.js";
+import type { DiagnosedNeed } from "../../../src/remedies/fixes/fix.js";
+import { FIXES } from "../../../src/remedies/fixes/table.js";
+import { failureRow, partly } from "../../hand-made.js";
+import { shopOf } from "../states/shops.js";
+import { openedOf } from "./support.js";
+
+const WEB = "deployment/default/web";
+
+describe("the first fix", () => {
+  it("is a higher max of the pools only if that kept pods Pending before the failure", () => {
+    const fixesWith = (fromUs: number, detail: string): string[] => {
+      const pending = { of: WEB, condition: "unscheduled", fromUs, untilUs: null };
+      const refusal = { condition: "noNewNode", detail, facts: { workloads: [WEB] } };
+      const run = partly<object>({ failures: [failureRow({ atUs: 100 })], conditions: [pending, refusal] });
+      return poolLimitNeeds([partly({ fix: "spareReplicas", subject: WEB, run })]).map(({ fix }) => fix);
+    };
+    const atMaximum = `node group a/app: ${AT_MAXIMUM}`;
+    expect(fixesWith(0, atMaximum)).toEqual(["nodes"]);
+    expect(fixesWith(200, atMaximum)).toEqual([]);
+    expect(fixesWith(0, "node group a/app: in backoff")).toEqual([]);
+  });
+
+  it("is no minReplicas that the run had anyway", async () => {
+    const { opened, version } = await openedOf(shopOf([{ name: "web", replicas: 2, autoscaler: {} }]), false);
+    const files = new EditedFiles(opened);
+    const isInVain = (facts: object): boolean => {
+      const need = {
+        ...partly<DiagnosedNeed>({ fix: "replicas", subject: WEB, run: { facts } }),
+        model: version.compiled.model,
+      };
+      const toTwo = new ChangeSet(files).with(
+        need,
+        present(FIXES.replicas.alternatives[0], "it has a first"),
+      );
+      return raisesMinimumInVain(need, files, present(toTwo, "the minimum is 1").files);
+    };
+    expect(isInVain({ workloadPods: [{ of: WEB, countBefore: 1 }] })).toBe(false);
+    expect(isInVain({ workloadPods: [{ of: WEB, countBefore: 2 }] })).toBe(true);
+    expect(isInVain({})).toBe(true);
+  });
+});
