@@ -27,6 +27,7 @@ import type { FailureOutcome, StoreOutcome } from "../outages/types.js";
 import { type AddedLatency, addedLatencyText, slowestService } from "./added-latency.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
 import { quorumCell, rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
+import { STATE_PHRASES } from "./state-text.js";
 
 export const DOWNTIME_HEADER = "downtime per year";
 export const PRICE_HEADER = "price a month";
@@ -218,8 +219,20 @@ export function worstRunsText({ replications, layouts }: LayoutsView): string {
   return layouts.some(isSearched) ? `${runs}, including other placements` : runs;
 }
 
-/** Returns a sentence after a space if other placements were tried for only some of the layouts. */
+/** Returns a sentence after a space if other states or placements were tried for only some of the layouts. */
 export function searchedText({ layouts }: LayoutsView): string {
+  const states = layouts.flatMap(({ cells }) =>
+    cells.flatMap(({ result }) => result.placements?.states ?? []),
+  );
+  const unchallenged = layouts.filter(({ cells }) => cells.every(({ result }) => !result.placements));
+  if (states.length > 0 && unchallenged.length > 0) {
+    const untried = listText(
+      unchallenged.map(({ name }) => name),
+      3,
+    );
+    const phrases = listText([...new Set(states.map(({ name }) => STATE_PHRASES[name]))]);
+    return ` Other placements, and failures ${phrases}, were not tried for ${untried}, which can do worse than shown.`;
+  }
   const names = layouts.filter(isSearched).map(({ name }) => name);
   const isPartial = names.length > 0 && names.length < layouts.length;
   return isPartial ? ` Other placements were tried only for ${listText(names, 3)}.` : "";

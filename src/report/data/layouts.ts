@@ -39,6 +39,7 @@ import {
   priceText,
   quorumText,
   REQUEST_HEADER,
+  searchedText,
   storeName,
   timeParts,
   timeText,
@@ -86,7 +87,7 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   const { header, rows } = layoutsTable(view);
   const { verdict, rest } = openingOf(answer);
   const failures = failuresByInterest(ranking);
-  const matrix = matrixOf(ranking, failures, worstRunsText(view));
+  const matrix = matrixOf(ranking, failures, `${worstRunsText(view)}.${searchedText(view)}`);
   return {
     kind: "layouts",
     name: "layouts",
@@ -129,7 +130,7 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], runs: str
   };
   return {
     title: "Recovery from each failure",
-    note: `The recovery time (RTO) in ${runs}. Select a result to see its causes. etcd's write latency is the median from the nearest and the farthest member. Request latency is what the network and commits normally add for the slowest Service.`,
+    note: `The recovery time (RTO) in ${runs} Select a result to see its causes. etcd's write latency is the median from the nearest and the farthest member. Request latency is what the network and commits normally add for the slowest Service.`,
     rowTitle: "layout",
     states: {
       ok: "recovers by itself, and loses nothing",
