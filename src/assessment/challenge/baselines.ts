@@ -46,7 +46,8 @@ interface EvaluatedOwnRuns {
   readonly missedKeys: ReadonlySet<string>;
 }
 
-const ROUNDS_MAX = 3;
+/** The own runs of each failure that the challenge reads, and repeats in another state. */
+export const ROUNDS_MAX = 3;
 
 export class OwnRunBaselines {
   /** The number of own runs of each failure that count. */

@@ -9,10 +9,11 @@
  */
 
 import type { StateName } from "../../base/metrics/cluster-state.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Model } from "../../cluster/model/model.js";
 import { roundOf } from "../../cluster/under-policy.js";
-import { isOnLatency, type Objective } from "../../scenario/objectives.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { ROUNDS_MAX } from "../challenge/baselines.js";
+import { boundsHarm } from "../states/harm-objectives.js";
 import { type MarginGroup, readingOf } from "./groups.js";
 import type { MarginReading } from "./limit.js";
 import type { MarginSample } from "./samples.js";
@@ -37,12 +38,6 @@ export interface ObjectiveStates extends MarginStates {
   /** The unchanged scenario misses the objective in these, so `simulate` leaves them out. */
   readonly missed: readonly StateName[];
 }
-
-/** The challenge repeats this number of runs of each failure in a state. */
-const ROUNDS_MAX = 3;
-
-/** The metrics of harm that a run has even without a failure. */
-const HARM_METRICS: readonly string[] = ["availability", "requestsLost", "podsPendingAtEnd"];
 
 /** Returns undefined for an objective on size or cost, which the challenge does not try in other states either. */
 export async function statesFor(
@@ -93,13 +88,4 @@ export function replicationsOf(groups: readonly MarginGroup[]): number[] {
 /** The load decides which states there are, and their pods and nodes. No other input does. */
 export function changesStates({ input }: InputValue): boolean {
   return input === "traffic" || input === "busy";
-}
-
-function boundsHarm(objective: Objective): boolean {
-  const { metric } = objective;
-  return (
-    METRICS.Scenario.find(metric)?.onlyAfterFailure === true ||
-    HARM_METRICS.includes(metric) ||
-    isOnLatency(objective)
-  );
 }

@@ -12,11 +12,9 @@
  */
 
 import type { ClusterState } from "../../base/metrics/cluster-state.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { REQUIREMENTS } from "../../outages/types.js";
-import { isOnLatency, type Objective } from "../../scenario/objectives.js";
 import type { ObjectiveOrRequirements } from "../challenge/baselines.js";
 import type { ChosenRun } from "../challenge/chosen-runs.js";
 import { ChallengeStopped, unlessStopped } from "../challenge/errors.js";
@@ -26,6 +24,7 @@ import { statesToTry } from "../challenge/scope.js";
 import { reaches } from "../depth.js";
 import { ScenarioReading } from "../doubts/scenario-reading.js";
 import { challengeWithDoubts } from "../doubts/search.js";
+import { boundsHarm } from "./harm-objectives.js";
 import { joinedChallenges, withPlacementRisks } from "./joined-findings.js";
 import { readingIn } from "./state-reading.js";
 import { loadsIn, ownRunsIn, risksOfOwnRuns, worseRunsIn } from "./state-runs.js";
@@ -143,19 +142,6 @@ function excludedBy(
 
 function requiredOf({ objectives, compiled }: Version): ObjectiveOrRequirements[] {
   return compiled.model.requirements ? [...objectives, undefined] : [...objectives];
-}
-
-/** The metrics of harm that a run has even without a failure. */
-const HARM_METRICS: readonly string[] = ["availability", "requestsLost", "podsPendingAtEnd"];
-
-/** A bound on cost, replicas or utilisation is about the stated run. A peak that lasts for the whole run says nothing about it. */
-function boundsHarm(objective: Objective): boolean {
-  const { metric } = objective;
-  return (
-    METRICS.Scenario.find(metric)?.onlyAfterFailure === true ||
-    HARM_METRICS.includes(metric) ||
-    isOnLatency(objective)
-  );
 }
 
 function isSizeBounded(metric: string, { objectives }: Version): boolean {
