@@ -111,7 +111,7 @@ const AUTOSCALER_IMAGE = /cluster-autoscaler|karpenter/;
 export function simplificationFactsOf(model: Model): SimplificationFacts {
   const { objects, failures, applications = [], data = [] } = model;
   const links = linkDelaysOf(model);
-  const unfencedReturns = unfencedReturnsIn(model);
+  const unfencedReturns = model.linksAfterPowerUs === undefined ? unfencedReturnsIn(model) : [];
   const hasCopies = (workload: string): boolean => data.some(({ of, source }) => of === workload && source);
   return {
     accepted: model.acceptedSimplifications ?? [],

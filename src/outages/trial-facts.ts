@@ -26,6 +26,7 @@ import { classifyFailure, classifyInScenario } from "../scenario/failure-classes
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
 import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.js";
 import type { MachinesTried } from "./types.js";
+import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.js";
 import { type WayBackFacts, waysBackIn } from "./way-back.js";
 
 export interface TrialFacts {
@@ -54,6 +55,7 @@ export interface TrialFacts {
   readonly stepSettlingUs?: Micros;
   readonly disruptiveRunbooks?: readonly DisruptiveRunbook[];
   readonly waysBack?: readonly WayBackFacts[];
+  readonly unfencedReturns?: readonly UnfencedReturn[];
   readonly failures?: readonly FailureFacts[];
   readonly simplifications?: SimplificationFacts;
   readonly selection?: readonly MachinesTried[];
@@ -105,6 +107,7 @@ export interface FailureFacts {
 
 export function trialFactsOf(model: Model): TrialFacts {
   const waysBack = waysBackIn(model);
+  const unfencedReturns = unfencedReturnsIn(model);
   return {
     horizonUs: model.horizonUs,
     hasEtcd: model.controlPlane.etcd.members.length > 0,
@@ -121,6 +124,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     ...(model.actors.length > 0 && { stepSettlingUs: settlingUs(model) }),
     disruptiveRunbooks: model.actors.flatMap(disruptiveRunbookOf),
     ...(waysBack.length > 0 && { waysBack }),
+    ...(unfencedReturns.length > 0 && { unfencedReturns }),
     failures: failureFactsOf(model),
     simplifications: simplificationFactsOf(model),
     ...(model.failures.some(({ sampleOf }) => sampleOf) && { selection: machinesTried(model) }),

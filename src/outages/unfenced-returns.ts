@@ -3,6 +3,8 @@
  *
  * If the links return with the power, the old members learn of their successors at once, and stop. If the links return later,
  * the place has a quorum and a primary of its own until then, and what they accept is lost. A scenario rarely says which.
+ * A primary in another cluster may never learn of its successor, however. Late links are therefore in doubt only after a run
+ * has shown the return as it is written. Until then, the return is an untried way back.
  *
  * For example, the city is lost for 30m, and a runbook promotes the replica of `pg` in the far centre. With a step that fences
  * `pg` in the city during these 30m, the order does not matter. Without one, the city's return is unfenced.
@@ -10,8 +12,9 @@
 
 import { hasRecordedTrait } from "../base/failures/failure-kinds.js";
 import { failureNameOf } from "../base/failures/occurrence-names.js";
+import type { InjectedFailure } from "../base/metrics/replication.js";
 import { isStep } from "../base/step-kinds.js";
-import type { Micros } from "../base/units/time.js";
+import { MINUTE, type Micros } from "../base/units/time.js";
 import { listText } from "../base/words.js";
 import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.js";
 import { centresOf, nameOf } from "../cluster/failures/failure-targets.js";
@@ -20,6 +23,8 @@ import { type FailureModel, statedDuration } from "../cluster/model/failures.js"
 import type { ActorStep } from "../cluster/model/manual-actions.js";
 import type { Model } from "../cluster/model/model.js";
 import type { OutageRun } from "./recovery-time.js";
+import { settlingUs, withoutRunbooks } from "./settling.js";
+import type { UntriedWayBack } from "./way-back.js";
 
 /** A step that replaces what a failure with an end has taken. It is plain data, which a shard stores. */
 export interface UnfencedReturn {
@@ -27,8 +32,10 @@ export interface UnfencedReturn {
   /** For example `site city`. */
   readonly place: string;
   readonly takeover: StepIndex;
-  /** Set if the scenario states the delay of the links. A run then shows all harm if the power has returned by this time. */
-  readonly shownUntilUs?: Micros;
+  /** How long after the power the nodes, the links, the old members and their users can take to return. */
+  readonly returnUs: Micros;
+  /** The end of the run, unless that stops early. */
+  readonly horizonUs: Micros;
 }
 
 interface StepIndex {
@@ -37,8 +44,8 @@ interface StepIndex {
 }
 
 export function unfencedReturnsIn(model: Model): UnfencedReturn[] {
-  const { actors, horizonUs, linksAfterPowerUs } = model;
-  if (actors.length === 0 || linksAfterPowerUs === 0) return [];
+  const { actors, horizonUs } = model;
+  if (actors.length === 0) return [];
   return model.failures
     .filter((failure) => failure.kind === "power" && statedDuration(failure))
     .flatMap((failure) => {
@@ -48,29 +55,70 @@ export function unfencedReturnsIn(model: Model): UnfencedReturn[] {
         failure: failure.name,
         place: placeOf(failure, model),
         takeover,
-        ...(linksAfterPowerUs !== undefined && { shownUntilUs: horizonUs - linksAfterPowerUs }),
+        returnUs: settlingUs(withoutRunbooks(model), failure),
+        horizonUs,
       }));
     });
 }
 
-/** Whether the step has acted while the failure lasted, and the run does not show what late links then do. */
-export function staysUnfenced(
-  { failure: name, takeover, shownUntilUs = 0 }: UnfencedReturn,
-  run: OutageRun,
-): boolean {
+/** Returns the returns whose harm the run has not shown to its end. */
+export function untriedReturns(returns: readonly UnfencedReturn[], run: OutageRun): UntriedWayBack[] {
+  return returns.flatMap((candidate): UntriedWayBack | [] => {
+    const occurrences = takenOver(candidate, run);
+    const [first] = occurrences;
+    if (first === undefined) return [];
+    const { failure: after, place, takeover, returnUs } = candidate;
+    const { endedUs, repairDueUs = 0 } = first;
+    const horizonMinutes = Math.ceil(((endedUs ?? repairDueUs) + returnUs) / MINUTE);
+    const untried = { runbook: takeover.runbook, after, horizonMinutes, unfencedPlace: place };
+    // A failure that repeats needs to be followed to its end only once.
+    if (!hasReturned(first, candidate, run)) return untried;
+    const splitStore = storeSplitSince(first, run);
+    return splitStore === undefined ? [] : { ...untried, splitStore };
+  });
+}
+
+/** Whether the run has shown a return that ended well only because the links were there at once. */
+export function staysUnfenced(candidate: UnfencedReturn, run: OutageRun): boolean {
+  return takenOver(candidate, run).some(
+    (occurrence) =>
+      hasReturned(occurrence, candidate, run) &&
+      storeSplitSince(occurrence, run) === undefined &&
+      !meetsPartition(occurrence.endedUs, run),
+  );
+}
+
+/** Returns the occurrences of the failure during which the step has acted, the earliest first. */
+function takenOver({ failure: name, takeover }: UnfencedReturn, run: OutageRun): InjectedFailure[] {
   const steps = (run.runbooks ?? []).flatMap(({ actor, steps }) =>
     actor === takeover.runbook ? (steps[takeover.step] ?? []) : [],
   );
-  return [...run.failures, ...(run.unfelt ?? [])].some(
-    ({ failure, atUs, endedUs }) =>
-      failureNameOf(failure) === name &&
-      (endedUs ?? Infinity) > shownUntilUs &&
-      !meetsPartition(endedUs, run) &&
-      steps.some(
-        ({ actedUs = -1, refusal }) =>
-          refusal === undefined && actedUs >= atUs && actedUs < (endedUs ?? Infinity),
-      ),
-  );
+  return [...run.failures, ...(run.unfelt ?? [])]
+    .filter(
+      ({ failure, atUs, endedUs }) =>
+        failureNameOf(failure) === name &&
+        steps.some(
+          ({ actedUs = -1, refusal }) =>
+            refusal === undefined && actedUs >= atUs && actedUs < (endedUs ?? Infinity),
+        ),
+    )
+    .sort((a, b) => a.atUs - b.atUs);
+}
+
+function hasReturned(
+  { endedUs }: InjectedFailure,
+  { returnUs, horizonUs }: UnfencedReturn,
+  run: OutageRun,
+): boolean {
+  return endedUs !== null && (run.isSettled === true || endedUs + returnUs <= (run.endUs ?? horizonUs));
+}
+
+/** Returns a store whose old primary has returned and still accepts writes. Its loss grows with the length of the run. */
+function storeSplitSince({ endedUs }: InjectedFailure, { conditions = [] }: OutageRun): string | undefined {
+  return conditions.find(
+    ({ of, condition, fromUs, untilUs }) =>
+      condition === "twoWriters" && of !== "etcd" && untilUs === null && fromUs >= (endedUs ?? Infinity),
+  )?.of;
 }
 
 /** A scenario can also state late links as a failure of their own. The run then has the two writers already. */

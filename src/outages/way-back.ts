@@ -47,6 +47,10 @@ export interface UntriedWayBack {
   readonly horizonMinutes: number;
   /** The step at which it still waits, although the repair has had time to settle. A longer run does not help then. */
   readonly stuckAt?: string;
+  /** Set if it is not the steps that are untried, but the return of this place, which the runbook has not fenced. */
+  readonly unfencedPlace?: string;
+  /** The store that has had two primaries ever since that return. A longer run only loses more. */
+  readonly splitStore?: string;
 }
 
 export function waysBackIn(model: Model): WayBackFacts[] {

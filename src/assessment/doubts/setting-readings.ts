@@ -139,10 +139,7 @@ export function unfencedReturnReadings({
   const failures = model.failures.filter(({ name }) =>
     unfencedReturns.some(({ failure }) => failure === name),
   );
-  // A scenario that states the delay has this doubt only if its run is too short.
-  const { linksAfterPowerUs = durationUs(LATE_LINKS) } = model;
-  const linksAfterPower = formatDuration(linksAfterPowerUs);
-  const late = { ...model, linksAfterPowerUs };
+  const late = { ...model, linksAfterPowerUs: durationUs(LATE_LINKS) };
   const horizonUs = Math.max(
     model.horizonUs,
     ...failures.map((failure) => lastRepairUs(failure) + settlingUs(late, failure)),
@@ -151,8 +148,8 @@ export function unfencedReturnReadings({
   return [
     {
       of: "cluster",
-      worse: `the power of ${places}, which is not fenced, returns ${linksAfterPower} before its links`,
-      fields: () => ({ linksAfterPower, horizon: formatDuration(horizonUs) }),
+      worse: `the power of ${places}, which is not fenced, returns ${LATE_LINKS} before its links`,
+      fields: () => ({ linksAfterPower: LATE_LINKS, horizon: formatDuration(horizonUs) }),
     },
   ];
 }

@@ -220,6 +220,14 @@ function isRelevant(reason: Reason, outcome: PolicyOutcome, requirements: Requir
     case "runTooShort":
       // Only the loss of data is found without an objective, and it matters only to one that seems to be met.
       return verdicts.some((verdict) => verdict.met && isOnItsData(verdict));
+    case "untriedWayBack":
+      // Unless an objective seems to allow the writes that a second primary loses, that loss is a reason itself.
+      return (
+        reason.splitStore === undefined ||
+        verdicts.some(
+          ({ of, objective, met }) => met && of === reason.splitStore && DATA_METRICS.includes(objective.metric),
+        )
+      );
     case "wasDown":
       // A failure that misses an RTO objective has tested something after all. See `withOverridingMisses`.
       return !verdicts.some(

@@ -121,7 +121,7 @@ const TABLE = {
   unpriced: { result: "warn", ofPlan: true },
   /** A drill went differently than the model predicted. Correct the scenario with what was measured. */
   differsFromDrill: { result: "warn", always: true },
-  /** A failure has an end, but the run ended before the steps that its repair starts had finished. Raise the horizon. */
+  /** A failure has an end, but the run ended before the steps after its repair, or an unfenced return, were over. Raise the horizon. */
   untriedWayBack: { result: "warn" },
   /** A requirement is missed on another placement that the pods can get. Apply the remedy for that placement. */
   atRisk: { result: "warn" },

@@ -24,6 +24,7 @@ import {
 } from "../../outages/recovery-time.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.js";
+import { untriedReturns } from "../../outages/unfenced-returns.js";
 import { untriedWaysBack } from "../../outages/way-back.js";
 import { reliancesIn } from "../simplifications/table.js";
 import { brokenRulesIn } from "./isolation.js";
@@ -51,7 +52,7 @@ export function reasonsInRuns(
     ...overloadsIn(runs, facts),
     ...runs.flatMap((run) => [
       ...totalOutagesIn(run),
-      ...untriedWaysBack(run, facts).map(
+      ...[...untriedWaysBack(run, facts), ...untriedReturns(facts.unfencedReturns ?? [], run)].map(
         ({ runbook, ...details }): Reason => ({ kind: "untriedWayBack", of: runbook, ...details }),
       ),
       ...conditionReasons(run, facts),

@@ -91,7 +91,7 @@ export const unfencedCluster: Simplification = {
 export const unfencedReturn: Simplification = {
   description:
     "The links of a centre or site return together with its power, so its old etcd members and primaries learn of a failover at once.",
-  when: "The power failure has an end, and a runbook replaced etcd or a store without fencing it there. With a stated delay, the run ended before the links were back.",
+  when: "The power returned within the run, and a runbook had replaced etcd or a store without fencing it there.",
   remedy: {
     field: "actors[].do[].fence",
     text: "fence etcd and the stores in the lost place, or state the delay of its links in spec.linksAfterPower",

@@ -24,6 +24,8 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
     case "pendingRunbook":
       return `Run it again with ${horizonFlag(recovery?.failures ?? [])}.`;
     case "untriedWayBack":
+      if (reason.splitStore !== undefined)
+        return `Let runbook "${reason.of}" fence ${nameText(reason.splitStore)} in ${reason.unfencedPlace} before it takes over.`;
       return reason.stuckAt === undefined
         ? `Run it again with --horizon ${reason.horizonMinutes}m.`
         : `Add the steps that this wait needs to runbook "${reason.of}", before it.`;

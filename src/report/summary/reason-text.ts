@@ -74,6 +74,10 @@ function clauseOf(reason: Reason): string | Sentence {
     case "differsFromDrill":
       return "The model differs from the drill";
     case "untriedWayBack":
+      if (reason.splitStore !== undefined)
+        return `Since the return of ${reason.unfencedPlace}, ${nameText(reason.splitStore)} has two primaries, so a longer run loses more writes`;
+      if (reason.unfencedPlace !== undefined)
+        return `The run ended before ${reason.unfencedPlace} had fully returned, and runbook "${reason.of}" has taken over without fencing it`;
       return reason.stuckAt === undefined
         ? `The run ended before runbook "${reason.of}" had finished the steps that follow the repair of ${reason.after}`
         : `After the repair of ${reason.after}, runbook "${reason.of}" does not get past the step "${reason.stuckAt}"`;
