@@ -23,6 +23,7 @@ import { placementOf, type RunBeforeFailure } from "./selected-machines.js";
 import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.js";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
+import { failuresBeforeReturningSteps } from "./slow-runbooks.js";
 import { unfencedReturnsIn } from "./unfenced-returns.js";
 import { waysBackIn } from "./way-back.js";
 
@@ -113,12 +114,13 @@ export async function withEachFailure(
 
 /**
  * The standard failures are never repaired, so they try only half of a runbook. A listed failure therefore keeps runs of its own
- * if its repair starts further steps, or brings back a store that nothing has fenced. It occurs once and lasts for a fixed time,
+ * if further steps follow its repair, or if that brings back a store that nothing has fenced. It occurs once and lasts for a fixed time,
  * so that a witness can state it.
  */
 function failuresWithWayBack(model: Model): FailureModel[] {
   const names = new Set([
     ...waysBackIn(model).flatMap(({ failures }) => failures),
+    ...failuresBeforeReturningSteps(model),
     ...unfencedReturnsIn(model).map(({ failure }) => failure),
   ]);
   return model.failures.flatMap((failure): FailureModel | [] => {

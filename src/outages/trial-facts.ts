@@ -26,6 +26,7 @@ import { classifyFailure, classifyInScenario } from "../scenario/failure-classes
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
 import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.js";
 import type { MachinesTried } from "./types.js";
+import { type RunbookTimes, runbookTimesIn } from "./slow-runbooks.js";
 import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.js";
 import { type WayBackFacts, waysBackIn } from "./way-back.js";
 
@@ -55,6 +56,7 @@ export interface TrialFacts {
   readonly stepSettlingUs?: Micros;
   readonly disruptiveRunbooks?: readonly DisruptiveRunbook[];
   readonly waysBack?: readonly WayBackFacts[];
+  readonly runbookTimes?: RunbookTimes;
   readonly unfencedReturns?: readonly UnfencedReturn[];
   readonly failures?: readonly FailureFacts[];
   readonly simplifications?: SimplificationFacts;
@@ -107,6 +109,7 @@ export interface FailureFacts {
 
 export function trialFactsOf(model: Model): TrialFacts {
   const waysBack = waysBackIn(model);
+  const runbookTimes = runbookTimesIn(model);
   const unfencedReturns = unfencedReturnsIn(model);
   return {
     horizonUs: model.horizonUs,
@@ -124,6 +127,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     ...(model.actors.length > 0 && { stepSettlingUs: settlingUs(model) }),
     disruptiveRunbooks: model.actors.flatMap(disruptiveRunbookOf),
     ...(waysBack.length > 0 && { waysBack }),
+    ...(runbookTimes && { runbookTimes }),
     ...(unfencedReturns.length > 0 && { unfencedReturns }),
     failures: failureFactsOf(model),
     simplifications: simplificationFactsOf(model),

@@ -4,6 +4,7 @@ import { lateLinksOf } from "../../src/cluster/failures/link-faults.js";
 import type { FailureModel } from "../../src/cluster/model/failures.js";
 import type { ActorModel, ActorStep } from "../../src/cluster/model/manual-actions.js";
 import type { OutageRun } from "../../src/outages/recovery-time.js";
+import { runbookTimesIn, untriedLateSteps } from "../../src/outages/slow-runbooks.js";
 import type { TrialFacts } from "../../src/outages/trial-facts.js";
 import { staysUnfenced, unfencedReturnsIn } from "../../src/outages/unfenced-returns.js";
 import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outages/way-back.js";
@@ -105,6 +106,28 @@ describe("in a run of 1000s, with a failure at 100s that settles 600s after its 
   ])("%s", (_, actual, expected) => {
     expect(actual).toEqual(expected);
   });
+});
+
+it.each([
+  ["is a way back if it comes after the repair", SITE_LOST, 600, 500, [17]],
+  ["is one even if the run ends before the repair", SITE_LOST, 600, 300, [17]],
+  ["is none if it comes before the repair", SITE_LOST, 150, 300, []],
+  ["is none if the failure has no end", failureModel("power", SITE_LOST.targets), 600, 500, []],
+])("a step after a long wait %s", (_, failure, wait, end, horizons) => {
+  const actors = [runbook([{ kind: "wait", forUs: seconds(wait) }, RETURN])];
+  const runbookTimes = runbookTimesIn(modelWith({ failures: [failure], actors }));
+  const facts = partly<TrialFacts>({
+    horizonUs: seconds(end),
+    failures: [{ name: "power", settlingUs: seconds(600) }],
+    ...(runbookTimes && { runbookTimes }),
+  });
+  const endedUs = end < 400 ? null : seconds(400);
+  const steps = [{ kind: "wait", startUs: seconds(200), endUs: null }];
+  const run = partly<OutageRun>({
+    failures: [failureRow({ failure: "power", endedUs, repairDueUs: seconds(400) })],
+    runbooks: [{ actor: "dr", sinceUs: seconds(100), steps, endUs: null }],
+  });
+  expect(untriedLateSteps(run, facts).map(({ horizonMinutes }) => horizonMinutes)).toEqual(horizons);
 });
 
 describe("the return of a site's power", () => {

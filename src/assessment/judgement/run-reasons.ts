@@ -22,6 +22,7 @@ import {
   rowsOf,
   wasDownBefore,
 } from "../../outages/recovery-time.js";
+import { untriedLateSteps } from "../../outages/slow-runbooks.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import type { MeasuredFailure, MeasuredRow, QuorumOutcome, StoreOutcome } from "../../outages/types.js";
 import { untriedReturns } from "../../outages/unfenced-returns.js";
@@ -52,9 +53,7 @@ export function reasonsInRuns(
     ...overloadsIn(runs, facts),
     ...runs.flatMap((run) => [
       ...totalOutagesIn(run),
-      ...[...untriedWaysBack(run, facts), ...untriedReturns(facts.unfencedReturns ?? [], run)].map(
-        ({ runbook, ...details }): Reason => ({ kind: "untriedWayBack", of: runbook, ...details }),
-      ),
+      ...wayBackReasons(run, facts),
       ...conditionReasons(run, facts),
       ...brokenRulesIn(run).map((of): Reason => ({ kind: "isolation", of })),
     ]),
@@ -100,6 +99,18 @@ export function overloadsIn(
       return seconds > slowSeconds ? [{ kind: "overload", of, seconds }] : [];
     })
     .sort((a, b) => b.seconds - a.seconds);
+}
+
+/** A runbook can be unfinished on several counts, of which the first is reported. */
+function wayBackReasons(run: OutageRun, facts: TrialFacts): Reason[] {
+  const untried = [
+    ...untriedWaysBack(run, facts),
+    ...untriedLateSteps(run, facts),
+    ...untriedReturns(facts.unfencedReturns ?? [], run),
+  ];
+  return untried
+    .filter((found) => found === untried.find(({ runbook, after }) => runbook === found.runbook && after === found.after))
+    .map(({ runbook, ...details }) => ({ kind: "untriedWayBack", of: runbook, ...details }));
 }
 
 function recoveryReasons(measured: MeasuredFailure): Reason[] {
