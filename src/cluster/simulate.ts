@@ -19,6 +19,7 @@ import { dataPodsOf, workloadPodsOf } from "./results/data-pods.js";
 import { randomnessOf } from "./results/randomness.js";
 import { modelForRun, roundOf, streamsForRun } from "./under-policy.js";
 import { singleStoreLosses } from "./volumes/stored-data.js";
+import { withLossesByFailure } from "./results/losses-in-turn.js";
 import { withVolumeLosses } from "./volumes/volume-losses.js";
 import type { WarmUp } from "./warm-up.js";
 
@@ -100,7 +101,7 @@ export function tablesOf(
   };
   const losses = combinedMetrics(clustersIn(simulated).flatMap((one) => singleStoreLosses(model, one)));
   const metrics = losses.length === 0 ? tables.metrics : withVolumeLosses(tables.metrics, losses);
-  const run = { ...tables, metrics, facts };
+  const run = { ...tables, metrics: withLossesByFailure({ ...tables, metrics }, model), facts };
   return withInconsistencyWarnings(
     model.clusters === undefined ? withEtcdWriteLatency(run, model) : run,
     simulated.sim.now,

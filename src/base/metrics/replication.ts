@@ -62,17 +62,17 @@ export interface MetricValue {
   readonly untouched?: boolean;
   /** Set if a recovery time ended only with the repair of the failure. Reports show no mean of such values. */
   readonly untilRepair?: true;
-  /** For the RTO in a run with several failures: the part of each. */
-  readonly byFailure?: readonly RtoOfFailure[];
+  /** For the RTO, the RPO and the lost writes in a run with several failures: the part of each. */
+  readonly byFailure?: readonly PartOfFailure[];
 }
 
-/** The longest outage that one of a run's failures has caused, in seconds. */
-export interface RtoOfFailure {
+/** The outage or the loss of data that one of a run's failures has caused, in the unit of the metric. */
+export interface PartOfFailure {
   /** The name in the scenario, which stands for all its occurrences. */
   readonly failure: string;
   readonly value: number;
   readonly censored: boolean;
-  /** The failures with which it shares an outage, because the Service did not recover between them. */
+  /** The failures with which it shares an outage or a loss, because the Service or the store did not recover between them. */
   readonly sharedWith: readonly string[];
 }
 
@@ -87,7 +87,7 @@ export interface RunValue {
   readonly isExact?: true;
   /** For an RTO that includes the outage of a runbook's step: that of the failures alone. */
   readonly ofFailures?: Pick<RunValue, "value" | "censored">;
-  readonly byFailure?: readonly RtoOfFailure[];
+  readonly byFailure?: readonly PartOfFailure[];
   /** Set for a run of the challenge in another state than the written one. */
   readonly state?: RunState;
 }

@@ -12,7 +12,7 @@
 
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
-import type { RtoOfFailure } from "../../base/metrics/replication.js";
+import type { PartOfFailure } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Suspect } from "../attribution/counterfactuals.js";
@@ -51,7 +51,7 @@ function rtoOf(
   occurrences: readonly Suspect[],
   services: readonly ServiceBlame[],
   { context: { suspects, rules } }: RunBlame,
-): RtoOfFailure {
+): PartOfFailure {
   const partners = new Set<string>();
   const recoveries = occurrences.flatMap((suspect) =>
     services.map((service) => {

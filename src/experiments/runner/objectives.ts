@@ -14,7 +14,7 @@ import type { StateName } from "../../base/metrics/cluster-state.js";
 import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
-import type { RtoOfFailure, RunValue } from "../../base/metrics/replication.js";
+import type { PartOfFailure, RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { isWaitOfGroup } from "../../base/metrics/waits.js";
 import { namePattern } from "../../base/name-pattern.js";
@@ -41,7 +41,7 @@ export interface Verdict {
   readonly unharmed?: true;
   /** Set if runs exceeded the bound, but these failures, to which the objective does not apply, may have had a part in that. */
   readonly sharedWith?: readonly string[];
-  /** The failure whose outage gives the worst value. It is set only if another failure in that run has a longer one. */
+  /** The failure whose outage or loss gives the worst value. It is set only if another failure in that run has a worse one. */
   readonly causedBy?: string;
   /**
    * The value that was compared with the bound: the mean, or the value of the run that decides an objective
@@ -145,9 +145,9 @@ function verdictsUnder(
     rows.flatMap((row) =>
       verdictsOf(objective, readAs(row, counted), finishedRuns, context.separateFailures),
     );
-  const all = verdictsFor((run) => atMostUnder(covered, run));
+  const all = verdictsFor((run) => atMostUnder(covered, run, objective));
   const canTellApart = rows.some(({ runs = [] }) => runs.some(({ byFailure }) => byFailure));
-  const certain = canTellApart ? verdictsFor((run) => atLeastUnder(covered, run)) : [];
+  const certain = canTellApart ? verdictsFor((run) => atLeastUnder(covered, run, objective)) : [];
   const verdicts = groups.flatMap(({ failure, others }) => {
     if (rows.length === 0) return [missing(objective, policy)];
     return rows.map((row): Verdict => {
@@ -227,25 +227,33 @@ function readAs(row: SummaryRow, reading: RunReading): SummaryRow {
  * The most that the `covered` failures can have caused: their outages, and those of the failures from which they cannot be told
  * apart. An objective that names failures does not cover the outage that a runbook's step causes without them.
  */
-function atMostUnder(covered: readonly string[], run: RunValue): RunValue {
+function atMostUnder(covered: readonly string[], run: RunValue, objective: Objective): RunValue {
   const { byFailure = [], ofFailures } = run;
   const shared = byFailure.flatMap(({ failure, sharedWith }) =>
     covered.includes(failure) ? sharedWith : [],
   );
   const parts = byFailure.filter(({ failure }) => covered.includes(failure) || shared.includes(failure));
-  return parts.length === byFailure.length ? { ...run, ...ofFailures } : worstOf(parts, run);
+  return parts.length === byFailure.length ? { ...run, ...ofFailures } : valueOfParts(parts, run, objective);
 }
 
 /** What the `covered` failures have caused without any other. */
-function atLeastUnder(covered: readonly string[], run: RunValue): RunValue {
+function atLeastUnder(covered: readonly string[], run: RunValue, objective: Objective): RunValue {
   const parts = (run.byFailure ?? []).filter(({ failure, sharedWith }) =>
     [failure, ...sharedWith].every((name) => covered.includes(name)),
   );
-  return worstOf(parts, run);
+  return valueOfParts(parts, run, objective);
+}
+
+/** Lost writes add up, except in a store whose losses are only possible ones, of which the run reports the worst. */
+function valueOfParts(parts: readonly PartOfFailure[], run: RunValue, { metric }: Objective): RunValue {
+  const worst = worstOf(parts, run);
+  if (metric !== "writesLost") return worst;
+  const writes = parts.reduce((sum, { value }) => sum + value, 0);
+  return { ...worst, value: Math.min(writes, run.value) };
 }
 
 /** A harmless failure just before the end of the run is censored at 0, which must not make the others' RTO unknown. */
-function worstOf(parts: readonly RtoOfFailure[], { replication }: RunValue): RunValue {
+function worstOf(parts: readonly PartOfFailure[], { replication }: RunValue): RunValue {
   return {
     replication,
     value: parts.reduce((longest, { value }) => Math.max(longest, value), 0),

@@ -7,7 +7,7 @@
 import { deviation, max, mean, min } from "d3-array";
 import { assert } from "../../base/assert.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
-import type { RtoOfFailure } from "../../base/metrics/replication.js";
+import type { PartOfFailure } from "../../base/metrics/replication.js";
 import { repairWaitsIn } from "../../base/metrics/run-values.js";
 import { incompleteBeta, normalQuantile } from "../../engine/special-functions.js";
 
@@ -21,7 +21,7 @@ export interface Observation {
   readonly untilRepair?: true;
   readonly isExact?: true;
   readonly ofFailures?: Pick<Observation, "value" | "censored">;
-  readonly byFailure?: readonly RtoOfFailure[];
+  readonly byFailure?: readonly PartOfFailure[];
 }
 
 /** The statistics of one metric over replications. A statistic that is not defined is null. */
