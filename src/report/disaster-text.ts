@@ -16,6 +16,28 @@ export function refusalSentences({ timeline }: FailureOutcome): string[] {
     .slice(0, 1);
 }
 
+/** Says how to correct a way back that stopped at a step. Returns undefined if it did not. */
+export function wayBackRemedy({ timeline }: Pick<FailureOutcome, "timeline">): string | undefined {
+  const { steps = [], repairedSeconds = 0 } = timeline?.wayBack ?? {};
+  const refused = steps.find(({ refusal }) => refusal !== undefined);
+  if (refused === undefined) return undefined;
+  const { runbook, kind, refusal } = refused;
+  const remedy =
+    kind === "switchover" && refusal === "replicaBehind"
+      ? `In runbook "${runbook}", bring the member back with rebuildReplica before the step switchover.`
+      : `In runbook "${runbook}", remove the reason for which the step ${kind} was refused.`;
+  // A member that cannot join raises the quorum, so this step can stop etcd until the repair.
+  const isEarly = [...(timeline?.steps ?? []), ...steps].some(
+    (step) =>
+      step.kind === "addMember" &&
+      step.fromSeconds < repairedSeconds &&
+      (step.toSeconds ?? Infinity) >= repairedSeconds,
+  );
+  return isEarly
+    ? `${remedy} Its step addMember began before the repair, so let it wait until the lost place is reachable.`
+    : remedy;
+}
+
 /** Returns the sentences that follow a timeline, the most important first. */
 export function aftermathSentences(outcome: FailureOutcome): string[] {
   return [

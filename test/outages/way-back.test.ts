@@ -6,8 +6,10 @@ import type { ActorModel, ActorStep } from "../../src/cluster/model/manual-actio
 import type { OutageRun } from "../../src/outages/recovery-time.js";
 import { runbookTimesIn, untriedLateSteps } from "../../src/outages/slow-runbooks.js";
 import type { TrialFacts } from "../../src/outages/trial-facts.js";
+import type { FailureOutcome } from "../../src/outages/types.js";
 import { staysUnfenced, unfencedReturnsIn } from "../../src/outages/unfenced-returns.js";
 import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outages/way-back.js";
+import { wayBackRemedy } from "../../src/report/disaster-text.js";
 import { openedOf } from "../assessment/challenge/support.js";
 import { CITY_LOST, SCALE_STANDBY, twoSites } from "../cluster/manual-actions/runbook-support.js";
 import { constant, DB, failureModel, failureRow, modelWith, partly, seconds } from "../hand-made.js";
@@ -128,6 +130,13 @@ it.each([
     runbooks: [{ actor: "dr", sinceUs: seconds(100), steps, endUs: null }],
   });
   expect(untriedLateSteps(run, facts).map(({ horizonMinutes }) => horizonMinutes)).toEqual(horizons);
+});
+
+it("advises rebuildReplica if the way back stops at a switchover to a member that is behind", () => {
+  const steps = [{ runbook: "dr", kind: "switchover", refusal: "replicaBehind" }] as const;
+  expect(wayBackRemedy(partly<FailureOutcome>({ timeline: { wayBack: { steps } } }))).toBe(
+    'In runbook "dr", bring the member back with rebuildReplica before the step switchover.',
+  );
 });
 
 describe("the return of a site's power", () => {

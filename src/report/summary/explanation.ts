@@ -22,7 +22,7 @@ import type { FailureOutcome } from "../../outages/types.js";
 import { quorumAdvice } from "../../remedies/list/quorum.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { recoveryCourse } from "../course-text.js";
-import { idleRunbookSentences, refusalSentences } from "../disaster-text.js";
+import { idleRunbookSentences, refusalSentences, wayBackRemedy } from "../disaster-text.js";
 import { riskClause, riskFixText } from "../risk-text.js";
 import { stateClause } from "../state-text.js";
 import { decidingStep, requiringStep } from "./deciding-step.js";
@@ -82,6 +82,8 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
     };
   const isAboutObjective = objective !== undefined && "metric" in reason;
   const deciding = isAboutObjective ? objectiveReason(reason, objective, judgement) : reason;
+  const stopped = stoppedWayBackExplanation(deciding, sources);
+  if (stopped) return stopped;
   const harm = harmKindOf(deciding);
   const causedBy = isAboutObjective ? objective.worst.causedBy : undefined;
   const found = harm
@@ -97,6 +99,14 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   const step =
     decides ?? (found.remedy === undefined && !fails(judgement) ? requiringStep(deciding) : undefined);
   return { ...found, ...(step !== undefined && { decides: step }) };
+}
+
+/** If the verdict is about a refused step of the way back, the outage before the repair has no part in it. */
+function stoppedWayBackExplanation(reason: Reason, sources: FactSources): Explanation | undefined {
+  if (reason.kind !== "obstacle" || reason.condition !== "stepRefused") return undefined;
+  const outcome = outcomeIn(under(reason.failure, sources));
+  const remedy = outcome && wayBackRemedy(outcome);
+  return outcome && remedy ? { cause: refusalSentences(outcome), remedy } : undefined;
 }
 
 /** Returns the reason for the subject and the failure that the objective's sentence names. */
@@ -185,6 +195,11 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
     ...(outcome ? idleRunbookSentences(outcome) : []),
     ...neverScheduledFacts(sources).flatMap((fact) => fact.sentences ?? []),
   ].filter((text) => text !== "");
+  // An earlier start does not help a runbook that has not ended the outage at all, and has stopped at a step.
+  const needsRepair = outcome?.rows.some((row) => row.of === service.of && row.rto?.course === "untilRepair");
+  const needsRunbook = (needsRepair || isUnrecovered(service)) && cause.roots.includes("needsRunbook");
+  const remedy = needsRunbook && outcome ? wayBackRemedy(outcome) : undefined;
+  if (remedy !== undefined) return { cause: sentences, remedy };
   const steps = risk?.fix
     ? riskSteps(risk, sources)
     : {
