@@ -16,10 +16,10 @@ import { openRecoveries } from "./manual-actions/open-recoveries.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import type { PairedRuns, RunChange } from "./paired-runs.js";
 import { dataPodsOf, workloadPodsOf } from "./results/data-pods.js";
+import { withLossesByFailure } from "./results/losses-in-turn.js";
 import { randomnessOf } from "./results/randomness.js";
 import { modelForRun, roundOf, streamsForRun } from "./under-policy.js";
 import { singleStoreLosses } from "./volumes/stored-data.js";
-import { withLossesByFailure } from "./results/losses-in-turn.js";
 import { withVolumeLosses } from "./volumes/volume-losses.js";
 import type { WarmUp } from "./warm-up.js";
 

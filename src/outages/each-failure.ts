@@ -21,9 +21,9 @@ import { classifyFailure } from "../scenario/failure-classes.js";
 import { type NodesBeforeFailure, stateOf } from "./equivalent-machines.js";
 import { placementOf, type RunBeforeFailure } from "./selected-machines.js";
 import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.js";
+import { failuresBeforeReturningSteps } from "./slow-runbooks.js";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
-import { failuresBeforeReturningSteps } from "./slow-runbooks.js";
 import { unfencedReturnsIn } from "./unfenced-returns.js";
 import { waysBackIn } from "./way-back.js";
 

@@ -82,7 +82,9 @@ export function untriedLateSteps(run: OutageRun, facts: TrialFacts): UntriedWayB
 
 /** Returns the failures that began last among those that lasted when the runbook's condition began to hold. */
 function triggersOf({ sinceUs }: RunbookRun, occurrences: readonly InjectedFailure[]): InjectedFailure[] {
-  const lasting = occurrences.filter(({ atUs, endedUs }) => atUs <= sinceUs && sinceUs <= (endedUs ?? Infinity));
+  const lasting = occurrences.filter(
+    ({ atUs, endedUs }) => atUs <= sinceUs && sinceUs <= (endedUs ?? Infinity),
+  );
   const latestUs = lasting.reduce((latest, { atUs }) => Math.max(latest, atUs), 0);
   return lasting.filter(({ atUs }) => atUs === latestUs);
 }

@@ -25,8 +25,8 @@ import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { classifyFailure, classifyInScenario } from "../scenario/failure-classes.js";
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
 import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.js";
-import type { MachinesTried } from "./types.js";
 import { type RunbookTimes, runbookTimesIn } from "./slow-runbooks.js";
+import type { MachinesTried } from "./types.js";
 import { type UnfencedReturn, unfencedReturnsIn } from "./unfenced-returns.js";
 import { type WayBackFacts, waysBackIn } from "./way-back.js";
 

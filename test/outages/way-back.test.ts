@@ -7,7 +7,7 @@ import type { OutageRun } from "../../src/outages/recovery-time.js";
 import { runbookTimesIn, untriedLateSteps } from "../../src/outages/slow-runbooks.js";
 import type { TrialFacts } from "../../src/outages/trial-facts.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
-import { staysUnfenced, unfencedReturnsIn } from "../../src/outages/unfenced-returns.js";
+import { staysUnfenced, unfencedReturnsIn, untriedReturns } from "../../src/outages/unfenced-returns.js";
 import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outages/way-back.js";
 import { wayBackRemedy } from "../../src/report/disaster-text.js";
 import { openedOf } from "../assessment/challenge/support.js";
@@ -154,19 +154,25 @@ describe("the return of a site's power", () => {
     expect(unfencedReturnsIn(model).map(({ takeover }) => takeover.step)).toEqual(unfenced);
   });
 
+  const SPLIT = [{ of: DB, condition: "twoWriters", fromUs: seconds(500), untilUs: null }] as const;
   it.each([
-    ["is in doubt if the scenario states no delay of the links", undefined, true],
-    ["is not if they return at once", 0, false],
-    ["is not if they return within the run", 600, false],
-    ["is if they return after it", 601, true],
-  ])("%s", (_, delay, isInDoubt) => {
-    const stated = delay === undefined ? {} : { linksAfterPowerUs: seconds(delay) };
-    const model = modelWith({ failures: [SITE_LOST], actors: [runbook([PROMOTE])], ...stated });
+    ["is untried if the run ends before it", 399, [], [22], false],
+    ["is untried until it has settled", 1299, [], [22], false],
+    ["leaves only the links in doubt after that", 1300, [], [], true],
+    ["does not blame the links for a second primary that stays anyway", 1300, SPLIT, [DB], false],
+  ])("%s", (_, end, conditions, untried, isInDoubt) => {
+    const returns = unfencedReturnsIn(modelWith({ failures: [SITE_LOST], actors: [runbook([PROMOTE])] }));
+    const endedUs = end < 400 ? null : seconds(400);
     const run = partly<OutageRun>({
-      failures: [failureRow({ failure: "power", endedUs: seconds(400) })],
+      endUs: seconds(end),
+      failures: [failureRow({ failure: "power", endedUs, repairDueUs: seconds(400) })],
       runbooks: [{ actor: "dr", steps: [{ actedUs: seconds(200) }] }],
+      conditions,
     });
-    expect(unfencedReturnsIn(model).some((candidate) => staysUnfenced(candidate, run))).toBe(isInDoubt);
+    expect(untriedReturns(returns, run).map((found) => found.splitStore ?? found.horizonMinutes)).toEqual(
+      untried,
+    );
+    expect(returns.some((candidate) => staysUnfenced(candidate, run))).toBe(isInDoubt);
   });
 
   it("can come before that of the links to other sites, but not of those within it", () => {

@@ -225,7 +225,8 @@ function isRelevant(reason: Reason, outcome: PolicyOutcome, requirements: Requir
       return (
         reason.splitStore === undefined ||
         verdicts.some(
-          ({ of, objective, met }) => met && of === reason.splitStore && DATA_METRICS.includes(objective.metric),
+          ({ of, objective, met }) =>
+            met && of === reason.splitStore && DATA_METRICS.includes(objective.metric),
         )
       );
     case "wasDown":

@@ -109,7 +109,10 @@ function wayBackReasons(run: OutageRun, facts: TrialFacts): Reason[] {
     ...untriedReturns(facts.unfencedReturns ?? [], run),
   ];
   return untried
-    .filter((found) => found === untried.find(({ runbook, after }) => runbook === found.runbook && after === found.after))
+    .filter(
+      (found) =>
+        found === untried.find(({ runbook, after }) => runbook === found.runbook && after === found.after),
+    )
     .map(({ runbook, ...details }) => ({ kind: "untriedWayBack", of: runbook, ...details }));
 }
 

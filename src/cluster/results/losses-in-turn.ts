@@ -59,7 +59,9 @@ export function withLossesByFailure(run: LossRun, model: Model): readonly Metric
     }));
     if (losses.some(({ failures }) => failures.length === 0)) return value;
     const byFailure = names.map((name) =>
-      metric === "writesLost" ? writesOf(name, losses) : rpoOf(name, losses, rpo, hasTimes ? rate : undefined),
+      metric === "writesLost"
+        ? writesOf(name, losses)
+        : rpoOf(name, losses, rpo, hasTimes ? rate : undefined),
     );
     return { ...value, byFailure };
   });
@@ -120,7 +122,8 @@ function recoveredUs(loss: ConditionRow, conditions: readonly ConditionRow[]): M
     .filter((row) => row.of === loss.of && !isLoss(row))
     .sort((a, b) => a.fromUs - b.fromUs)
     .reduce(
-      (endUs, { fromUs, untilUs }) => (fromUs <= endUs ? Math.max(endUs, (untilUs ?? Infinity) + GAP_US) : endUs),
+      (endUs, { fromUs, untilUs }) =>
+        fromUs <= endUs ? Math.max(endUs, (untilUs ?? Infinity) + GAP_US) : endUs,
       (loss.untilUs ?? loss.fromUs) + GAP_US,
     );
 }
@@ -130,7 +133,10 @@ function isLoss({ condition }: ConditionRow): boolean {
 }
 
 /** Returns undefined for a store whose volumes can lose writes too, because no condition of the store records those. */
-function writesPerSecondOf(store: string, { applications, data, storage, singleStores }: Model): number | undefined {
+function writesPerSecondOf(
+  store: string,
+  { applications, data, storage, singleStores }: Model,
+): number | undefined {
   const application = applications?.find(({ name }) => name === store);
   const workloads = [store, ...(application?.members.map(({ workload }) => workload) ?? [])];
   const isOnVolumes =

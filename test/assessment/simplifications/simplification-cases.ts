@@ -386,6 +386,7 @@ export const CASES: Record<Exclude<SimplificationName, "wrongPort">, Case> = {
       ...data(),
       ...loseCity({ for: "4m" }),
       ...steps(PROMOTE),
+      horizon: "25m",
     },
     flatters: ["rpo", DB],
     nearMiss: loseCity(),

@@ -19,7 +19,9 @@ export type JudgedStudyRun = MeasuredRun & Pick<StudyRun, "outcomeJson">;
 /** The verdicts are left out, because they need all runs of the variant. */
 export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, facts: TrialFacts): string {
   const outcomes = outcomesOf({ ...facts, runs: [run], verdicts: [] }, run.policy);
-  const rtos = run.metrics.flatMap(({ metric, of, byFailure }) => (byFailure ? { metric, of, byFailure } : []));
+  const rtos = run.metrics.flatMap(({ metric, of, byFailure }) =>
+    byFailure ? { metric, of, byFailure } : [],
+  );
   return JSON.stringify(
     withFormerNames(outcomes, WITH_REASONS).map(({ verdicts: _none, ...outcome }) => ({
       ...outcome,
@@ -31,9 +33,7 @@ export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, fa
 /** The table of metrics has no column for the parts of an RTO or a loss, so a run that was read from it gets them from its outcome. */
 export function withStoredRtos(run: JudgedStudyRun): JudgedStudyRun {
   if (!run.outcomeJson?.includes('"rtos"')) return run;
-  const [{ rtos = [] } = {}]: { rtos?: Partial<MetricValue>[] }[] = JSON.parse(
-    run.outcomeJson,
-  );
+  const [{ rtos = [] } = {}]: { rtos?: Partial<MetricValue>[] }[] = JSON.parse(run.outcomeJson);
   const metrics = run.metrics.map((value) => ({
     ...value,
     ...rtos.find(({ metric = "rto", of }) => metric === value.metric && of === value.of),
