@@ -58,7 +58,10 @@ type ReportedRun = Pick<
   | "warnings"
 > &
   Partial<
-    Pick<Replication, "backends" | "failureCost" | "isolation" | "jobs" | "series" | "queues" | "endUs">
+    Pick<
+      Replication,
+      "backends" | "failureCost" | "isolation" | "jobs" | "series" | "queues" | "endUs" | "runbooks"
+    >
   >;
 
 export interface ScenarioResults extends StoreTraits {

@@ -199,10 +199,11 @@ function judgeRow({ row, workloads }: RowWithBackends, subject: FailureToJudge):
   const isOfRow = ({ of }: SubjectBound): boolean => of === row.of || workloads.includes(of);
   const bounds = subject.bounds.filter(isOfRow);
   const measured: MeasuredRow = { ...row, ...(!didOccur && { didNotOccur: true }) };
+  const rowVerdicts = verdicts.filter(isOfRow);
   // Whether a longer run could decide a miss depends on the course of the whole failure, so the caller adds that.
   const { isUndecided: _, ...result } = resultColumns(
-    { verdicts: verdicts.filter(isOfRow), reasons: reasonsAgainst([measured], subject) },
-    bounds,
+    { verdicts: rowVerdicts, reasons: reasonsAgainst([measured], subject) },
+    bounds.filter(({ objective }) => !isWorstUncovered(objective.metric, rowVerdicts)),
   );
   const isSearched = didOccur && wasSearched(search, bounds, verdicts, facts.recovery !== undefined);
   return {
@@ -211,6 +212,12 @@ function judgeRow({ row, workloads }: RowWithBackends, subject: FailureToJudge):
     ...(!isCovered && { isUncovered: true }),
     ...(isSearched && { isSearched }),
   };
+}
+
+/** A row shows the worst value of failures in turn. It has not met a bound if the objectives apply only to the milder ones. */
+function isWorstUncovered(metric: string, verdicts: readonly ObjectiveMeasurement[]): boolean {
+  const onMetric = verdicts.filter(({ objective }) => objective.metric === metric);
+  return onMetric.length > 0 && onMetric.every(({ met, causedBy }) => met && causedBy !== undefined);
 }
 
 function reasonsAgainst(

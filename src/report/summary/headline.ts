@@ -9,6 +9,7 @@ import { isDown } from "../../base/metrics/down.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { outageStartUs, type RunValue } from "../../base/metrics/replication.js";
+import { interventionTimesUs } from "../../base/metrics/runbooks.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy, meanOf } from "../../base/units/lists.js";
@@ -131,6 +132,8 @@ interface Outage extends RunValue {
   readonly stayedDown: boolean;
   /** Whether it is a later outage, whose length does not count from the failure. */
   readonly isLater: boolean;
+  /** Whether it began after the repair, and after a step that followed the repair. */
+  readonly isOnWayBack: boolean;
   /** A lower bound on the longest time for which it was down, in whole intervals of the time series. */
   readonly longestDownUs: number;
   /** The failures and steps that are to blame. It is empty if the outage is not attributed. */
@@ -156,7 +159,9 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
   const stayedDown = rates.length > 0 && isDown(meanOf(rates));
   const longestDownUs = longestDownCount(rates) * (run.series?.intervalUs ?? 0);
   const isLater = fromUs > row.atUs;
-  return { ...recovery, lowestSuccess: minShare, stayedDown, isLater, longestDownUs, incidents };
+  const repairUs = row.kind === "step" ? Infinity : (row.endedUs ?? Infinity);
+  const isOnWayBack = interventionTimesUs(run.runbooks ?? []).some((us) => repairUs <= us && us <= fromUs);
+  return { ...recovery, lowestSuccess: minShare, stayedDown, isLater, isOnWayBack, longestDownUs, incidents };
 }
 
 /** Returns the success rate in each interval of the time series that lies wholly within the period. */
@@ -189,10 +194,12 @@ function timeText({ value }: Outage): string {
   return durationText(value * SECOND);
 }
 
-type WithIncidents = Pick<Outage, "incidents">;
+type WithIncidents = Pick<Outage, "incidents"> & Partial<Pick<Outage, "isOnWayBack">>;
 
 function whenText(results: PolicyResults, runs: readonly WithIncidents[]): string {
   const { text, isClause } = failureText(results, runs);
+  if (runs.length > 0 && runs.every(({ isOnWayBack, incidents }) => isOnWayBack && incidents.length > 0))
+    return `on the way back after ${text}`;
   return `${isClause ? "when" : "under"} ${text}`;
 }
 

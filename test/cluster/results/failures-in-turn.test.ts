@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { outcomeJsonOf, withStoredRtos } from "../../../src/assessment/choice/variants/stored-outcomes.js";
+import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.js";
 import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectiveContext } from "../../../src/experiments/runner/objective-context.js";
@@ -40,6 +41,15 @@ it("judges each failure by its own outage, although the second needs the first",
     [true, "first"],
     [false, undefined],
   ]);
+});
+
+it("does not show the longer outage as met if only the other failure has an objective", () => {
+  const { model, run } = inTurn;
+  const objective = { metric: "rto", of: "deployment/default/web", atMost: 120, under: [{ name: "first" }] };
+  const { rows } = summarise([run.policy], [run]);
+  const verdicts = evaluateObjectives([objective], [run.policy], rows, objectiveContext(model));
+  const table = recoveryTable({ ...trialFactsOf(model), runs: [run], verdicts }, run.policy);
+  expect(table?.failures[0]?.rows[0]?.bounded).toEqual([]);
 });
 
 it("decides neither if the Service has not recovered between them", () => {
