@@ -12,6 +12,8 @@ export type PlacementHistory =
   | "siteLoss"
   | "several";
 
+export type ReopeningStep = "inService" | "uncordon";
+
 /** The site of the history `siteLoss`. */
 export interface RepairedSite {
   readonly site: string;
@@ -19,8 +21,12 @@ export interface RepairedSite {
   readonly place: string;
   /** The name of the cluster, if there are several. */
   readonly cluster?: string;
-  /** The runbook that has the way back, if one runs. */
+  /** The runbook that has the way back, if it runs after every stated loss of the site. */
   readonly runbook?: string;
+  /** The workloads that were restarted once the nodes were back. */
+  readonly restarted?: readonly string[];
+  /** The steps for lack of which nodes of the site still took no pods at the end. */
+  readonly forgottenSteps?: readonly ReopeningStep[];
 }
 
 /**

@@ -81,12 +81,7 @@ function firstPatchable(
     for (const alternative of FIXES[need.fix].alternatives) {
       const candidate = new ChangeSet(files).with(need, alternative);
       if (!candidate?.isPatchable() || raisesMinimumInVain(need, files, candidate.files)) continue;
-      const fix = describedFix(candidate, subject);
-      // A descheduler does the work of a restart, but no edit can install one.
-      const hasAlternative = need.fix === "restart" && need.model.descheduler === undefined;
-      return hasAlternative
-        ? { ...fix, changes: fix.changes.map((change) => `${change}, or run a descheduler`) }
-        : fix;
+      return describedFix(candidate, subject);
     }
   return null;
 }

@@ -57,7 +57,9 @@ export async function screenedSamples(
 ): Promise<ScreenedSamples> {
   const { model, policies } = compiled;
   const policy = present(policies[0], "a version has a policy");
-  const task: SamplingTask = { kind: "sampling", model, policy, atUs };
+  // A run after a history is never shown, so it can only put at risk what is required.
+  const hasHistory = objectives.length > 0 || model.requirements !== undefined;
+  const task: SamplingTask = { kind: "sampling", model, policy, atUs, simulatesRepairs: hasHistory };
   const starts = await runSampling(task, rounds, workOfRuns(compiled, rounds), pool);
   const startedByRound = starts.map(({ started }) => present(started, "a job starts its round"));
   const started = withScaleDowns(present(startedByRound[0], "there is a first round"), scaledFrom, model);
@@ -68,8 +70,7 @@ export async function screenedSamples(
   const from: SamplingTask["from"] = {
     started,
     parts,
-    // A run after a history is never shown, so it can only put at risk what is required.
-    hasHistory: objectives.length > 0 || model.requirements !== undefined,
+    hasHistory,
     countsPods: screening.countsPods,
     ...(divisions && {
       shortages: {

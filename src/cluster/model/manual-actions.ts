@@ -5,6 +5,7 @@ import type { Variate } from "../../base/units/variate.js";
 import type { MaintenanceCommand } from "../../etcd/model.js";
 import type { ScalableWorkload } from "../../kube/rules/workload-kinds.js";
 import type { DataStep } from "../applications/rules/model.js";
+import type { FailureModel } from "./failures.js";
 import type { PolicyModel } from "./model.js";
 
 /**
@@ -157,13 +158,8 @@ export interface SiteRepair {
   readonly centres: readonly number[];
   /** The name of the cluster, if there are several. */
   readonly cluster?: string;
-  /** The time from which the nodes are NotReady until the repair. Without it, the loss outlasts every finite toleration. */
-  readonly notReadyForUs?: Micros;
-  /** The steps that people take before the site's nodes are Ready again, and afterwards. */
-  readonly whileDown: readonly ActorStep[];
-  readonly afterRepair: readonly ActorStep[];
-  /** The name of the runbook that has the way back. */
-  readonly runbook?: string;
+  /** It has no time to repair if only the way back of a runbook states the repair. */
+  readonly failure: Pick<FailureModel, "name" | "kind" | "targets" | "occurrence" | "repairUs">;
 }
 
 /** An etcd member, those that triggered the actor, or each voting member in turn. */

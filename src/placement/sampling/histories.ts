@@ -37,8 +37,8 @@ export const HISTORIES: Readonly<Record<PlacementHistory, (rehearsal: Rehearsal,
     ),
   centreLoss: (rehearsal) => loseOneOf(rehearsal, centresThatEvict(rehearsal)),
   siteLoss: (rehearsal, index) => {
-    const { siteRepairs = [] } = rehearsal.started.model;
-    const repair = siteRepairs[index % siteRepairs.length];
+    const { repairs = [] } = rehearsal.started;
+    const repair = repairs[index % repairs.length];
     if (repair !== undefined) loseAndRepairSite(rehearsal, repair);
   },
   several: (rehearsal, index) => {
@@ -51,7 +51,7 @@ export const HISTORIES: Readonly<Record<PlacementHistory, (rehearsal: Rehearsal,
 export function canHave(history: PlacementHistory, rehearsal: Rehearsal): boolean {
   if (history === "scaleDown")
     return rehearsal.started.workloads.some(({ scaledFrom }) => scaledFrom !== undefined);
-  if (history === "siteLoss") return rehearsal.started.model.siteRepairs !== undefined;
+  if (history === "siteLoss") return rehearsal.started.repairs !== undefined;
   return history !== "daemonUpdate" || preemptibleDaemonSets(rehearsal).length > 0;
 }
 

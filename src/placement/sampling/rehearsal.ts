@@ -1,10 +1,10 @@
 /** A cluster whose replicas and roles are moved by events, while no time passes. */
 
 import { present } from "../../base/assert.js";
-import type { SiteRepair } from "../../cluster/model/manual-actions.js";
 import { type RandomStream, RandomStreams } from "../../engine/random.js";
 import { mean } from "../../engine/variates.js";
 import type { Pod } from "../../kube/api/pods.js";
+import type { RepairedSite } from "../../outages/placement-kinds.js";
 import { linkBetween } from "../../topology/topology.js";
 import { type ClusterOptions, PlacementCluster, podKey } from "../cluster.js";
 import { slotsOn } from "../counting.js";
@@ -23,7 +23,7 @@ export class Rehearsal extends Placer {
   readonly random: RandomStream;
   roles: readonly AssignedRoles[];
   /** What a history has done besides moving pods. */
-  repair: SiteRepair | undefined;
+  repair: RepairedSite | undefined;
   updatedDaemonSets: readonly string[] | undefined;
   /** The current pod of each replica, by the replica's key. */
   readonly #pods: Map<string, Pod>;

@@ -1,7 +1,6 @@
 /** Samples the placements that a scenario's clusters can have when a failure begins. */
 
 import { range } from "d3-array";
-import { placeText, termFor } from "../../base/topology-terms.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import { simulatedUntil } from "../../cluster/simulate.js";
@@ -152,7 +151,7 @@ export function samplingSteps(
       !clusters.some(({ shortages }) => shortages.some(({ daemons }) => daemons))
     )
       return undefined;
-    const [repair] = rehearsals.flatMap((rehearsal) => repairedSiteOf(rehearsal) ?? []);
+    const [repair] = rehearsals.flatMap((rehearsal) => rehearsal.repair ?? []);
     return { rehearsals, sample: { history, clusters, ...(repair && { repair }) } };
   };
   const histories = (hasHistory ? SIMPLEST_FIRST.slice(1) : []).filter((history) =>
@@ -183,18 +182,6 @@ export function samplingSteps(
 
 export function simplestFirst(samples: readonly SampledPlacement[]): SampledPlacement[] {
   return samples.toSorted((a, b) => SIMPLEST_FIRST.indexOf(a.history) - SIMPLEST_FIRST.indexOf(b.history));
-}
-
-function repairedSiteOf({ repair, started }: Rehearsal): RepairedSite | undefined {
-  if (repair === undefined) return undefined;
-  const { site, cluster, runbook } = repair;
-  const place = placeText(termFor("site", started.model.terms), site);
-  return {
-    site,
-    place,
-    ...(cluster !== undefined && { cluster }),
-    ...(runbook !== undefined && { runbook }),
-  };
 }
 
 /** Nodes that join late and manual actions decide a placement too, and only a simulation has them. */

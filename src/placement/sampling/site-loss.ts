@@ -3,22 +3,26 @@
  *
  * For example, all four pods of `web` are replaced in centre far while the city is down, and stay there. If the way back waits
  * for the city's nodes and restarts `web`, its new pods are spread again. If it restarts `web` before the nodes are Ready,
- * the new pods are in far too. scenario/compile/site-repairs.ts decides which steps come before that moment.
+ * the new pods are in far too. simulated-repairs.ts finds out which steps run, and which nodes are back by then.
  */
 
+import { placeText, termFor } from "../../base/topology-terms.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import { nodeNamesOf } from "../../cluster/failures/failure-targets.js";
-import type { ActorStep, SiteRepair } from "../../cluster/model/manual-actions.js";
+import type { ActorStep } from "../../cluster/model/manual-actions.js";
 import { shuffled } from "../../engine/random.js";
 import type { Node } from "../../kube/api/nodes.js";
 import { unreachableToleratedUs } from "../../kube/rules/taint-eviction.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { ReopeningStep, RepairedSite } from "../../outages/placement-kinds.js";
 import { Displacement, fateOnFailedNode } from "../displacement.js";
 import type { Rehearsal } from "./rehearsal.js";
 import { rollOut } from "./rollouts.js";
+import type { SimulatedRepair } from "./simulated-repairs.js";
 import type { ReplacedPod } from "./started-cluster.js";
 
-export function loseAndRepairSite(rehearsal: Rehearsal, repair: SiteRepair): void {
-  const { centres, notReadyForUs = Infinity } = repair;
+export function loseAndRepairSite(rehearsal: Rehearsal, repair: SimulatedRepair): void {
+  const { centres, notReadyForUs } = repair;
   const site = new LostSite(rehearsal, nodesIn(rehearsal, centres));
   const lost = shuffled(rehearsal.replicasOn(nodesIn(rehearsal, centres)), rehearsal.random);
   const isReplaced = (replica: ReplacedPod): boolean => {
@@ -27,13 +31,33 @@ export function loseAndRepairSite(rehearsal: Rehearsal, repair: SiteRepair): voi
     return isEvicted && fateOnFailedNode(pod, () => undefined) === "replaced";
   };
   rehearsal.failOver(lost);
-  site.setDown(true);
+  site.setDown(nodesIn(rehearsal, centres));
   rehearsal.replace(lost.filter(isReplaced));
-  for (const step of repair.whileDown) site.perform(step);
-  site.setDown(false);
-  for (const step of repair.afterRepair) site.perform(step);
-  site.uncordonAll();
-  rehearsal.repair = repair;
+  for (const { step, down } of repair.steps) {
+    site.setDown(down);
+    site.perform(step);
+  }
+  site.setDown([]);
+  rehearsal.repair = repairedSiteOf(repair, site, rehearsal);
+  site.reopenAll();
+}
+
+function repairedSiteOf(repair: SimulatedRepair, lost: LostSite, { started }: Rehearsal): RepairedSite {
+  const { site, cluster, runbook, steps } = repair;
+  const restarted = steps.flatMap(({ step, down }) =>
+    step.kind === "rolloutRestart" && down.length === 0
+      ? step.workloads.map(({ kind, ...metadata }) => subjectOf({ kind, metadata }))
+      : [],
+  );
+  const { forgottenSteps } = lost;
+  return {
+    site,
+    place: placeText(termFor("site", started.model.terms), site),
+    ...(cluster !== undefined && { cluster }),
+    ...(runbook !== undefined && { runbook }),
+    ...(restarted.length > 0 && { restarted }),
+    ...(forgottenSteps.length > 0 && { forgottenSteps }),
+  };
 }
 
 class LostSite {
@@ -42,7 +66,8 @@ class LostSite {
   readonly #nodes: readonly Node[];
   readonly #names: readonly string[];
   readonly #cordoned = new Set<string>();
-  #isDown = false;
+  readonly #outOfService = new Set<string>();
+  #down: readonly string[] = [];
 
   constructor(rehearsal: Rehearsal, names: readonly string[]) {
     this.#rehearsal = rehearsal;
@@ -50,14 +75,24 @@ class LostSite {
     this.#names = names;
   }
 
-  setDown(isDown: boolean): void {
-    this.#isDown = isDown;
+  get forgottenSteps(): ReopeningStep[] {
+    const hasAny = (closed: ReadonlySet<string>): boolean => this.#names.some((name) => closed.has(name));
+    return [
+      ...(hasAny(this.#outOfService) ? (["inService"] as const) : []),
+      ...(hasAny(this.#cordoned) ? (["uncordon"] as const) : []),
+    ];
+  }
+
+  setDown(names: readonly string[]): void {
+    if (isDeepEqual(names, this.#down)) return;
+    this.#down = names;
     this.#updateNodes();
   }
 
-  /** A sample is only a placement, and its trial has no cordoned node. */
-  uncordonAll(): void {
+  /** A sample is only a placement, and its trial has no node that is cordoned or out of service. */
+  reopenAll(): void {
     this.#cordoned.clear();
+    this.#outOfService.clear();
     this.#updateNodes();
   }
 
@@ -73,7 +108,7 @@ class LostSite {
           const subject = subjectOf({ kind, metadata });
           const workload = workloads.find(({ name }) => name === subject);
           // A StatefulSet waits for its pods on the lost nodes.
-          const waits = this.#isDown && kind === "StatefulSet";
+          const waits = this.#down.length > 0 && kind === "StatefulSet";
           if (workload && !waits && rolling.some((object) => subjectOf(object) === subject))
             rollOut(rehearsal, workload);
         }
@@ -92,6 +127,7 @@ class LostSite {
       case "uncordon":
       case "drain":
       case "outOfService":
+      case "inService":
       case "deleteNode": {
         const nodes =
           step.nodes === "observed"
@@ -116,13 +152,13 @@ class LostSite {
 
   #performOnNodes(kind: ActorStep["kind"], names: readonly string[]): void {
     const isForced = kind === "outOfService" || kind === "deleteNode";
-    if (!isForced) {
-      for (const name of names) {
-        if (kind === "uncordon") this.#cordoned.delete(name);
-        else this.#cordoned.add(name);
-      }
-      this.#updateNodes();
+    for (const name of names) {
+      if (kind === "cordon" || kind === "drain") this.#cordoned.add(name);
+      else if (kind === "uncordon") this.#cordoned.delete(name);
+      else if (kind === "outOfService") this.#outOfService.add(name);
+      else if (kind === "inService") this.#outOfService.delete(name);
     }
+    this.#updateNodes();
     const replicas = this.#rehearsal.replicasOn(names);
     if (isForced) this.#replace(replicas, true);
     else if (kind === "drain")
@@ -136,8 +172,7 @@ class LostSite {
   #replace(replicas: readonly ReplacedPod[], isForced: boolean): void {
     const rehearsal = this.#rehearsal;
     const isStuck = (replica: ReplacedPod): boolean =>
-      this.#isDown &&
-      this.#names.includes(rehearsal.nodeOf(replica) ?? "") &&
+      this.#down.includes(rehearsal.nodeOf(replica) ?? "") &&
       fateOnFailedNode(rehearsal.podOf(replica), () => undefined) === "statefulSet";
     const replaced = replicas.filter((replica) => isForced || !isStuck(replica));
     rehearsal.failOver(replaced);
@@ -148,8 +183,9 @@ class LostSite {
     const { cluster } = this.#rehearsal;
     for (const node of this.#nodes) {
       const { name } = node.metadata;
-      if (this.#isDown && this.#names.includes(name)) new Displacement(cluster).markUnreachable(node);
-      else if (this.#cordoned.has(name)) new Displacement(cluster).drain(node, []);
+      if (this.#down.includes(name)) new Displacement(cluster).markUnreachable(node);
+      else if (this.#cordoned.has(name) || this.#outOfService.has(name))
+        new Displacement(cluster).drain(node, []);
       else if (cluster.node(name) !== node) cluster.replaceNode(node);
     }
     this.#rehearsal.schedule();

@@ -20,6 +20,7 @@ import { Budgets } from "../budgets.js";
 import { podKey } from "../cluster.js";
 import { asCreated } from "../displacement.js";
 import type { AssignedRoles } from "./roles.js";
+import type { SimulatedRepair } from "./simulated-repairs.js";
 
 /** A pod that its controller replaces. The replacement keeps its key. */
 export interface ReplacedPod {
@@ -61,6 +62,8 @@ export interface StartedCluster {
   /** By the key of the pod of either revision. */
   readonly replicas: ReadonlyMap<string, ReplacedPod>;
   readonly roles: readonly AssignedRoles[];
+  /** What the stated losses and repairs of its sites do, if histories are sampled. */
+  readonly repairs?: readonly SimulatedRepair[];
 }
 
 const BOUND_KINDS: readonly string[] = ["PersistentVolumeClaim", "PersistentVolume"];

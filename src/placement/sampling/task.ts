@@ -5,6 +5,7 @@ import { registryFor } from "../../experiments/runner/simulate-cluster.js";
 import { type JobContext, PLAIN_CONTEXT } from "../../experiments/runner/worker-messages.js";
 import { type RehearsedOperation, rehearsedOperations } from "./operations.js";
 import { type SampledPlacement, type SampleOptions, samplingSteps, startedIn } from "./samples.js";
+import { withSimulatedRepairs } from "./simulated-repairs.js";
 import type { StartedCluster } from "./started-cluster.js";
 
 /** The nodes whose loss needs a shortage, by the label that they share with the other lost nodes. */
@@ -14,6 +15,8 @@ export interface SamplingTask extends Pick<SampleOptions, "model" | "policy" | "
   readonly kind: "sampling";
   /** Set if the job starts the clusters only to rehearse their ordinary operations. */
   readonly rehearsesOperations?: true;
+  /** Set if the job of the first round also simulates the stated repairs of sites. */
+  readonly simulatesRepairs?: boolean;
   /** Without it, a job starts the clusters of one round. With it, a job runs one of `parts` parts of the steps. */
   readonly from?: Pick<SampleOptions, "hasHistory" | "countsPods"> & {
     readonly started: readonly StartedCluster[];
@@ -48,7 +51,14 @@ export async function runJob(
         startedIn(options, job).map((started) => rehearsedOperations(started, scheduler));
       return { operations: await blocking(rehearse) };
     }
-    if (from === undefined) return { started: await blocking(() => startedIn(options, job)) };
+    if (from === undefined) {
+      const started = await blocking(() => startedIn(options, job));
+      const needsRepairs =
+        task.simulatesRepairs && job === 0 && started.some(({ model }) => model.siteRepairs);
+      return {
+        started: needsRepairs ? await blocking(() => withSimulatedRepairs(started, options)) : started,
+      };
+    }
     const { started, parts, shortages } = from;
     const needsShortage: SampleOptions["needsShortage"] =
       shortages &&

@@ -1,5 +1,6 @@
 /** Restarts a Deployment after the repair of a site, so that its pods are spread again. */
-import { nameText } from "../../base/words.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
+import { listText, nameText } from "../../base/words.js";
 import type { RepairedSite } from "../../outages/placement-kinds.js";
 import { allSteps, restartSteps, safeToRestart } from "../../scenario/applications/runbook-steps.js";
 import { fullReference } from "../../scenario/scalars.js";
@@ -9,16 +10,29 @@ import { fixOf } from "./fix.js";
 /** A shorter outage evicts no pod, because a node is not even NotReady yet. */
 const OUTAGE_MIN = "1m";
 
-/** The restart joins the way back that the scenario has. Without one, it gets a runbook of its own. */
+/**
+ * The restart joins a way back that runs after every stated loss of the site. Without one, it gets a runbook of its own. No
+ * restart moves a pod to a node that is still cordoned or out of service, so the steps that undo this come first.
+ */
 export const RESTART_AFTER_REPAIR = fixOf(({ files, model, subject, risk }) => {
   const repair = risk?.repair;
   if (repair === undefined || !safeToRestart(model).includes(subject)) return undefined;
+  const { place, forgottenSteps = [] } = repair;
+  const isRestarted = repair.restarted?.includes(subject) === true;
+  if (isRestarted && forgottenSteps.length === 0) return undefined;
   const { actors = [] } = files.edited().parsed.scenario.spec;
   const added = newRunbook(repair, subject);
   const actor = actors.find(({ name }) => name === (repair.runbook ?? added.name));
+  const restarts = (step: StepInput): boolean =>
+    [step.rolloutRestart ?? []].flat().map(fullReference).includes(subject);
+  const ineffective = actors.find((other) => other !== actor && other.do.some(restarts));
+  const reopening = forgottenSteps.length > 0 ? `${listText(forgottenSteps)} and a ` : "";
   const change = {
     of: nameText(subject),
-    summary: `restart after the repair of ${repair.place}, once its nodes are Ready (rolloutRestart)`,
+    summary:
+      ineffective && !isRestarted
+        ? `add ${reopening || "a "}restart that follows every repair of ${place}, which that of runbook ${ineffective.name} does not`
+        : `${reopening && `add ${reopening}`}restart after the repair of ${place}, once its nodes are Ready (rolloutRestart)`,
     caveats: [],
   };
   if (actor === undefined)
@@ -26,16 +40,26 @@ export const RESTART_AFTER_REPAIR = fixOf(({ files, model, subject, risk }) => {
   const index = actors.indexOf(actor);
   // The steps are kept as they are written, with their aliases.
   const written = [files.field(["actors", index, "do"]) ?? actor.do].flat();
+  const missing = reopeningSteps(repair).filter(
+    (step) => !actor.do.some((other) => isDeepEqual(other, step)),
+  );
+  const position = actor.do.findLastIndex(restarts);
+  if (isRestarted && position >= 0) {
+    if (missing.length === 0) return undefined;
+    const summary = `add ${listText(forgottenSteps)} for the nodes of ${place} before the restart in runbook ${actor.name}`;
+    const edits = files.set(["actors", index], { do: written.toSpliced(position, 0, ...missing) });
+    return { ...change, summary, edits };
+  }
   const [wait, last] = actor.do.slice(-2);
   const restarted =
-    wait?.waitUntil?.nodesReady && last?.cluster === repair.cluster
+    missing.length === 0 && wait?.waitUntil?.nodesReady && last?.cluster === repair.cluster
       ? [last?.rolloutRestart ?? []].flat()
       : [];
   if (restarted.map(fullReference).includes(subject)) return undefined;
   const steps =
     restarted.length > 0
       ? [...written.slice(0, -1), { ...last, rolloutRestart: [...restarted, subject] }]
-      : [...written, ...stepsFor(repair, subject)];
+      : [...written, ...missing, ...stepsFor(repair, subject)];
   return { ...change, edits: files.set(["actors", index], { do: steps }) };
 });
 
@@ -45,10 +69,14 @@ function newRunbook(repair: RepairedSite, subject: string): ActorInput {
     name: `restart-after-${site}`,
     when: { unreachable: { location: site, for: OUTAGE_MIN } },
     after: "0s",
-    do: allSteps({ steps: [], wayBack: stepsFor(repair, subject) }, site),
+    do: allSteps({ steps: [], wayBack: [...reopeningSteps(repair), ...stepsFor(repair, subject)] }, site),
   };
 }
 
 function stepsFor({ site, cluster }: RepairedSite, subject: string): StepInput[] {
   return restartSteps(site, [subject]).map((step) => (cluster === undefined ? step : { ...step, cluster }));
+}
+
+function reopeningSteps({ site, cluster, forgottenSteps = [] }: RepairedSite): StepInput[] {
+  return forgottenSteps.map((kind) => ({ [kind]: { site }, ...(cluster !== undefined && { cluster }) }));
 }

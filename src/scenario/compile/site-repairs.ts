@@ -1,21 +1,20 @@
 /**
- * Finds the repairs of whole sites that a scenario states, with the steps that people take around each.
+ * Finds the repairs of whole sites that a scenario states.
  *
  * The loss of a site moves its pods to the others, and Kubernetes moves none back. A scenario states the repair by a failure
  * with `for`, or by a runbook with a way back. The challenge then samples the placements that are left
  * (placement/sampling/site-loss.ts). Otherwise it is an assumption that the pods are spread again. The repairs are part of the
  * model, because `--each-failure` replaces the failures that state them.
  *
- * For example, site city is lost for 15m, and its runbook begins after 25m, waits for the nodes and restarts `web`. That gives
- * two repairs: the runbook's, which ends with the restart, and the failure's, which is over before anybody acts.
+ * For example, site city is lost for 15m, and its runbook begins after 25m and waits for the nodes. That gives two repairs: the
+ * runbook's, after a loss that outlasts its decision, and the failure's. Only a simulation of each tells which steps run
+ * (placement/sampling/simulated-repairs.ts).
  */
 
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { isStep } from "../../base/step-kinds.js";
 import { placeText, termFor } from "../../base/topology-terms.js";
-import { sumOf } from "../../base/units/lists.js";
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import type { Micros } from "../../base/units/time.js";
+import { valueAt } from "../../base/units/plain-data.js";
 import { listText } from "../../base/words.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
@@ -23,7 +22,6 @@ import type { ActorModel, ActorStep, SiteRepair } from "../../cluster/model/manu
 import type { Model } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
 import { keepsQuorumWithout } from "../../cluster/network/rules/locations.js";
-import { mean, quantile } from "../../engine/variates.js";
 import { managedBy } from "../../kube/rules/workload-kinds.js";
 import { addAssumption } from "../assumptions.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
@@ -36,9 +34,6 @@ interface SiteOfCluster extends Pick<SiteRepair, "site" | "centres" | "cluster">
   /** The scenario's actors, each with only the steps that concern the cluster. */
   readonly actors: readonly ActorModel[];
 }
-
-/** The steps of one actor, divided by the time at which the site's nodes are Ready again. */
-type DividedSteps = Pick<SiteRepair, "whileDown" | "afterRepair" | "runbook">;
 
 export function withSiteRepairs(
   model: Model,
@@ -96,17 +91,18 @@ function sitesOf(set: Model, index: number): SiteOfCluster[] {
 }
 
 function repairsOf(lost: SiteOfCluster, { failures }: Model): SiteRepair[] {
-  const reacting = reactingActors(lost);
-  const hasWayBack = reacting.some((actor) => wayBackOf(actor, lost) >= 0);
-  const repairs = [
-    ...(hasWayBack ? repairWith(lost, reacting) : []),
-    ...failures
-      .filter((failure) => isRepairedLoss(failure, lost))
-      .flatMap((failure) => listedRepair(lost, failure)),
-  ];
-  return repairs.filter(
-    (repair, index) => repairs.findIndex((other) => isDeepEqual(other, repair)) === index,
-  );
+  if (!movesPods(lost, lost.actors)) return [];
+  const { model, actors: _actors, ...names } = lost;
+  const site = model.topology.sites.findIndex(({ name }) => name === lost.site);
+  const longLoss: SiteRepair["failure"] = {
+    name: `${lost.site}-lost`,
+    kind: "power",
+    targets: [{ kind: "site", site }],
+    occurrence: { kind: "at", timesUs: [] },
+  };
+  const hasWayBack = reactingActors(lost).some((actor) => wayBackOf(actor, lost) >= 0);
+  const listed = failures.filter((failure) => isRepairedLoss(failure, lost));
+  return [...(hasWayBack ? [longLoss] : []), ...listed].map((failure) => ({ ...names, failure }));
 }
 
 function isRepairedLoss(failure: FailureModel, { centres, model: { topology } }: SiteOfCluster): boolean {
@@ -119,47 +115,6 @@ function isRepairedLoss(failure: FailureModel, { centres, model: { topology } }:
     centres.every((id) => down.some((centre) => centre.id === id)) &&
     new Set(down.map(({ site }) => site)).size === 1
   );
-}
-
-/** A runbook is called off if the outage ends before people have decided. Steps at a fixed time count if they follow the loss. */
-function listedRepair(lost: SiteOfCluster, { occurrence, repairUs, kind }: FailureModel): SiteRepair[] {
-  const forUs = repairUs ? mean(repairUs) : Infinity;
-  const acting = reactingActors(lost).filter(
-    ({ trigger, afterUs }) => ("forUs" in trigger ? trigger.forUs : 0) + mean(afterUs) < forUs,
-  );
-  const bootUs = hasTrait(kind, "stopsProcesses") ? longestBootUs(lost.model) : 0;
-  const [lostUs = Infinity] = occurrence.kind === "at" ? occurrence.timesUs : [];
-  const timed = lost.actors.flatMap((actor): DividedSteps | [] => {
-    const startUs =
-      actor.trigger.kind === "at" ? (actor.trigger.timesUs.at(-1) ?? -1) + mean(actor.afterUs) : -1;
-    return startUs < lostUs ? [] : dividedSteps(actor, lost, bootUs, startUs - lostUs - forUs);
-  });
-  const { nodeMonitorGracePeriodUs } = lost.model.controlPlane.controllerManager;
-  // A random time to repair can be longer than any toleration.
-  const isBounded = repairUs?.kind === "constant" && acting.length === 0;
-  return repairWith(lost, acting, bootUs, timed).map((repair) =>
-    isBounded ? { ...repair, notReadyForUs: forUs + bootUs - nodeMonitorGracePeriodUs } : repair,
-  );
-}
-
-function repairWith(
-  lost: SiteOfCluster,
-  acting: readonly ActorModel[],
-  bootUs = longestBootUs(lost.model),
-  timed: readonly DividedSteps[] = [],
-): SiteRepair[] {
-  if (!movesPods(lost, acting)) return [];
-  const { model: _model, actors: _actors, ...names } = lost;
-  const parts = [...acting.map((actor) => dividedSteps(actor, lost, bootUs)), ...timed];
-  const runbook = parts.find((part) => part.runbook !== undefined)?.runbook;
-  return [
-    {
-      ...names,
-      whileDown: parts.flatMap(({ whileDown }) => whileDown),
-      afterRepair: parts.flatMap(({ afterRepair }) => afterRepair),
-      ...(runbook !== undefined && { runbook }),
-    },
-  ];
 }
 
 /** Without a quorum of etcd, no pod is evicted. */
@@ -195,43 +150,4 @@ function awaitedCentres(step: ActorStep, { centres, model: { topology } }: SiteO
   if (state.kind === "reachable") return centres.filter((centre) => state.centres.includes(centre));
   const names = state.kind === "nodesReady" ? lostCentresOf({ targets: state.nodes }, topology) : [];
   return centres.filter((centre) => names.includes(topology.centres[centre]?.name ?? ""));
-}
-
-/**
- * A site is reachable before its nodes have booted, and pods that are replaced until then stay outside it. The nodes are back
- * after a step that needs them, or after enough time. `startUs` is the actor's start since the repair, if that is known.
- */
-function dividedSteps(
-  actor: ActorModel,
-  lost: SiteOfCluster,
-  bootUs: Micros,
-  startUs = -Infinity,
-): DividedSteps {
-  const { steps, name } = actor;
-  const wayBack = wayBackOf(actor, lost);
-  const needsNodes = (step: ActorStep): boolean =>
-    step.kind === "waitUntil"
-      ? step.state.kind === "nodesReady" && awaitedCentres(step, lost).length > 0
-      : step.kind === "rebuildReplica" || step.kind === "switchover";
-  const timeOf = (step: ActorStep): Micros =>
-    step.kind === "wait" ? step.forUs : step.takesUs ? mean(step.takesUs) : 0;
-  const first = steps.findIndex((step, index) => {
-    const isOnWayBack = wayBack >= 0 && index >= wayBack;
-    const sinceRepairUs = Math.max(
-      startUs + sumOf(steps.slice(0, index + 1), timeOf),
-      isOnWayBack ? sumOf(steps.slice(wayBack, index + 1), timeOf) : -Infinity,
-    );
-    return (isOnWayBack && needsNodes(step)) || sinceRepairUs >= bootUs;
-  });
-  const count = first < 0 ? steps.length : first;
-  return {
-    whileDown: steps.slice(0, count),
-    afterRepair: steps.slice(count),
-    ...(wayBack >= 0 && { runbook: name }),
-  };
-}
-
-/** One node in a thousand takes longer. */
-function longestBootUs({ kubelet }: Model): Micros {
-  return quantile(kubelet.bootUs, 0.999);
 }

@@ -2,6 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { canHave, HISTORIES } from "../../src/placement/sampling/histories.js";
+import { withSimulatedRepairs } from "../../src/placement/sampling/simulated-repairs.js";
+import { loseAndRepairSite } from "../../src/placement/sampling/site-loss.js";
 import { specOf, spread, textOf, ZONE } from "../assessment/challenge/support.js";
 import { compiledOf } from "../cluster/scenarios.js";
 import { app } from "../outages/company.js";
@@ -26,7 +28,7 @@ const RESTART = { rolloutRestart: WEB };
 const CITY = { site: "city" };
 
 describe("after the loss and repair of the city", () => {
-  const { started, placedOn } = start(PODS, {}, TWO_SITES);
+  const { started, options, placedOn } = start(PODS, {}, TWO_SITES);
 
   it.each<[string, object, boolean[]]>([
     ["a failure that ends", lostFor("15m"), [true]],
@@ -41,13 +43,31 @@ describe("after the loss and repair of the city", () => {
       [true],
     ],
     ["a restart after an uncordon", runbook({ cordon: CITY }, READY, { uncordon: CITY }, RESTART), [false]],
+    ["a restart on nodes that are out of service", runbook({ outOfService: CITY }, READY, RESTART), [true]],
+    [
+      "a wait that ends before the nodes are NotReady",
+      { actors: [{ ...runbook(READY, RESTART).actors[0], after: "10s" }] },
+      [true],
+    ],
+    [
+      "a runbook that never fires",
+      {
+        actors: [
+          {
+            ...runbook(READY, RESTART).actors[0],
+            when: { serviceDown: { service: "default/web", for: "10m" } },
+          },
+        ],
+      },
+      [true],
+    ],
     ["deleted pods", runbook(READY, { deletePods: { of: WEB } }), [false]],
     [
       "a failure that ends before the runbook begins",
       { ...lostFor("15m"), ...runbook(READY, RESTART) },
       [false, true],
     ],
-    ["a failure that the runbook handles", { ...lostFor("1h"), ...runbook(READY, RESTART) }, [false]],
+    ["a failure that the runbook handles", { ...lostFor("1h"), ...runbook(READY, RESTART) }, [false, false]],
     [
       "a restart at a fixed time",
       { ...lostFor("15m"), actors: [{ name: "ops", at: "25m", do: [RESTART] }] },
@@ -62,11 +82,11 @@ describe("after the loss and repair of the city", () => {
     ["no quorum, and so no eviction", { ...ETCD, ...lostFor("15m") }, []],
     ["a failure without an end", lostFor(), []],
   ])("%s decides whether all pods are in far", (_, spec, expected) => {
-    const { siteRepairs = [] } = compiledOf(textOf(specOf(PODS, { ...TWO_SITES, ...spec }))).model;
-    const areAllFar = siteRepairs.map((_repair, index) => {
-      Object.assign(started.model, { siteRepairs });
+    const { model } = compiledOf(textOf(specOf(PODS, { ...TWO_SITES, ...spec })));
+    const repairs = withSimulatedRepairs([{ ...started, model }], { ...options, model })[0]?.repairs ?? [];
+    const areAllFar = repairs.map((repair) => {
       const rehearsal = placedOn("a-w-0", "b-w-0", "far-w-0");
-      HISTORIES.siteLoss(rehearsal, index);
+      loseAndRepairSite(rehearsal, repair);
       return rehearsal.layout().every(({ node }) => node === "far-w-0");
     });
     expect(areAllFar).toEqual(expected);
@@ -82,11 +102,9 @@ describe("after the loss and repair of the city", () => {
       applications: { rules: [{ of: DB, profile: "patroni", primaryIn: ["a"] }] },
       ...runbook({ promoteReplica: { of: DB, in: "remote" } }, REACHABLE, ...wayBack),
     };
-    const rehearsal = start(app("db", 3, { kind: "StatefulSet" }), {}, spec).placedOn(
-      "a-w-0",
-      "b-w-0",
-      "far-w-0",
-    );
+    const { started, options, placedOn } = start(app("db", 3, { kind: "StatefulSet" }), {}, spec);
+    Object.assign(started, withSimulatedRepairs([started], options)[0]);
+    const rehearsal = placedOn("a-w-0", "b-w-0", "far-w-0");
     expect(canHave("siteLoss", rehearsal)).toBe(true);
     HISTORIES.siteLoss(rehearsal, 0);
     expect(rehearsal.nodeOf(present(rehearsal.roles[0], "db has roles").primary)).toBe(node);
