@@ -12,6 +12,12 @@ export type PlacementHistory =
   | "siteLoss"
   | "several";
 
+/** What etcd or a store had before the loss of a site, and lacks after the way back. `count` of its `size` members are left. */
+export type LostRedundancy = { readonly of: string } & (
+  | { readonly lacks: "members"; readonly count: number; readonly size: number }
+  | { readonly lacks: "synchronousReplication" }
+);
+
 export type ReopeningStep = "inService" | "uncordon";
 
 /** The site of the history `siteLoss`. */

@@ -37,15 +37,15 @@ export async function searchInPasses(
   families: readonly FailureFamily[],
   trials: FailureTrials,
   options: ChallengeOptions,
-): Promise<PassResults & { readonly sampleCount: number }> {
+): Promise<PassResults & Pick<ScreenedSamples, "repairs"> & { readonly sampleCount: number }> {
   // Only a verdict has evaluated all own runs by now. Otherwise the number of samples would depend on the runs of this process.
   const openFamilies =
     options.purpose === "verdict"
       ? await familiesToTry(families, trials.baselines, "inNewCluster")
       : families;
-  if (openFamilies.length === 0) return { sampleCount: 0, simulated: [], untried: [] };
+  if (openFamilies.length === 0) return { sampleCount: 0, simulated: [], untried: [], repairs: [] };
 
-  const { ownPlacements, samples, screening } = await samplesFor(families, trials, options);
+  const { ownPlacements, samples, screening, repairs } = await samplesFor(families, trials, options);
   const searches = families.map((family) => new FamilySearch(family, screening));
   const offered: Record<SearchPass, SampledPlacement[]> = {
     inNewCluster: samples.filter(({ history }) => history === "new"),
@@ -69,6 +69,7 @@ export async function searchInPasses(
   const byPass = passes.map((_, index) => byFamily.flatMap((results) => results[index] ?? []));
   return {
     sampleCount: samples.length,
+    repairs: passes.includes("afterHistory") ? repairs : [],
     simulated: byPass.flatMap(interleavedTrials),
     untried: byPass.flat().flatMap(({ untried }) => untried),
   };

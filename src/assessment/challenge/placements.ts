@@ -34,10 +34,11 @@ import { type FailureFamily, failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
 import { withFirstFixes } from "./first-fix.js";
 import { type PassResults, searchInPasses } from "./passes.js";
-import type { Challenge, PlacementFindings, Risk } from "./risks.js";
+import type { Challenge, PlacementFindings, Risk, Unrestored } from "./risks.js";
 import { stepFamilies } from "./step-families.js";
 import type { TrialUse } from "./trial-simulator.js";
 import { FailureTrials, type TrialOptions, trialUseFor } from "./trials.js";
+import { distinctUnrestored, unrestoredIn } from "./unrestored.js";
 import { untriedPlacements } from "./untried-placements.js";
 import { mergedRisks, type RiskEvidence, witnessedRisks } from "./witnessed-risks.js";
 import { worseRuns } from "./worse-runs.js";
@@ -111,9 +112,11 @@ export async function searchPlacements(
 
   const witnessFiles = new Set<string>();
   const byStartTime: StartTimeSearch[] = [];
-  for (const { families, trials } of groups) {
+  const unrestored: Unrestored[] = [];
+  for (const { failures, families, trials } of groups) {
     trials.baselines.exclude([...missed, ...(options.excluded ?? [])]);
-    const passes = await searchInPasses(files, families, trials, options);
+    const { repairs, ...passes } = await searchInPasses(files, families, trials, options);
+    unrestored.push(...unrestoredIn(repairs, [...failures], version.compiled.model, policy));
     const risks = await witnessedRisks(files, passes.simulated, trials, witnessFiles);
     byStartTime.push({ ...passes, trials, risks });
   }
@@ -124,6 +127,7 @@ export async function searchPlacements(
     simulations: sumOf(byStartTime, ({ trials }) => trials.simulations),
     risks: mergedRisks(byStartTime.flatMap(({ risks }) => risks.map(({ risk }) => risk))),
     untried: byStartTime.flatMap((search) => untriedPlacements(files, search, witnessFiles)),
+    ...distinctUnrestored(unrestored),
     searches: [{ policy, ...leftOut }],
   };
   return { files, findings, byStartTime };

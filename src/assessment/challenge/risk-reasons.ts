@@ -32,7 +32,10 @@ export function challengedReasons(
   const untried = findings.untried
     .filter((suspect) => suspect.policy === policy && isUnder(suspect, failure))
     .map(untriedReason);
-  return [...withTriedDoubts(reasonsOfRuns, findings, policy, failure), ...atRisk, ...untried];
+  const unrestored = (findings.unrestored ?? [])
+    .filter((finding) => finding.policy === policy && isUnder(finding, failure))
+    .map(({ place, lost }): Reason => ({ kind: "unrestored", of: lost.of, place, lost }));
+  return [...withTriedDoubts(reasonsOfRuns, findings, policy, failure), ...atRisk, ...untried, ...unrestored];
 }
 
 /** Returns the misses of a risk that `verdicts` do not have already. */

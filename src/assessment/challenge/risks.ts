@@ -6,7 +6,7 @@
 import type { ClusterState } from "../../base/metrics/cluster-state.js";
 import type { ConditionName } from "../../base/metrics/conditions.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { ExposureKind, PlacementHistory } from "../../outages/placement-kinds.js";
+import type { ExposureKind, LostRedundancy, PlacementHistory } from "../../outages/placement-kinds.js";
 import type { StateLoad } from "../../outages/survivor-types.js";
 import type { REQUIREMENTS } from "../../outages/types.js";
 import type { RiskNeed } from "../../remedies/list/risks.js";
@@ -124,6 +124,8 @@ export interface PlacementFindings extends DoubtFindings {
   readonly risks: readonly Risk[];
   /** The subjects with a suspect placement that could not be simulated. */
   readonly untried: readonly UntriedPlacement[];
+  /** What the stated ways back do not restore. */
+  readonly unrestored?: readonly Unrestored[];
   /** The states that were tried besides the written one. */
   readonly states?: readonly ClusterState[];
   /** Whether the survivors carry the load in those states. It is absent without a load model. */
@@ -137,6 +139,14 @@ export interface UntriedPlacement extends Pick<Risk, "policy" | "candidate" | "o
   readonly failure: string;
   readonly placement?: RiskPlacement;
   readonly witness?: Risk["witness"];
+}
+
+export interface Unrestored {
+  readonly policy: string;
+  readonly failure: string;
+  /** The repaired site, such as `site city`. */
+  readonly place: string;
+  readonly lost: LostRedundancy;
 }
 
 export interface RiskSearch {

@@ -17,6 +17,7 @@ import { outcomesOf } from "../../experiments/runner/concurrency.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { workOfRuns } from "../../experiments/runner/work-estimate.js";
 import { actualPlacement, type SampledPlacement, simplestFirst } from "../../placement/sampling/samples.js";
+import type { SimulatedRepair } from "../../placement/sampling/simulated-repairs.js";
 import type { StartedCluster } from "../../placement/sampling/started-cluster.js";
 import type { LostNodes, SamplingResult, SamplingTask } from "../../placement/sampling/task.js";
 import { ChallengeStopped, FailedTrial } from "./errors.js";
@@ -30,6 +31,7 @@ export interface ScreenedSamples {
   /** Those with the simplest history come first. */
   readonly samples: readonly SampledPlacement[];
   readonly screening: Screening;
+  readonly repairs: readonly SimulatedRepair[];
 }
 
 interface SamplingOptions {
@@ -84,6 +86,7 @@ export async function screenedSamples(
     ownPlacements: startedByRound.map(actualPlacement),
     samples: simplestFirst(inOrderOfSteps(results)),
     screening,
+    repairs: started.flatMap(({ repairs = [] }) => repairs),
   };
 }
 

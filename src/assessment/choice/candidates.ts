@@ -6,6 +6,7 @@
 import { sumOf } from "../../base/units/lists.js";
 import type { ChallengeRecord } from "../challenge/challenge.js";
 import type { PlacementFindings, WitnessFile } from "../challenge/risks.js";
+import { distinctUnrestored } from "../challenge/unrestored.js";
 import { WITNESS_FOLDER, withDistinctFile } from "../challenge/witness.js";
 
 export { WITNESS_FOLDER };
@@ -42,6 +43,7 @@ export function joinedFindings(parts: readonly PlacementFindings[]): PlacementFi
       stateLoads: parts.flatMap(({ stateLoads = [] }) => stateLoads),
     }),
     untried: parts.flatMap(({ untried }) => untried).map(withOwnFile),
+    ...distinctUnrestored(parts.flatMap(({ unrestored = [] }) => unrestored)),
     searches: parts.flatMap(({ searches = [] }) => searches),
   };
 }

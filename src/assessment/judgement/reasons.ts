@@ -17,7 +17,7 @@ import type { FailureSelector } from "../../base/failures/failure-selectors.js";
 import type { ConditionName } from "../../base/metrics/conditions.js";
 import type { UntriedWayBack } from "../../outages/way-back.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { RiskPlacement, WitnessFile } from "../challenge/risks.js";
+import type { RiskPlacement, Unrestored, WitnessFile } from "../challenge/risks.js";
 import type { ReportedDoubt } from "../doubts/findings.js";
 import type { Reliance } from "../simplifications/table.js";
 import type { JudgedHarm } from "./harms.js";
@@ -125,6 +125,8 @@ const TABLE = {
   untriedWayBack: { result: "warn" },
   /** A requirement is missed on another placement that the pods can get. Apply the remedy for that placement. */
   atRisk: { result: "warn" },
+  /** After the repair of a site, etcd or a store lacks a member or its synchronous replication. Complete the way back. */
+  unrestored: { result: "warn" },
   /** A requirement is missed under the worse reading of a doubt. State the fact, or accept the assumption. */
   doubt: { result: "warn" },
   /** The result rests on a simplification that can flatter it. State the fact, or accept the assumption. */
@@ -197,6 +199,7 @@ interface ReasonDetails {
   untriedWayBack: Omit<UntriedWayBack, "runbook">;
   /** Without `objective`, `spec.requirements` is at risk. */
   atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };
+  unrestored: Pick<Unrestored, "place" | "lost">;
   /** The shards of version 0.6.0 have neither. */
   untriedPlacement: { readonly placement?: RiskPlacement; readonly witness?: WitnessFile };
   doubt: Omit<ReportedDoubt, "policy" | "candidate">;

@@ -298,6 +298,11 @@ export class Application {
     return this.#replication.isPartlyStopped;
   }
 
+  /** Whether a runbook has turned off its synchronous replication. */
+  get isRelaxed(): boolean {
+    return this.#replication.isRelaxed;
+  }
+
   /** Without a step, only a single primary can be replaced while it accepts writes. */
   get #hasRivals(): boolean {
     return this.model.recovery !== undefined || this.model.serves === "primary";

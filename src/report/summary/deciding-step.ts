@@ -29,6 +29,11 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
       return reason.stuckAt === undefined
         ? `Run it again with --horizon ${reason.horizonMinutes}m.`
         : `Add the steps that this wait needs to runbook "${reason.of}", before it.`;
+    case "unrestored": {
+      const forMembers = reason.of === "etcd" ? "addMember" : "rebuildReplica";
+      const step = reason.lost.lacks === "members" ? forMembers : "restoreReplication";
+      return `End the runbook with a way back that waits for ${reason.place}, and then runs ${step} for ${name}.`;
+    }
     case "lateHarm":
       return "Run it with --each-failure, which gives each failure time to settle.";
     case "sharedRuns":

@@ -81,6 +81,10 @@ function clauseOf(reason: Reason): string | Sentence {
       return reason.stuckAt === undefined
         ? `The run ended before runbook "${reason.of}" had finished the steps that follow the repair of ${reason.after}`
         : `After the repair of ${reason.after}, runbook "${reason.of}" does not get past the step "${reason.stuckAt}"`;
+    case "unrestored":
+      return reason.lost.lacks === "members"
+        ? `After the loss and repair of ${reason.place}, ${name} has only ${reason.lost.count} of its ${reason.lost.size} members`
+        : `After the loss and repair of ${reason.place}, ${name} no longer replicates synchronously`;
     case "atRisk":
       return capitalised(riskClause(reason.placement));
     case "doubt":

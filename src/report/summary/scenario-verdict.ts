@@ -259,6 +259,7 @@ function metSentence(
     return count < 2 ? `${met}.` : `${met} under ${count === 2 ? "both" : `all ${count}`} ${noun}s.`;
   }
   if (reason.kind === "doubt") return `${met}, unless ${reason.worse}.`;
+  if (reason.kind === "unrestored") return `${met}, but the way back is incomplete.`;
   if (reason.kind === "untriedWayBack") return `${met}, but the way back was not tested to its end.`;
   if (REASONS[reason.kind].result === "untested") {
     const passed = objectives.filter(({ status }) => status === "pass").length;
