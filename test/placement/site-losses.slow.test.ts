@@ -93,6 +93,21 @@ describe("after the loss and repair of the city", () => {
   });
 
   it.each([
+    [[], [{ of: "etcd", lacks: "members", count: 1, size: 3 }]],
+    [[{ addMember: "all" }], []],
+  ])("a forced etcd with the way back %j lacks %j", (wayBack, expected) => {
+    const steps = [
+      { fence: { of: "etcd", in: "city" } },
+      { forceNewCluster: "etcd-far-0" },
+      REACHABLE,
+      ...wayBack,
+    ];
+    const { model } = compiledOf(textOf(specOf(PODS, { ...TWO_SITES, ...ETCD, ...runbook(...steps) })));
+    const [cluster] = withSimulatedRepairs([{ ...started, model }], { ...options, model });
+    expect(cluster?.repairs?.flatMap(({ unrestored }) => unrestored)).toEqual(expected);
+  });
+
+  it.each([
     ["far-w-0", []],
     ["a-w-0", [{ switchover: { of: DB, to: "a" } }]],
   ])("the primary is on %s", (node, wayBack) => {

@@ -158,6 +158,8 @@ export interface SiteRepair {
   readonly centres: readonly number[];
   /** The name of the cluster, if there are several. */
   readonly cluster?: string;
+  /** Set if a runbook takes over and none says how that is undone, so that it is an assumption. */
+  readonly assumesRedundancy?: true;
   /** It has no time to repair if only the way back of a runbook states the repair. */
   readonly failure: Pick<FailureModel, "name" | "kind" | "targets" | "occurrence" | "repairUs">;
 }

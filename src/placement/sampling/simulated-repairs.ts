@@ -22,7 +22,7 @@ import { lostRedundancy, type Redundancy, redundancyOf } from "./redundancy.js";
 import type { SampleOptions } from "./samples.js";
 import type { StartedCluster } from "./started-cluster.js";
 
-export interface SimulatedRepair extends Omit<SiteRepair, "failure"> {
+export interface SimulatedRepair extends Omit<SiteRepair, "failure" | "assumesRedundancy"> {
   /** How long nodes of the site were NotReady, which decides whose tolerations ran out. */
   readonly notReadyForUs: Micros;
   /** In the order in which they took effect. */
@@ -73,14 +73,14 @@ export function withSimulatedRepairs(
   });
 }
 
-interface Outcome {
+interface RepairOutcome {
   readonly repair: SimulatedRepair;
   /** The runbooks for an unreachable place that ran to their end, which came after the repair. */
   readonly waysBack: readonly string[];
   readonly dependsOnPlacement: boolean;
 }
 
-function outcomesOf(repair: SiteRepair, cluster: number, options: RepairOptions): Outcome[] {
+function outcomesOf(repair: SiteRepair, cluster: number, options: RepairOptions): RepairOutcome[] {
   const outcomeOn = (placement: number) => simulateRepair(repair, cluster, `repair-${placement}`, options);
   const first = outcomeOn(0);
   const others = first.dependsOnPlacement ? range(1, PLACEMENT_COUNT).map(outcomeOn) : [];
@@ -88,8 +88,13 @@ function outcomesOf(repair: SiteRepair, cluster: number, options: RepairOptions)
   return [first, ...others].filter(({ repair }) => repair.notReadyForUs > 0 || repair.steps.length > 0);
 }
 
-function simulateRepair(stated: SiteRepair, cluster: number, seed: string, options: RepairOptions): Outcome {
-  const { failure, ...names } = stated;
+function simulateRepair(
+  stated: SiteRepair,
+  cluster: number,
+  seed: string,
+  options: RepairOptions,
+): RepairOutcome {
+  const { failure, assumesRedundancy, ...names } = stated;
   const { model, lostUs, repairedUs } = trialOf(stated, { ...options.model, seed });
   const simulated = simulatedUntil(model, options.policy, 0, lostUs - 1, options.registry);
   const before = redundancyOf(simulated, cluster);
@@ -114,7 +119,7 @@ function simulateRepair(stated: SiteRepair, cluster: number, seed: string, optio
     }));
   // A runbook that is still at work may yet restore everything.
   const hasEnded = steps.length > 0 && executions.every(({ run }) => run.endUs !== null);
-  const unrestored = hasEnded ? unrestoredOnceSettled(simulated, cluster, before) : [];
+  const unrestored = hasEnded && !assumesRedundancy ? unrestoredOnceSettled(simulated, cluster, before) : [];
   // A random time to repair can be longer than any toleration.
   const isBounded = failure.repairUs?.kind === "constant" || notReadyForUs === 0;
   return {

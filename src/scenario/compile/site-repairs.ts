@@ -35,6 +35,15 @@ interface SiteOfCluster extends Pick<SiteRepair, "site" | "centres" | "cluster">
   readonly actors: readonly ActorModel[];
 }
 
+const TAKEOVER_STEPS: readonly ActorStep["kind"][] = [
+  "fence",
+  "fenceEtcd",
+  "promoteReplica",
+  "forceQuorum",
+  "restoreData",
+  "relaxReplication",
+];
+
 export function withSiteRepairs(
   model: Model,
   spec: ScenarioSpec,
@@ -54,6 +63,13 @@ export function withSiteRepairs(
     const sites = [...unstated].map((site) => placeText(termFor("site", model.terms), site));
     const text = `pods are spread again after the loss and repair of ${listText(sites)}`;
     addAssumption(place, "actors", text, problems);
+  }
+  const open = models.flatMap(({ siteRepairs = [] }) =>
+    siteRepairs.flatMap(({ site, assumesRedundancy }) => (assumesRedundancy ? site : [])),
+  );
+  if (open.length > 0) {
+    const sites = [...new Set(open)].map((site) => placeText(termFor("site", model.terms), site));
+    addAssumption(place, "actors", `the takeover is undone after the repair of ${listText(sites)}`, problems);
   }
   const clusters = model.clusters?.map((cluster, index) => ({
     ...cluster,
@@ -102,7 +118,20 @@ function repairsOf(lost: SiteOfCluster, { failures }: Model): SiteRepair[] {
   };
   const hasWayBack = reactingActors(lost).some((actor) => wayBackOf(actor, lost) >= 0);
   const listed = failures.filter((failure) => isRepairedLoss(failure, lost));
-  return [...(hasWayBack ? [longLoss] : []), ...listed].map((failure) => ({ ...names, failure }));
+  const assumed = leavesWayBackOpen(lost) && { assumesRedundancy: true as const };
+  return [...(hasWayBack ? [longLoss] : []), ...listed].map((failure) => ({ ...names, ...assumed, failure }));
+}
+
+/** Most runbooks end with the takeover. Only one that goes on after the repair can forget a step of the way back. */
+function leavesWayBackOpen(lost: SiteOfCluster): boolean {
+  const has = ({ steps }: ActorModel, kinds: readonly ActorStep["kind"][]): boolean =>
+    steps.some(({ kind }) => kinds.includes(kind));
+  const takeovers = lost.actors.filter((actor) => restoresEtcd(actor) || has(actor, TAKEOVER_STEPS));
+  return (
+    takeovers.length > 0 &&
+    takeovers.every((actor) => wayBackOf(actor, lost) < 0) &&
+    !lost.actors.some((actor) => has(actor, ["addMember", "rebuildReplica", "restoreReplication"]))
+  );
 }
 
 function isRepairedLoss(failure: FailureModel, { centres, model: { topology } }: SiteOfCluster): boolean {
