@@ -135,11 +135,13 @@ function trialOf({ failure }: SiteRepair, model: Model) {
   const [statedUs = 0] = occurrence.kind === "at" ? occurrence.timesUs : [];
   const lostUs = Math.max(statedUs, model.warmUpUs, 1);
   const settledUs = settlingUs(model, failure);
-  const forUs = Math.max(1, Math.round(repairUs ? mean(repairUs) : settledUs));
   // A fixed time says nothing about a loss whose own times are not stated.
   const actors = model.actors.filter(
     ({ trigger }) => trigger.kind !== "at" || (statedUs > 0 && repairUs !== undefined),
   );
+  // Once all has settled and nobody is due to act, a longer loss changes nothing.
+  const longestUs = Math.max(lastStartUs(actors) - lostUs, 0) + settledUs;
+  const forUs = Math.max(1, Math.round(Math.min(repairUs ? mean(repairUs) : settledUs, longestUs)));
   const loss = {
     name,
     kind,
