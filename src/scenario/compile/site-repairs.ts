@@ -23,7 +23,7 @@ import type { Model } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
 import { keepsQuorumWithout } from "../../cluster/network/rules/locations.js";
 import { managedBy } from "../../kube/rules/workload-kinds.js";
-import { addAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import type { ObjectContext } from "./objects.js";
 
@@ -69,7 +69,13 @@ export function withSiteRepairs(
   );
   if (open.length > 0) {
     const sites = [...new Set(open)].map((site) => placeText(termFor("site", model.terms), site));
-    addAssumption(place, "actors", `the takeover is undone after the repair of ${listText(sites)}`, problems);
+    addAssumption(
+      place,
+      "actors",
+      `the takeover is undone after the repair of ${listText(sites)}`,
+      problems,
+      KEY,
+    );
   }
   const clusters = model.clusters?.map((cluster, index) => ({
     ...cluster,
