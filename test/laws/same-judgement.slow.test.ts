@@ -9,11 +9,15 @@ import { afterAll } from "vitest";
 import { statusOf } from "../../src/assessment/label.js";
 import { assess, type ExperimentDetails } from "../../src/index.js";
 import { Workspace } from "../app/cli/harness.js";
+import { limitSamples } from "../assessment/challenge/few-samples.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";
 import { testLaw } from "./law.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+
+// Each state repeats the sampling. The fixed seeds need only some of the samples, and new ones take all.
+if (process.env.SEATRIAL_SEED === undefined) limitSamples(10, { afterHistory: 5 });
 
 const COMMANDS = {
   run: ["run", "scenario.yaml"],
