@@ -55,7 +55,8 @@ export class ScenarioReading {
 
   /** Returns undefined if the scenario contradicts one of the readings: it becomes invalid, or a NetworkPolicy denies an added call. */
   withWorse(doubts: readonly Doubt[]): ScenarioReading | undefined {
-    return this.withFields(changesBy(doubts, this.files.parsed.scenario));
+    // No run of a worse reading is shown, so none needs the paired runs that credit a runbook.
+    return this.withFields(changesBy(doubts, this.files.parsed.scenario), { ownRunUse: "misses" });
   }
 
   /** Derives a reading with any fields, and with `changed` options. Fields with a topology must have the counts of `--nodes`. */
@@ -78,7 +79,7 @@ export class ScenarioReading {
       compiled: { ...compiled, model: { ...model, failures, onlyFailure, earlyEnd } },
     };
     // The runs that are known here are not those of the new reading.
-    const { known: _known, onTrial: _onTrial, ownRunUse: _ownRunUse, ...options } = this.options;
+    const { known: _known, onTrial: _onTrial, ...options } = this.options;
     return new ScenarioReading(files, version, { ...options, ...changed });
   }
 
