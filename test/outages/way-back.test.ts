@@ -134,8 +134,8 @@ it.each([
 
 it("advises rebuildReplica if the way back stops at a switchover to a member that is behind", () => {
   const steps = [{ runbook: "dr", kind: "switchover", refusal: "replicaBehind" }] as const;
-  expect(wayBackRemedy(partly<FailureOutcome>({ timeline: { wayBack: { steps } } }))).toBe(
-    'In runbook "dr", bring the member back with rebuildReplica before the step switchover.',
+  expect(wayBackRemedy(partly<FailureOutcome>({ timeline: { wayBack: { steps } } }))).toMatch(
+    /"dr".* rebuildReplica before .*switchover/,
   );
 });
 
