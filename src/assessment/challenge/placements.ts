@@ -19,7 +19,7 @@
  */
 
 import { present } from "../../base/assert.js";
-import type { StateReplicas } from "../../base/metrics/cluster-state.js";
+import type { ScaleDown } from "../../base/metrics/cluster-state.js";
 import { sumOf } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
@@ -51,7 +51,7 @@ export interface ChallengeOptions extends TrialOptions {
   /** Set if the failed machines were selected for other pods, so that the own runs do not stand for the loss of every machine. */
   readonly hasOtherMachines?: boolean;
   /** The replicas that the autoscaled workloads have had before. The history `scaleDown` starts from them. */
-  readonly scaledFrom?: readonly StateReplicas[] | undefined;
+  readonly scaledFrom?: readonly ScaleDown[] | undefined;
   /** Called before each sampling. There is none if the scenario's own runs have left nothing open. */
   readonly onSampling?: () => void;
 }

@@ -7,7 +7,7 @@
 
 import { range } from "d3-array";
 import { present } from "../../base/assert.js";
-import type { StateReplicas } from "../../base/metrics/cluster-state.js";
+import type { ScaleDown } from "../../base/metrics/cluster-state.js";
 import { PolicyRunError } from "../../base/policy-run-error.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
@@ -38,7 +38,7 @@ interface SamplingOptions {
   readonly atUs: Micros;
   readonly pool: PoolOptions;
   /** The replicas that the autoscaled workloads have had before. */
-  readonly scaledFrom?: readonly StateReplicas[] | undefined;
+  readonly scaledFrom?: readonly ScaleDown[] | undefined;
 }
 
 /** All samples together take about as long as this many runs. */
@@ -116,14 +116,14 @@ export async function runSampling(
 
 function withScaleDowns(
   started: readonly StartedCluster[],
-  scaledFrom: readonly StateReplicas[],
+  scaledFrom: readonly ScaleDown[],
   model: Model,
 ): StartedCluster[] {
   return started.map((cluster, index) => {
     const name = model.clusters?.[index]?.name;
     const workloads = cluster.workloads.map((workload) => {
       const before = scaledFrom.find((entry) => entry.of === workload.name && entry.cluster === name);
-      return before ? { ...workload, scaledFrom: before.count } : workload;
+      return before ? { ...workload, scaledFrom: before } : workload;
     });
     return { ...cluster, workloads };
   });

@@ -39,6 +39,8 @@ export interface SettledReplicas {
   fewestAt(moment: TrafficMoment): number;
   /** The highest of those during the day. */
   readonly highest: number;
+  /** The most pods that it removes at once: after the start, at a step of the traffic, or once its tolerance is exceeded. */
+  readonly stepMax: number;
   /** The replicas that it wants, which is the most that it settles on. */
   mostAt(moment: TrafficMoment): number;
 }
@@ -100,7 +102,13 @@ function scalingOf(
     const [written, wanted] = [whole(autoscaled.workload.replicas), podsPerRequest * peakRate];
     const scalesDown = wanted < written * (1 - toleranceOf(autoscaled, model, "scaleDown"));
     const settled = scalesDown ? whole(wanted) : written;
-    return { isStated, highest: settled, fewestAt: () => settled, mostAt: () => settled };
+    return {
+      isStated,
+      highest: settled,
+      stepMax: written - settled,
+      fewestAt: () => settled,
+      mostAt: () => settled,
+    };
   }
 
   // The day is followed twice, so that its start has the replicas with which it ends.
@@ -112,9 +120,17 @@ function scalingOf(
     replicas = Math.max(whole(wanted / tolerated), Math.min(replicas, whole(wanted)));
     fewest[moment.index] = replicas;
   }
+  const highest = fewest.reduce((a, b) => Math.max(a, b));
+  const drops = fewest.map(
+    (count, index) => (fewest[index - 1] ?? whole(autoscaled.workload.replicas)) - count,
+  );
   return {
     isStated,
-    highest: fewest.reduce((a, b) => Math.max(a, b)),
+    highest,
+    stepMax: drops.reduce(
+      (a, b) => Math.max(a, b),
+      Math.ceil(highest * toleranceOf(autoscaled, model, "scaleDown")),
+    ),
     fewestAt: ({ index }) => present(fewest[index], "each moment has its replicas"),
     mostAt: (moment) => whole(wantedAt(moment)),
   };

@@ -12,7 +12,7 @@
  */
 
 import { present } from "../../base/assert.js";
-import type { ClusterState, StateName, StateReplicas } from "../../base/metrics/cluster-state.js";
+import type { ClusterState, StateName } from "../../base/metrics/cluster-state.js";
 import { sumOf } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { Micros } from "../../base/units/time.js";
@@ -202,20 +202,22 @@ function describedState(
   { day, workloads }: StateSources,
   { clusters }: Model,
 ): ClusterState {
-  const listed = (countOf: (workload: LoadedWorkload, count: number) => number | false): StateReplicas[] =>
-    workloads.flatMap((workload, index) => {
-      const count = countOf(workload, countAt(state, index));
-      return count === false
-        ? []
-        : { of: workload.of, ...(clusters && { cluster: workload.cluster }), count };
-    });
-  const scaledFrom = listed(
-    (workload, count) => mostReplicasOf(workload) > count && mostReplicasOf(workload),
+  const entries = workloads.map((workload, index) => ({
+    workload,
+    count: countAt(state, index),
+    subject: { of: workload.of, ...(clusters && { cluster: workload.cluster }) },
+  }));
+  const scaledFrom = entries.flatMap(({ workload, count, subject }) =>
+    mostReplicasOf(workload) > count
+      ? { ...subject, count: mostReplicasOf(workload), stepMax: Math.max(1, workload.scaling?.stepMax ?? 0) }
+      : [],
   );
   return {
     name,
     ...(day.moments.length > 1 && { atUs: state.moment.atUs }),
-    replicas: listed(({ writtenReplicas }, count) => count !== writtenReplicas && count),
+    replicas: entries.flatMap(({ workload, count, subject }) =>
+      count === workload.writtenReplicas ? [] : { ...subject, count },
+    ),
     ...(scaledFrom.length > 0 && { scaledFrom }),
   };
 }

@@ -12,7 +12,7 @@ export interface ClusterState {
   /** The workloads that start with other replicas than the scenario gives them. */
   readonly replicas: readonly StateReplicas[];
   /** The workloads that an autoscaler has reduced on the way to the state, with the most replicas that they had. */
-  readonly scaledFrom?: readonly StateReplicas[];
+  readonly scaledFrom?: readonly ScaleDown[];
 }
 
 /** The state in which a run of the challenge started. */
@@ -26,4 +26,9 @@ export interface StateReplicas {
   /** Set if the scenario has several clusters. */
   readonly cluster?: string;
   readonly count: number;
+}
+
+export interface ScaleDown extends StateReplicas {
+  /** The most pods that the autoscaler removes at once. */
+  readonly stepMax: number;
 }

@@ -13,11 +13,9 @@ import { shuffled } from "../../engine/random.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { podKey } from "../cluster.js";
 import type { Rehearsal } from "./rehearsal.js";
-import { deletionOrder } from "./rollouts.js";
 import type { MovableWorkload } from "./started-cluster.js";
 
 export function scaleDown(rehearsal: Rehearsal, index: number): void {
-  const isAtOnce = index % 2 === 1;
   const { cluster, started } = rehearsal;
   // A StatefulSet deletes its highest ordinals, which leaves the pods that it started with.
   const scaled = started.workloads.filter(
@@ -26,12 +24,16 @@ export function scaleDown(rehearsal: Rehearsal, index: number): void {
   const podsByWorkload = new Map(scaled.map((workload) => [workload, addPods(rehearsal, workload)]));
   rehearsal.schedule();
 
-  for (const [{ replicas }, pods] of podsByWorkload) {
+  for (const [{ replicas, scaledFrom }, pods] of podsByWorkload) {
     const existing = pods.filter((pod) => cluster.find(podKey(pod)) !== undefined);
-    const running = existing.filter((pod) => cluster.pod(podKey(pod)).node !== undefined);
-    const keptNodes = (isAtOnce ? orderInOneStep : deletionOrder)(rehearsal, running)
-      .slice(-replicas.length)
-      .map((pod) => cluster.pod(podKey(pod)).node);
+    let running = existing.filter((pod) => cluster.pod(podKey(pod)).node !== undefined);
+    while (running.length > replicas.length) {
+      // An autoscaler ignores a surplus of less than a tenth, so that is its smallest step.
+      const stepMin = Math.max(1, Math.floor(running.length / 10));
+      const step = index % 2 === 0 ? stepMin : Math.max(stepMin, scaledFrom?.stepMax ?? 0);
+      running = orderInOneStep(rehearsal, running).slice(Math.min(step, running.length - replicas.length));
+    }
+    const keptNodes = running.map((pod) => cluster.pod(podKey(pod)).node);
     for (const pod of existing) rehearsal.delete(pod);
     for (const [position, replica] of replicas.entries())
       rehearsal.create(replica, rehearsal.podOf(replica), keptNodes[position]);
@@ -48,10 +50,10 @@ function orderInOneStep({ cluster, random }: Rehearsal, pods: readonly Pod[]): P
 }
 
 /** Returns all pods of the workload, of which the new ones are Pending. */
-function addPods(rehearsal: Rehearsal, { replicas, scaledFrom = 0 }: MovableWorkload): Pod[] {
+function addPods(rehearsal: Rehearsal, { replicas, scaledFrom }: MovableWorkload): Pod[] {
   const pods = replicas.map((replica) => rehearsal.podOf(replica));
   const template = present(pods[0], "a started workload has a pod");
-  const added = range(scaledFrom - pods.length).map((index) => renamed(template, index));
+  const added = range((scaledFrom?.count ?? 0) - pods.length).map((index) => renamed(template, index));
   rehearsal.enqueue(added.map((pod) => rehearsal.cluster.addPod(pod)));
   return [...pods, ...added];
 }

@@ -1,6 +1,7 @@
 /** Reads from a simulated cluster what is needed to place its pods again without time. */
 
 import { assert, present } from "../../base/assert.js";
+import type { ScaleDown } from "../../base/metrics/cluster-state.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import type { Application } from "../../cluster/applications/application.js";
 import { ROLES } from "../../cluster/applications/rules/model.js";
@@ -43,8 +44,8 @@ export interface MovableWorkload {
   readonly isPinned: boolean;
   /** Set if each pod is created only when the previous one is Ready. */
   readonly startsInTurn: boolean;
-  /** Set if an autoscaler has reduced it from this many pods. */
-  readonly scaledFrom?: number;
+  /** Set if an autoscaler has reduced it from more pods. */
+  readonly scaledFrom?: ScaleDown;
   /** The Services that select its pods, as `namespace/name`. */
   readonly services: readonly string[];
   /** The limits of a Deployment's rollout, in pods. */
