@@ -33,8 +33,11 @@ export interface Verdict {
   /** If the failures have `separateRuns`: the one whose runs were evaluated. */
   readonly failure?: string;
   readonly met: boolean;
-  /** False if no run of the policy finished, or if `sharedWith` is set. `met` is then false as well. */
-  readonly judged?: false;
+  /**
+   * False if no run of the policy finished, or if `sharedWith` is set. `met` is then false as well. It is true if the runs have
+   * other failures too, whose harm could be told apart.
+   */
+  readonly judged?: boolean;
   /** The items of the objective's `under` for which no failure occurred. The verdict then has no runs. */
   readonly untested?: readonly FailureSelector[];
   /** Set if the failures hit their targets and did the subject no harm. That meets the objective, without a value. */
@@ -155,13 +158,15 @@ function verdictsUnder(
       const isWanted = (verdict: Verdict): boolean =>
         verdict.of === of && (verdict.failure ?? failure) === failure;
       const verdict = all.find(isWanted) ?? unaffected(objective, policy, of, `${failure} did not affect it`);
-      const own = { ...verdict, ...(failure !== undefined && { failure }) };
+      const ofFailure = { ...verdict, ...(failure !== undefined && { failure }) };
+      const toldApart = canTellApart && others.length > 0 && { judged: true };
       // A shared value is that of the worst failure, so a bound that holds for it holds for each of them.
-      if (own.met || others.length === 0) return withCause(own, row, covered);
+      if (ofFailure.met || others.length === 0)
+        return withCause({ ...ofFailure, ...toldApart }, row, covered);
       const certainMiss = certain.find((candidate) => isWanted(candidate) && !candidate.met);
-      if (certainMiss) return withCause(certainMiss, row, covered);
+      if (certainMiss) return withCause({ ...certainMiss, ...toldApart }, row, covered);
       const detail = `${objective.metric} of ${of}: not decided, the runs that exceed the bound also have ${listText(others)}`;
-      return { ...own, ...NO_VALUE, judged: false, sharedWith: others, detail };
+      return { ...ofFailure, ...NO_VALUE, judged: false, sharedWith: others, detail };
     });
   });
   return [...verdicts, ...untestedVerdicts(objective, policy, context)];

@@ -176,8 +176,6 @@ export const optional = new RegExp(
   [
     // Of `answer`, only the documented fields that every result of these inputs has.
     String.raw`^key \.answer\.(?!(?:verdict(?:\.(?:status|headline|detail|text|sentences))?|rankings|policy|runs|recovery(?:\.failures)?|facts(?:\.(?:kind|severity|sentences))?|keyNumbers|services|objectives|improvements)$)`,
-    // Only an objective that is not decided has this key.
-    String.raw`^key \.objectives\.judged$`,
     String.raw`^key \.(?:assumptions|warnings|runs|trials|unchecked|plan\.oneLess|plan\.now|byMonth\.projection|environments\.findings)\.`,
     String.raw`^key .*\.(?:otherTrials|figures|importance)\.(?!downSeconds$|level$)`,
     String.raw`^key .*\.(?:alternative|caveats|condition|likelihood|oneLess|worseWithMore|zeroFailureUpper95|p\d+Interval|ci95Low|ci95High|sd|lasts|limit|note|effectSize|pValue|pCorrected|detectableDifference)\b`,
