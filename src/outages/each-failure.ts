@@ -39,18 +39,18 @@ export async function withEachFailure(
   { parsed, options, isComparedWithClusters, omitsMachines }: OpenedScenario,
   recompile: (horizonUs: Micros) => Promise<ValidatedScenario>,
 ): Promise<ValidatedScenario> {
-  const { model: own } = valid.compiled;
-  const atUs = injectionUs(own);
-  const repaired = failuresWithWayBack(own);
-  const settledUs = repaired.map((failure) => lastRepairUs(failure) + settlingUs(own, failure));
-  const horizonUs = options.horizon ?? Math.max(fittingHorizonUs(own, atUs), ...settledUs);
+  const { model: written } = valid.compiled;
+  const atUs = injectionUs(written);
+  const repaired = failuresWithWayBack(written);
+  const settledUs = repaired.map((failure) => lastRepairUs(failure) + settlingUs(written, failure));
+  const horizonUs = options.horizon ?? Math.max(fittingHorizonUs(written, atUs), ...settledUs);
   if (horizonUs <= atUs)
     throw new BadInput([
       `--horizon: expected more than ${durationText(atUs)}, when --each-failure injects the failures, got ${durationText(horizonUs)}`,
     ]);
-  const earlyEnd = options.horizon === undefined ? earlyEndOf(own, atUs, horizonUs) : undefined;
-  const { compiled, ...rest } = horizonUs === own.horizonUs ? valid : await recompile(horizonUs);
-  const ownTurns = Math.max(1, own.failures.filter(({ separateRuns }) => separateRuns).length);
+  const earlyEnd = options.horizon === undefined ? earlyEndOf(written, atUs, horizonUs) : undefined;
+  const { compiled, ...rest } = horizonUs === written.horizonUs ? valid : await recompile(horizonUs);
+  const ownTurns = Math.max(1, written.failures.filter(({ separateRuns }) => separateRuns).length);
   const ownRounds = parsed.scenario.spec.replications && valid.compiled.replications / ownTurns;
   const rounds = options.replications ?? ownRounds ?? RUNS_PER_FAILURE;
   const standard = await failuresToTry(compiled, {
@@ -62,15 +62,15 @@ export async function withEachFailure(
   });
   const tried = new Set(standard.map(keyOf));
   // Without these, the yearly availability would be too high.
-  const further = own.failures.flatMap((one): FailureModel | [] => {
+  const further = written.failures.flatMap((one): FailureModel | [] => {
     const rates = ratesOf(one);
     if (rates === undefined || isTried(one, tried)) return [];
     return { ...one, occurrence: { kind: "at", timesUs: [atUs] }, separateRuns: true, ...withRates(rates) };
   });
-  const listed = new Set(own.failures.map(keyOf));
+  const listed = new Set(written.failures.map(keyOf));
   const asked = [
     ...valid.objectives.flatMap(({ under = [] }) => under),
-    ...(own.requirements?.recoverFrom ?? []),
+    ...(written.requirements?.recoverFrom ?? []),
   ];
   const drains = asked.includes("anyDrain") ? drainsLike(standard) : [];
   const failures = [
@@ -80,23 +80,24 @@ export async function withEachFailure(
     ...further,
     ...repaired,
   ];
-  const isRepeated = (one: FailureModel): boolean =>
-    repaired.some(({ name }) => name === one.name) ||
-    (isFitted(own, atUs) && one.repairUs === undefined && isTried(one, tried));
+  const isRepeated = (failure: FailureModel): boolean =>
+    repaired.some(({ name }) => name === failure.name) ||
+    (isFitted(written, atUs) && failure.repairUs === undefined && isTried(failure, tried));
   const droppedNames = (kind: FailureModel["occurrence"]["kind"]): string[] =>
-    own.failures.flatMap((failure) =>
+    written.failures.flatMap((failure) =>
       ratesOf(failure) === undefined && failure.occurrence.kind === kind && !isRepeated(failure)
         ? failure.name
         : [],
     );
   const endUs = earlyEnd?.fromUs ?? horizonUs;
-  const movesHorizon = endUs !== own.horizonUs && !(earlyEnd && isFitted(own, atUs));
+  const movesHorizon = endUs !== written.horizonUs && !(earlyEnd && isFitted(written, atUs));
   const warnings = eachFailureWarnings(parsed.file, {
     replaced: droppedNames("at"),
-    dropsProviderOutage: own.providerOutage === undefined && own.failures.some(({ provider }) => provider),
+    dropsProviderOutage:
+      written.providerOutage === undefined && written.failures.some(({ provider }) => provider),
     withoutRepairTime: droppedNames("random"),
     ...(movesHorizon && {
-      horizon: { endUs, statedUs: own.horizonUs, waitsForRunbooks: earlyEnd !== undefined },
+      horizon: { endUs, statedUs: written.horizonUs, waitsForRunbooks: earlyEnd !== undefined },
     }),
   });
   return {

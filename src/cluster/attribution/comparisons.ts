@@ -45,7 +45,8 @@ export class Comparisons {
   ) {
     const views = new Map<UserRecord, UserView>();
     this.viewOf = shortLived(
-      (one) => views.get(one) ?? present(views.set(one, viewOf(one)).get(one), "the view was stored"),
+      (users) =>
+        views.get(users) ?? present(views.set(users, viewOf(users)).get(users), "the view was stored"),
     );
     this.own = viewOf(record);
     this.outages = outagesIn(this.own.history, rules);

@@ -5,7 +5,7 @@
  * repaired. Here, an outage that a failure has begun while the Service was healthy belongs to that failure, and not to the
  * earlier ones, which are only the state that it met. Failures that still have a part in one outage share it.
  *
- * For example, centre a is lost for good at 3m, and `web` recovers in 1m. Centre b is lost at 30m, and `web` is down for 6m,
+ * For example, centre a is lost permanently at 3m, and `web` recovers in 1m. Centre b is lost at 30m, and `web` is down for 6m,
  * which it would not be with a. The RTO of the first failure is 1m, and that of the second 6m. If b is lost at 3m 30s instead,
  * both share one outage.
  */

@@ -139,7 +139,7 @@ function trialOf({ failure }: SiteRepair, model: Model) {
   const actors = model.actors.filter(
     ({ trigger }) => trigger.kind !== "at" || (statedUs > 0 && repairUs !== undefined),
   );
-  // Once all has settled and nobody is due to act, a longer loss changes nothing.
+  // Once the cluster has settled and no runbook is due, a longer loss changes nothing.
   const longestUs = Math.max(lastStartUs(actors) - lostUs, 0) + settledUs;
   const forUs = Math.max(1, Math.round(Math.min(repairUs ? mean(repairUs) : settledUs, longestUs)));
   const loss = {

@@ -145,7 +145,7 @@ class LostSite {
         rehearsal.movePrimary(step.of, step.centres);
         return;
       default:
-        // No other step moves a pod or a primary for good.
+        // No other step moves a pod or a primary permanently.
         return;
     }
   }

@@ -8,7 +8,7 @@ import type { Plugin, PluginFactory } from "../framework/plugin.js";
 
 const SHORTCUTS = ["grouped", "nodeLabelsAsked", "podFactsAsked"] as const;
 /**
- * Each sampled placement creates all plugins anew. A WeakMap with so many short-lived keys would be slow, so the owner is
+ * Each sampled placement creates new plugins. A WeakMap with so many short-lived keys would be slow, so the owner is
  * a hidden property of the member.
  */
 const OWNER = Symbol("owner");
