@@ -27,6 +27,11 @@ export interface Change {
    * that must be created again, because the API server refuses the update.
    */
   readonly manualSteps?: readonly string[];
+  /**
+   * Set if no patch can make the change, as with replicating a database. Its edits only describe the result to the simulator.
+   * They go into fixed.yaml, but never into a patch.
+   */
+  readonly isWorkByHand?: true;
   /** Set if it is made only because the other changes would block this operation. */
   readonly unblocks?: Operation | undefined;
   /** A value that Seatrial had to choose, as a clause such as "forceNewCluster takes 10m". */

@@ -106,6 +106,8 @@ export interface Remedy {
   readonly fix?: FixName;
   /** What the fix changes, if that is not the diagnosed object. */
   readonly subject?: string;
+  /** Why the model cannot express a remedy without a fix, as a clause. */
+  readonly notSimulatedBecause?: string;
 }
 
 /** A fix that one object needs. It is plain data. */
@@ -124,6 +126,11 @@ export type Remedies = string | Remedy | readonly Remedies[];
 
 export function fix(name: FixName, text = "", subject?: string): Remedy {
   return { text, fix: name, ...(subject !== undefined && { subject }) };
+}
+
+/** Returns a remedy that no change to a scenario can express. `because` is a clause, such as "the model has no certificates". */
+export function notSimulated(text: string, because: string): Remedy {
+  return { text, notSimulatedBecause: because };
 }
 
 export function listed(remedies: Remedies): Remedy[] {
