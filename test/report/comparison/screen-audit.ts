@@ -1,0 +1,190 @@
+/**
+ * Checks every number on a printed screen against values that a test computes from the CSV files.
+ *
+ * A test that looks up the numbers it knows would miss a new, false sentence. So each check here crosses out the text that it
+ * has accounted for, and any digit that is left at the end is a violation. Nothing here imports from `src`.
+ *
+ *     const audit = new ScreenAudit(stdout);
+ *     audit.table(["three-nodes", "one-zone"], (name, title) => (title === "Nodes" ? nodesOf(name) : undefined));
+ *     audit.sentence(`for ${AMOUNT} a month`, () => [priceOf("three-nodes")]);
+ *     audit.ignoreNames(["node-1"]);
+ *     return audit.violations();
+ */
+import { readFileSync } from "node:fs";
+
+const DECIMAL = String.raw`\d+(?:,\d{3})*(?:\.\d+)?`;
+const DURATION = String.raw`${DECIMAL}(?:µs|ms|[dhms])(?: \d+(?:\.\d+)?[hms]\b)*`;
+
+/** A group of a regular expression that matches a count, a price, a duration or a percentage, with its sign. */
+export const AMOUNT = String.raw`((?<![\w.])[-+−]?[€$£]?(?:${DURATION}(?!\w)|${DECIMAL}(?: %| pp)?))`;
+
+/**
+ * What a text must show: a number, which agrees if it rounds to the text, or exact words. Durations are in seconds, and
+ * percentages are fractions. With `template`, the text has several numbers, and the template has a `#` for each.
+ */
+export type Expected = number | string | { readonly template: string; readonly values: readonly number[] };
+
+export class ScreenAudit {
+  readonly #screen: string;
+  /** What no check has accounted for yet. */
+  #rest: string;
+  readonly #violations: string[] = [];
+
+  constructor(screen: string) {
+    this.#screen = screen;
+    this.#rest = screen;
+  }
+
+  /**
+   * Checks each cell of the first table whose rows start with one of `names`, and returns its titles and the names of its
+   * rows. `expectedOf` returns undefined for a cell that it does not know, which then may have no digit. Call this before
+   * the other checks. The titles stay unaccounted for.
+   */
+  table(
+    names: readonly string[],
+    expectedOf: (name: string, title: string) => Expected | undefined,
+  ): { titles: string[]; names: string[] } {
+    const lines = this.#rest.split("\n");
+    const table = readTable(lines, names);
+    if (table === undefined) {
+      this.#violations.push(`no table has a row for ${names.join(" or ")}`);
+      return { titles: [], names: [] };
+    }
+    const { titles, rows, start, end } = table;
+    for (const [name = "", ...cells] of rows)
+      for (const [column, text] of cells.entries()) {
+        const title = titles[column] ?? "";
+        this.#compare(text, expectedOf(name, title), `${name}, ${title}`);
+      }
+    this.#rest = lines.toSpliced(start, end - start, "", titles.join(" | "), "").join("\n");
+    return { titles, names: rows.map(([name = ""]) => name) };
+  }
+
+  /**
+   * Checks each place that matches `pattern`, in which a space also matches a line break, and returns how many there are.
+   * `expectedOf` gets the texts of the groups, and returns what each must show. Digits outside the groups count as constants.
+   */
+  sentence(pattern: string, expectedOf: (...groups: string[]) => readonly (Expected | undefined)[]): number {
+    let count = 0;
+    this.#rest = this.#rest.replace(/\s+/g, " ").replace(new RegExp(pattern, "g"), (...match) => {
+      const groups: (string | undefined)[] = match.slice(1, -2);
+      const expected = expectedOf(...groups.map((text) => text ?? ""));
+      for (const [index, text] of groups.entries())
+        if (text !== undefined) this.#compare(text, expected[index], `"${match[0]}"`);
+      count++;
+      return "¤";
+    });
+    return count;
+  }
+
+  /** Accounts for names and constants that contain digits. Call this after the other checks. */
+  ignoreNames(names: readonly string[]): void {
+    this.sentence(String.raw`(?<![\w.])(?:${anyOf(names)})(?!\w)`, () => []);
+  }
+
+  /** Adds a violation of the test's own, such as a row in the wrong place. */
+  require(holds: boolean, what: string): void {
+    if (!holds) this.#violations.push(what);
+  }
+
+  /** Each violation is followed by the screen. */
+  violations(): string[] {
+    const left = this.#rest.replace(/\s+/g, " ").match(/.{0,30}\d.{0,30}/g) ?? [];
+    const all = [...this.#violations, ...left.map((text) => `no check accounts for "${text}"`)];
+    return all.length === 0 ? [] : [`${all.join("; ")}\n${this.#screen}`];
+  }
+
+  #compare(text: string, expected: Expected | undefined, where: string): void {
+    if (expected === undefined ? /\d/.test(text) : !shows(text, expected))
+      this.#violations.push(`${where} shows "${text}" instead of ${JSON.stringify(expected)}`);
+  }
+}
+
+/** The alternatives of a regular expression that matches any of the texts. The longest comes first. */
+export function anyOf(texts: readonly string[]): string {
+  const escaped = texts
+    .toSorted((a, b) => b.length - a.length)
+    .map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&"));
+  return escaped.join("|") || "(?!)";
+}
+
+export function shows(text: string, expected: Expected): boolean {
+  if (typeof expected === "string") return text === expected;
+  const { template, values } =
+    typeof expected === "number" ? { template: "#", values: [expected] } : expected;
+  const pattern = template
+    .split("#")
+    .map((part) => (part === "" ? "" : anyOf([part])))
+    .join(AMOUNT);
+  const amounts = new RegExp(`^${pattern}$`).exec(text)?.slice(1);
+  return (
+    amounts?.length === values.length &&
+    amounts.every((amount, index) => {
+      const { value, step } = amountOf(amount);
+      return Math.abs(value - (values[index] ?? Number.NaN)) <= (step / 2) * (1 + 1e-6);
+    })
+  );
+}
+
+const SECONDS: Readonly<Record<string, number>> = { d: 86_400, h: 3_600, m: 60, s: 1, ms: 1e-3, µs: 1e-6 };
+
+/** `step` is the value of the last digit. A duration that ends in minutes or hours is exact to the second. */
+export function amountOf(text: string): { value: number; step: number } {
+  const parts = [...text.replaceAll(",", "").matchAll(/(\d+(?:\.(\d+))?)(µs|ms|[dhms]| %| pp)?/g)].map(
+    ([, digits, decimals = "", unit]) => {
+      const scale = unit === undefined ? 1 : (SECONDS[unit] ?? 0.01);
+      return { value: Number(digits) * scale, step: Math.min(1, scale) / 10 ** decimals.length };
+    },
+  );
+  const size = parts.reduce((sum, { value }) => sum + value, 0);
+  return { value: /^[-−]/.test(text) ? -size : size, step: parts.at(-1)?.step ?? 0 };
+}
+
+/** Columns are separated by two or more spaces in every line. A title can take several lines. */
+function readTable(lines: readonly string[], names: readonly string[]) {
+  const isRow = (line = ""): boolean => names.some((name) => line.startsWith(`${name}  `));
+  const firstRow = lines.findIndex((line) => isRow(line));
+  if (firstRow < 1) return undefined;
+  let [start, end] = [firstRow - 1, firstRow];
+  while (lines[start - 1]?.startsWith("    ")) start--;
+  while (isRow(lines[end])) end++;
+  const block = lines.slice(start, end);
+  const width = Math.max(...block.map(({ length }) => length));
+  const mask = Array.from({ length: width }, (_, position) =>
+    block.some((line) => (line[position] ?? " ") !== " ") ? "x" : " ",
+  );
+  const spans = [...mask.join("").matchAll(/x+(?: x+)*/g)];
+  const cells = block.map((line) =>
+    spans.map(({ index, 0: { length } }) => line.slice(index, index + length).trim()),
+  );
+  const header = cells.slice(0, firstRow - start);
+  const titles = spans.map((_, column) => header.flatMap((line) => line[column] || []).join(" "));
+  return { titles: titles.slice(1), rows: cells.slice(header.length), start, end };
+}
+
+export type CsvRow = Readonly<Record<string, string>>;
+
+export function readCsv(path: string): CsvRow[] {
+  const records: string[][] = [[]];
+  const fields = readFileSync(path, "utf8").matchAll(/(?:"((?:[^"]|"")*)"|([^,\r\n]*))(,|\r?\n)/g);
+  for (const [, quoted, plain = "", separator] of fields) {
+    records.at(-1)?.push(quoted?.replaceAll('""', '"') ?? plain);
+    if (separator !== ",") records.push([]);
+  }
+  const [header = [], ...rows] = records.slice(0, -1);
+  return rows.map((row) => Object.fromEntries(header.map((title, column) => [title, row[column] ?? ""])));
+}
+
+/** The rows that have all of these values. */
+export function where(rows: readonly CsvRow[], values: CsvRow): CsvRow[] {
+  return rows.filter((row) => Object.entries(values).every(([column, value]) => row[column] === value));
+}
+
+/** The numbers of a column, without its empty cells. */
+export function numbersOf(rows: readonly CsvRow[], column: string): number[] {
+  return rows.flatMap((row) => {
+    const text = row[column];
+    if (text === undefined) throw new Error(`the file has no column ${column}`);
+    return text === "" ? [] : Number(text);
+  });
+}
