@@ -60,6 +60,11 @@ function headerLines(title: string, width: number): string[] {
 
 /** Like {@link headedLines}, but columns that still do not fit move to further tables, after an empty line. */
 export function headedBlocks(table: TextTable, width: number): string[] {
+  return columnBlocks(table, width).flatMap((block, index) => (index === 0 ? block : ["", ...block]));
+}
+
+/** The lines of each table of {@link headedBlocks}. */
+export function columnBlocks(table: TextTable, width: number): string[][] {
   const { header, rows, labelColumns = 1 } = table;
   const keeping = (keep: (column: number) => boolean): TextTable => {
     const pick = (row: readonly string[]): string[] =>
@@ -73,11 +78,10 @@ export function headedBlocks(table: TextTable, width: number): string[] {
     );
     if (end > labelColumns + 1 && lines.some((line) => line.length > width)) continue;
     return end >= header.length
-      ? lines
+      ? [lines]
       : [
-          ...lines,
-          "",
-          ...headedBlocks(
+          lines,
+          ...columnBlocks(
             keeping((column) => column >= end),
             width,
           ),

@@ -1,0 +1,33 @@
+/** The marks in the table of a comparison, and the notes below it. The terminal and the page use the same ones. */
+
+import type { ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.js";
+
+export const CHOICE_MARK = "✓";
+const MISS_MARK = "!";
+const CLEAR_MARK = "*";
+
+export function markedText(
+  { text, isMiss, isClear }: ComparisonCell,
+  { isResult }: ComparisonColumn,
+): string {
+  return `${isMiss && !isResult ? `${MISS_MARK} ` : ""}${text}${isClear ? ` ${CLEAR_MARK}` : ""}`;
+}
+
+/** Explains the marks and the figures of the columns that are `shown`. */
+export function tableNotes({ rows, notes }: ComparisonTable, shown: readonly ComparisonColumn[]): string[] {
+  const figures = shown.flatMap(({ isResult, cells }) => (isResult ? [] : cells));
+  const hasMiss = figures.some(({ isMiss, below = [] }) => isMiss || below.some((line) => line.isMiss));
+  return [
+    ...new Set([
+      ...(rows.some(({ isChosen }) => isChosen) ? [`${CHOICE_MARK} marks the choice.`] : []),
+      ...(hasMiss ? [`${MISS_MARK} marks a missed objective.`] : []),
+      ...notes,
+      ...shown.flatMap((column) => column.notes ?? []),
+    ]),
+  ];
+}
+
+/** The note of a column in which some cell `isClear`. */
+export function clearNote(baseline: string): string {
+  return `A star (${CLEAR_MARK}) marks a clear difference from ${baseline}.`;
+}

@@ -1,0 +1,115 @@
+/** The columns of a comparison that show one ranked metric: its mean, its difference from the baseline and its worst run. */
+
+import { wholeRunMetric } from "../../base/metrics/before-failure.js";
+import { isJobMetric } from "../../base/metrics/job-metrics.js";
+import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import { untilRepairText } from "../../base/metrics/run-values.js";
+import { closeAmountText, metricTitle, runValueText } from "../summary/spread.js";
+import { differenceText, NONE } from "../terminal/estimates.js";
+import { clearNote } from "./marks.js";
+import type { ComparisonCell, ComparisonColumn } from "./types.js";
+
+export const REPAIR_NOTE = '"until repair" means no recovery while the failure lasts.';
+const COST_NOTE = "The cost is price × node-hours, in the currency of the prices.";
+const CENSORED_NOTE = "> is a lower bound: the runs in parentheses ended too early.";
+
+/** `names` are those of the table's rows. The means get the stars, unless a {@link differenceColumn} has them. */
+export function meanColumn(ranking: Ranking, names: readonly string[], hasStars = true): ComparisonColumn {
+  const { metric, of, rows } = ranking;
+  const cells = cellsOf(ranking, names, (row) => ({
+    text: meanText(row, ranking),
+    ...(hasStars && isClear(row, ranking) && { isClear: true }),
+  }));
+  return {
+    id: `mean:${metric}:${of}`,
+    title: metricTitle(ranking),
+    cells,
+    notes: [
+      ...starNotes(cells, ranking),
+      ...(wholeRunMetric(metric) === "cost" ? [COST_NOTE] : []),
+      ...(rows.some(({ meanAtLeast }) => meanAtLeast !== undefined) ? [CENSORED_NOTE] : []),
+      ...(rows.some(({ untilRepair }) => untilRepair) ? [REPAIR_NOTE] : []),
+    ],
+  };
+}
+
+export function differenceColumn(ranking: Ranking, names: readonly string[]): ComparisonColumn {
+  const { metric, of, unit, rows, comparisons } = ranking;
+  const cells = cellsOf(ranking, names, (row) => ({
+    text: differenceCellText(row, ranking),
+    ...(isClear(row, ranking) && { isClear: true }),
+  }));
+  const widened = comparisons > 1 ? ", widened for several comparisons" : "";
+  return {
+    id: `difference:${metric}:${of}`,
+    title: `vs ${baselineOf(ranking)}`,
+    cells,
+    notes: [
+      ...(unit === "share" ? ["pp is percentage points."] : []),
+      ...(rows.some(({ difference }) => difference?.margin != null)
+        ? [`± is the 95 % confidence interval${widened}.`]
+        : []),
+      ...starNotes(cells, ranking),
+    ],
+  };
+}
+
+export function worstRunColumn(ranking: Ranking, names: readonly string[]): ComparisonColumn {
+  const cells = cellsOf(ranking, names, (row) => ({ text: worstText(row, ranking) }));
+  return { id: `worst:${ranking.metric}:${ranking.of}`, title: "Worst run", cells };
+}
+
+function cellsOf(
+  { rows }: Ranking,
+  names: readonly string[],
+  cellOf: (row: RankedRow) => ComparisonCell,
+): ComparisonCell[] {
+  const byName = new Map(rows.filter(({ runs }) => runs > 0).map((row) => [row.name, cellOf(row)]));
+  return names.map((name) => byName.get(name) ?? { text: NONE });
+}
+
+function baselineOf({ rows }: Ranking): string {
+  return rows.find(({ isBaseline }) => isBaseline)?.name ?? "the baseline";
+}
+
+/** Without randomness, every difference is certain, so none gets a star. */
+function isClear({ difference }: RankedRow, { isExact }: Ranking): boolean {
+  return !isExact && difference?.significant === true;
+}
+
+function starNotes(cells: readonly ComparisonCell[], ranking: Ranking): string[] {
+  return cells.some((cell) => cell.isClear) ? [clearNote(baselineOf(ranking))] : [];
+}
+
+function meanText(
+  { mean, meanAtLeast = 0, censored, untilRepair, runs }: RankedRow,
+  { unit }: Ranking,
+): string {
+  if (untilRepair) return untilRepairText(untilRepair, runs);
+  const text = closeAmountText(mean ?? meanAtLeast, unit);
+  return mean === null ? `> ${text} (${censored} of ${runs})` : text;
+}
+
+function worstText({ worst }: RankedRow, { unit }: Ranking): string {
+  if (worst === null) return NONE;
+  if (worst.untilRepair) return "until repair";
+  return worst.censored ? runValueText(worst, unit) : closeAmountText(worst.value, unit);
+}
+
+/** Waits, nodes and costs are usually compared relative to the baseline's mean, unless one is a multiple of it. */
+function differenceCellText(row: RankedRow, { metric, unit, rows }: Ranking): string {
+  if (row.difference === null) return row.isBaseline ? "" : NONE;
+  const { mean, margin } = row.difference;
+  const base = rows.find(({ isBaseline }) => isBaseline)?.mean ?? 0;
+  const isRelative = isJobMetric(metric) || unit === "nodes" || unit === "money";
+  if (isRelative && base > 0 && rows.every((other) => (other.mean ?? 0) < 3 * base)) {
+    const percent = (value: number): number => {
+      const size = (100 * Math.abs(value)) / base;
+      return Number(size.toFixed(size < 10 ? 1 : 0));
+    };
+    const sign = percent(mean) === 0 ? "" : mean > 0 ? "+" : "−";
+    return `${sign}${percent(mean)} %${margin === null ? "" : ` ± ${percent(margin)}`}`;
+  }
+  const ci95High = margin === null ? null : mean + margin;
+  return differenceText({ mean, ci95High, significant: false, censored: 0, n: 0 }, unit).trimEnd();
+}

@@ -1,0 +1,74 @@
+/** Draws the table of a comparison. Columns that do not fit continue in a second block, so none depends on the width. */
+
+import { present } from "../../base/assert.js";
+import { counted } from "../../base/text-table.js";
+import { CHOICE_MARK, markedText, tableNotes } from "../comparison/marks.js";
+import type { ComparisonColumn, ComparisonTable } from "../comparison/types.js";
+import { type Section, whole } from "./screen.js";
+import { joinedSections, type Line, styledLines } from "./styles.js";
+import { columnBlocks, proseWidth, wrapped } from "./wrap.js";
+
+/** The ranks of the successive rows, apart from those that are kept anyway. The last is that of all further rows. */
+const ROW_RANKS = [0, 0, 1, 1, 1, 1, 3, 3, 3, 3, 7];
+const FIRST_SCREEN_ROWS_MAX = 30;
+
+export function comparisonTableSection(table: ComparisonTable, width: number, showAll: boolean): Section {
+  const { rows } = table;
+  if (showAll) return whole(0, comparisonTableLines(table, table.columns, [...rows.keys()], width));
+  const columns = table.columns.filter(({ isDetail }) => !isDetail);
+  const forms = rows.slice(0, FIRST_SCREEN_ROWS_MAX).map((_, last) => ({
+    rank: present(ROW_RANKS[Math.min(last, ROW_RANKS.length - 1)], "the index is in the list"),
+    shown: [...rows.keys()].filter((index) => index <= last || rows[index]?.isKept),
+  }));
+  return forms.map(({ rank, shown }) => ({
+    rank,
+    lines: comparisonTableLines(table, columns, shown, width),
+  }));
+}
+
+/** `shown` has the indices of the rows to draw. */
+function comparisonTableLines(
+  table: ComparisonTable,
+  columns: readonly ComparisonColumn[],
+  shown: readonly number[],
+  width: number,
+): Line[] {
+  const [singular, plural] = table.noun;
+  const header = [table.heading ?? singular.toUpperCase(), ...columns.map(({ title }) => title)];
+  const rows = shown.flatMap((index) => textRows(table, columns, index));
+  const hidden = table.rows.length - shown.length;
+  const more = `… and ${counted(hidden, `more ${singular}`, `more ${plural}`)} (--details)`;
+  return [
+    ...joinedSections(
+      columnBlocks({ header, rows, gap: 2 }, width).map((block) => [
+        ...styledLines(block.slice(0, -rows.length), "dim"),
+        // The further line of a cell is empty in the other blocks.
+        ...block.slice(-rows.length).filter((line) => line !== ""),
+      ]),
+    ),
+    ...styledLines(hidden > 0 ? [more] : [], "dim"),
+    ...styledLines(wrapped(tableNotes(table, columns).join(" "), proseWidth(width)), "dim"),
+  ];
+}
+
+/** A candidate takes several lines if a cell has further figures below it. */
+function textRows(
+  { rows }: ComparisonTable,
+  columns: readonly ComparisonColumn[],
+  index: number,
+): string[][] {
+  const { name, isChosen } = present(rows[index], "the row is in the table");
+  const stacks = columns.map((column) => {
+    const cell = present(column.cells[index], "a column has a cell for each row");
+    // The figures stay aligned whether or not a star follows them.
+    const padding = column.cells.some(({ isClear }) => isClear) && !cell.isClear ? "  " : "";
+    return [
+      markedText(cell, column) + padding,
+      ...(cell.below ?? []).map((line) => markedText(line, column)),
+    ];
+  });
+  return Array.from({ length: Math.max(1, ...stacks.map(({ length }) => length)) }, (_, line) => [
+    line > 0 ? "" : isChosen ? `${name} ${CHOICE_MARK}` : name,
+    ...stacks.map((stack) => stack[line] ?? ""),
+  ]);
+}

@@ -1,0 +1,111 @@
+/**
+ * Draws a comparison of any kind in the terminal. The first screen has the parts of the description in a fixed order, and
+ * leaves out rows, notes and assumptions by their ranks until it fits. `--details` is the same screen uncut.
+ */
+
+import { withProgram } from "../../base/command-line.js";
+import type { ComparisonNote, ComparisonView } from "../comparison/types.js";
+import { REPORT_FILE } from "../report-file-name.js";
+import { comparisonTableSection } from "./comparison-table.js";
+import { FIRST_SCREEN_LINES, fittedLines, growing, type Section, whole } from "./screen.js";
+import { type Line, styledLines } from "./styles.js";
+import { verdictLines } from "./summary.js";
+import { commandLines, headedBlocks, proseLines, proseWidth, wrapped } from "./wrap.js";
+
+export interface ComparisonLayout {
+  readonly width: number;
+  /** The shell words that start Seatrial. */
+  readonly program?: string | undefined;
+  /** The results folder, and the files that were written to it. */
+  readonly folder: string;
+  readonly files: readonly string[];
+  /** Set by `--details`. */
+  readonly showAll: boolean;
+  /** The height of the first screen, if it is not the usual one. */
+  readonly linesMax?: number;
+}
+
+/** A table or a plot that only one kind of comparison has. Its rank has the meaning of a note's. */
+export interface ComparisonExtra {
+  readonly rank?: number | undefined;
+  readonly lines: readonly Line[];
+}
+
+const ASSUMPTION_RANKS = [0, 2.5, 2.5, 7];
+const ASSUMPTION_LINES_MAX = 3;
+
+/** The `extras` follow the reasons. */
+export function comparisonLines(
+  view: ComparisonView,
+  layout: ComparisonLayout,
+  extras: readonly ComparisonExtra[] = [],
+): Line[] {
+  const { verdict, caveats, question, simulated, table, reasons, assumptions } = view;
+  const { width, showAll, linesMax = FIRST_SCREEN_LINES } = layout;
+  const asked = question === "" ? [] : [{ text: `Question: ${question}` }];
+  return fittedLines(
+    [
+      [whole(0, [...verdictLines(verdict, width), ...proseLines(caveats, proseWidth(width))])],
+      [notesSection([...asked, ...simulated], layout)],
+      [table ? comparisonTableSection(table, width, showAll) : []],
+      ...reasons.map((notes) => [notesSection(notes, layout)]),
+      ...extras.map(({ rank, lines }) => [
+        showAll ? whole(0, lines) : rank === undefined ? [] : whole(rank, lines),
+      ]),
+      [assumptionSection(assumptions, layout), whole(0, fileLines(view, layout))],
+    ],
+    linesMax,
+  );
+}
+
+/** The notes get space in the order of their ranks, so a sentence is never shown without the ones that it follows. */
+function notesSection(notes: readonly ComparisonNote[], layout: ComparisonLayout): Section {
+  const linesOf = (shown: readonly ComparisonNote[]): Line[] =>
+    notes.filter((note) => shown.includes(note)).flatMap((note) => noteLines(note, layout));
+  if (layout.showAll) return whole(0, linesOf(notes));
+  const ranked = notes
+    .flatMap((note) => (note.rank === undefined ? [] : { note, rank: note.rank }))
+    .sort((a, b) => a.rank - b.rank);
+  return ranked.map(({ rank }, index) => ({
+    rank,
+    lines: linesOf(ranked.slice(0, index + 1).map(({ note }) => note)),
+  }));
+}
+
+function noteLines({ text, command, table }: ComparisonNote, { width, program }: ComparisonLayout): Line[] {
+  const line = proseWidth(width);
+  const lines = [...wrapped(text, line, "  "), ...(table ? headedBlocks(table, width) : [])];
+  if (command === undefined) return lines;
+  const typed = withProgram(command, program);
+  const joined = `${text} ${typed}`;
+  return table === undefined && joined.length <= line ? [joined] : [...lines, ...commandLines(typed, width)];
+}
+
+function assumptionSection(assumptions: readonly string[], { width, showAll }: ComparisonLayout): Section {
+  const line = proseWidth(width);
+  if (showAll && assumptions.length > 1)
+    return whole(0, [
+      "Assumed:",
+      ...proseLines(
+        assumptions.map((text) => `- ${text}`),
+        line,
+      ),
+      "",
+    ]);
+  const forms = growing(ASSUMPTION_RANKS, assumptions.length, showAll, (count) => {
+    const more = count < assumptions.length ? [`${assumptions.length - count} more (--details)`] : [];
+    return wrapped(`Assumed: ${[...assumptions.slice(0, count), ...more].join("; ")}.`, line, "  ");
+  });
+  return forms.filter(({ lines }, index) => index === 0 || lines.length <= ASSUMPTION_LINES_MAX);
+}
+
+function fileLines({ table }: ComparisonView, { folder, files, width, showAll }: ComparisonLayout): Line[] {
+  if (files.length === 0) return [];
+  const others = files.filter((file) => file !== table?.file && file !== REPORT_FILE);
+  const also = showAll && others.length > 0 ? `Also in ${folder}: ${others.join(", ")}` : "";
+  return [
+    ...(table && files.includes(table.file) ? [`Table:  ${folder}/${table.file}`] : []),
+    files.includes(REPORT_FILE) ? `Report: ${folder}/${REPORT_FILE}` : `CSV files: ${folder}`,
+    ...styledLines(wrapped(also, proseWidth(width), "  "), "dim"),
+  ];
+}

@@ -1,0 +1,123 @@
+/** Draws a comparison of any kind: the verdict, what was simulated, the table of the candidates, and the reasons. */
+import "./comparison.css";
+import type { ComponentChildren } from "preact";
+import { useContext } from "preact/hooks";
+import { present } from "../../../base/assert.js";
+import { capitalised, countText } from "../../../base/words.js";
+import { CHOICE_MARK, markedText, tableNotes } from "../../comparison/marks.js";
+import type {
+  ComparisonCell,
+  ComparisonColumn,
+  ComparisonNote,
+  ComparisonTable,
+  ComparisonView,
+} from "../../comparison/types.js";
+import type { VerdictData } from "../../data/report.js";
+import { Card, IsEmbedded } from "../common/page.js";
+import { Prose } from "../common/prose.js";
+import { type Column, DataTable } from "../common/table.js";
+import { useIsPrinting } from "../common/use-printing.js";
+import { Notes } from "../pages/notes.js";
+import { Verdict } from "../verdict/verdict.js";
+
+interface ComparisonProps {
+  /** From `pageVerdictOf`. */
+  readonly verdict: VerdictData;
+  readonly comparison: ComparisonView;
+  /** They are placed below the verdict's sentences. */
+  readonly children?: ComponentChildren;
+}
+
+export function Comparison({
+  verdict,
+  comparison: { simulated, table, reasons },
+  children,
+}: ComparisonProps) {
+  const scope = simulated.map(({ text }) => text).join(" ");
+  return (
+    <div class="comparison">
+      <Verdict {...verdict}>{children}</Verdict>
+      <Card title={capitalised(table?.noun[1] ?? "results")} note={scope && <Prose text={scope} />}>
+        {table && <CandidateTable table={table} />}
+        <Reasons notes={reasons.flat()} />
+      </Card>
+    </div>
+  );
+}
+
+function CandidateTable({ table }: { readonly table: ComparisonTable }) {
+  const { noun, heading, rows, columns } = table;
+  const names: Column<number> = {
+    title: heading ?? capitalised(noun[0]),
+    cell: (index) => {
+      const { name, isChosen } = present(rows[index], "the row is in the table");
+      return (
+        <span class="comparison-name" data-chosen={isChosen}>
+          {isChosen ? `${name}\u00a0${CHOICE_MARK}` : name}
+        </span>
+      );
+    },
+  };
+  const figures = columns.map(
+    (column): Column<number> => ({
+      title: column.title,
+      numeric: true,
+      cell: (index) => (
+        <Figure cell={present(column.cells[index], "a column has a cell for each row")} column={column} />
+      ),
+    }),
+  );
+  const hasFault = columns.some(({ cells }) => cells.some(({ isFault, isMiss }) => isFault && !isMiss));
+  const notes = [
+    ...tableNotes(table, columns),
+    ...(hasFault ? [`A highlighted figure is the reason to avoid a ${noun[0]}.`] : []),
+  ];
+  return (
+    <>
+      <DataTable label={capitalised(noun[1])} columns={[names, ...figures]} rows={[...rows.keys()]} />
+      <p class="comparison-notes muted">
+        <Prose text={notes.join(" ")} />
+      </p>
+    </>
+  );
+}
+
+function Figure({ cell, column }: { readonly cell: ComparisonCell; readonly column: ComparisonColumn }) {
+  return (
+    <>
+      <span
+        class="comparison-figure"
+        data-column={column.id}
+        data-health={cell.isMiss ? "down" : cell.isFault ? "degraded" : undefined}
+      >
+        {markedText(cell, column)}
+      </span>
+      {cell.below?.map((line) => (
+        <div key={line.text} class="comparison-below">
+          <Figure cell={line} column={column} />
+        </div>
+      ))}
+    </>
+  );
+}
+
+/** The notes that the terminal leaves to `--details` are folded. */
+function Reasons({ notes }: { readonly notes: readonly ComparisonNote[] }) {
+  const isPrinting = useIsPrinting();
+  // The web page has no results folder in which a command could run.
+  const isEmbedded = useContext(IsEmbedded);
+  const shown = notes.filter(({ command }) => !isEmbedded || command === undefined);
+  const folded = shown.filter(({ rank }) => rank === undefined && !isPrinting);
+  if (shown.length === 0) return null;
+  return (
+    <div class="comparison-reasons">
+      <Notes notes={shown.filter((note) => !folded.includes(note))} />
+      {folded.length > 0 && (
+        <details>
+          <summary>{countText(folded.length, "more note")}</summary>
+          <Notes notes={folded} />
+        </details>
+      )}
+    </div>
+  );
+}
