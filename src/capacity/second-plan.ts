@@ -4,7 +4,7 @@
  * passes its confirmation (savings/confirmation.ts).
  */
 
-import { present } from "../base/assert.js";
+import { assert, present } from "../base/assert.js";
 import { FIXED_FILE, PATCH_FILE } from "../experiments/results/fix-file-names.js";
 import type { Change } from "../remedies/fixes/fix.js";
 import { preemptedBy } from "../remedies/fixes/priority.js";
@@ -155,6 +155,7 @@ function withFiles(
   { saving, totals, planned }: ConfirmedSaving,
   { folder }: ChallengeContext,
 ): MultiPoolPlan {
+  assert(!saving.changes.hasWorkByHand(), "a patch can make every change that saves nodes");
   const isWritten = folder.mayWrite([FIXED_FILE, PATCH_FILE]);
   const patch = isWritten && !folder.hasConverted ? fixPatch(saving.changes.files) : undefined;
   const changes = planChangesOf(saving);

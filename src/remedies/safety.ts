@@ -7,6 +7,8 @@
  *
  * Take a second replica. For a web server with a readiness probe and rolling updates, it is safe. For a worker without any port,
  * the manifests show nothing, so it is uncertain. With `--leader-elect=false`, it is unsafe.
+ *
+ * Work by hand, such as replicating a database, is never written, whatever its questions (fixes/change-set.ts).
  */
 
 /** What the owner must answer before a change is applied. */

@@ -3,6 +3,7 @@ import type { BlockedOperation, Operation } from "../base/operations.js";
 import { nameText } from "../base/words.js";
 import type { Improvements, SolutionChange, UnsafeAlternative } from "../remedies/improvements/types.js";
 import type { Question } from "../remedies/safety.js";
+import { levelsText } from "./improvement-text.js";
 
 /** The question, with what speaks against a yes. */
 export function shortQuestion({ text, objection }: Question): string {
@@ -18,15 +19,24 @@ export function fullQuestion({ text, detail, objection, isObjectionInDetail }: Q
 export type NoteDepth = "questions" | "steps" | "all";
 
 /** Returns what stands below a change on a screen. Each entry begins a line. */
-export function changeNotes(
-  { unblocks, questions, manualSteps }: SolutionChange,
-  depth: NoteDepth,
-): string[] {
+export function changeNotes(change: SolutionChange, depth: NoteDepth): string[] {
+  const { unblocks, questions, manualSteps, isWorkByHand } = change;
+  const hasSteps = manualSteps.length > 0 && (isWorkByHand ? depth === "all" : depth !== "questions");
   return [
+    ...simulatedSentences(change),
     ...(unblocks ? [unblocksText(unblocks)] : []),
     ...questions.map(depth === "all" ? fullQuestion : shortQuestion),
-    ...(depth !== "questions" && manualSteps.length > 0 ? [`By hand: ${manualSteps.join(" ")}`] : []),
+    ...(hasSteps ? [`${isWorkByHand ? "Steps" : "By hand"}: ${manualSteps.join(" ")}`] : []),
   ];
+}
+
+/** Says what work by hand assumes, and what the simulation has measured without it and with it. */
+export function simulatedSentences({ isWorkByHand, assumes, without }: SolutionChange): string[] {
+  if (!isWorkByHand) return [];
+  const simulated = assumes === undefined ? "Simulated" : `Simulated, assuming that ${assumes}`;
+  if (without === undefined) return [`${simulated}. The other changes need it.`];
+  const { gain, label } = without;
+  return [gain ? `${simulated}: ${levelsText(gain)}.` : `${simulated}. Without it, the result is ${label}.`];
 }
 
 export function unblocksText(operation: Operation): string {

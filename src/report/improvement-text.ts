@@ -24,7 +24,7 @@ export interface ImprovementText {
   readonly worse: string;
   /** A sentence. */
   readonly cost: string;
-  /** One line for each field. */
+  /** One line for each field that the user must edit. Work by hand has none. */
   readonly edits: readonly string[];
 }
 
@@ -86,7 +86,7 @@ export function improvementText(improvement: Improvement, all: Improvements): Im
       "; ",
     ),
     cost: needs.join(" "),
-    edits: edits.map(editText),
+    edits: edits.filter(({ isWorkByHand }) => !isWorkByHand).map(editText),
   };
 }
 
@@ -94,7 +94,7 @@ export function improvementText(improvement: Improvement, all: Improvements): Im
 export function effectText(effect: Effect): string {
   const { measure, of, failure } = effect;
   const isOfCluster = measure === "manualAction" || measure === "noQuorum";
-  return `${changeText(effect)} (${[isOfCluster ? [] : nameText(of), failure ?? []].flat().join(", ")})`;
+  return `${levelsText(effect)} (${[isOfCluster ? [] : nameText(of), failure ?? []].flat().join(", ")})`;
 }
 
 /** The other changes that were simulated, and the remedies that were not, as sentences. */
@@ -131,11 +131,12 @@ function mainEffects(effects: readonly Effect[]): string[] {
     const failures = new Set(byMeasure.get(effect.measure)?.flatMap(({ failure }) => failure ?? []));
     const subject = effect.measure === "rto" || effect.measure === "rpo" ? [nameText(effect.of)] : [];
     const scope = [...subject, ...(failures.size === 0 ? [] : [listText([...failures], 1)])];
-    return `${changeText(effect)}${scope.length === 0 ? "" : ` (${scope.join(", ")})`}`;
+    return `${levelsText(effect)}${scope.length === 0 ? "" : ` (${scope.join(", ")})`}`;
   });
 }
 
-function changeText({ measure, metric, before, after }: Effect): string {
+/** For example `RTO 6m 10s -> 1m 05s`. */
+export function levelsText({ measure, metric, before, after }: Effect): string {
   const label = metric === undefined ? LABELS[measure] : `${metric} ${LABELS[measure]}`;
   return `${label} ${levelText(measure, before)} -> ${levelText(measure, after)}`;
 }

@@ -4,13 +4,14 @@
  */
 import { placeholderSentences } from "../base/assumption.js";
 import type { Solution, SolutionChange } from "../remedies/improvements/types.js";
-import { fullQuestion, unblocksText } from "./change-text.js";
+import { fullQuestion, simulatedSentences, unblocksText } from "./change-text.js";
 import {
   byHandSentences,
   effectSentences,
-  placeText,
+  patchAloneSentences,
   priceSentences,
   solutionTitle,
+  textWithPlace,
 } from "./solution-text.js";
 import type { Summary } from "./summary/types.js";
 import { wrapped } from "./terminal/wrap.js";
@@ -34,6 +35,7 @@ export function solutionNotes({ improvements, assumptions }: Summary): PatchNote
   const remarks = [
     `In all: ${priceSentences(solution, best).join(" ")}`,
     ...reached.map(({ label, value }) => `Objective: ${label}. With the changes: ${value}.`),
+    ...patchAloneSentences(solution),
     ...effectSentences(solution, best),
     ...(remaining.length > 0 ? [`Left: ${remaining.join(" ")}`] : []),
     ...placeholderSentences(assumptions),
@@ -55,18 +57,19 @@ export function patchComment({ title, changes, byHand, remarks }: PatchNotes): s
 }
 
 function changeLines(change: SolutionChange, index: number): string[] {
-  const { text, unblocks, costs, questions, manualSteps, assumes } = change;
+  const { unblocks, costs, questions, manualSteps, assumes, isWorkByHand } = change;
   const notes = [
+    ...simulatedSentences(change),
     ...(unblocks ? [unblocksText(unblocks)] : []),
     ...(costs.length > 0 ? [`Cost: ${costs.join(" ")}`] : []),
     ...questions.map(
       (question) => `${question.objection ? "Unsafe" : "Question"}: ${fullQuestion(question)}`,
     ),
-    ...manualSteps.map((step) => `By hand: ${step}`),
-    ...(assumes === undefined ? [] : [`Assumed: ${assumes}. Enter your own values.`]),
+    ...manualSteps.map((step) => `${isWorkByHand ? "Step" : "By hand"}: ${step}`),
+    ...(assumes === undefined || isWorkByHand ? [] : [`Assumed: ${assumes}. Enter your own values.`]),
   ];
   return [
-    ...wrapped(`${index + 1}. ${text} (${placeText(change)})`, WIDTH, "   "),
+    ...wrapped(`${index + 1}. ${textWithPlace(change)}`, WIDTH, "   "),
     ...notes.flatMap((note) => wrapped(note, WIDTH - 3, "  ").map((line) => `   ${line}`)),
   ];
 }

@@ -14,7 +14,7 @@ import type {
   Solution,
   SolutionChange,
 } from "../remedies/improvements/types.js";
-import { fullQuestion, leftOutTexts, missesNothing } from "./change-text.js";
+import { fullQuestion, leftOutTexts, missesNothing, simulatedSentences } from "./change-text.js";
 import { costText, locationText } from "./check/words.js";
 import { editText, effectText } from "./improvement-text.js";
 
@@ -29,9 +29,36 @@ export function solutionTitle(solution: Solution): string {
   const verb = (word: string): string => `${subject} ${word}${isOne ? "s" : ""}`;
   if (!isConfirmed)
     return `No PASS was found. ${subject} failed ${isOne ? "its" : "their"} confirmation, so do not apply ${isOne ? "it" : "them"}`;
-  if (!missesNothing(solution)) return `No PASS was found. ${verb("come")} nearest${money}`;
-  if (label === "PASS") return `${verb("give")} a PASS${money}`;
-  return `${verb("meet")} the objectives${money}${label === "WARN" ? ", but a WARN is left" : ""}`;
+  const inPatch = patchShareText(solution);
+  const aside = inPatch && `; ${inPatch}`;
+  if (!missesNothing(solution)) return `No PASS was found. ${verb("come")} nearest${money}${aside}`;
+  if (label === "PASS")
+    return inPatch
+      ? `A PASS needs ${counted(changes.length, "change")}${money}, and ${inPatch}`
+      : `${verb("give")} a PASS${money}`;
+  return `${verb("meet")} the objectives${money}${label === "WARN" ? ", but a WARN is left" : ""}${aside}`;
+}
+
+/** Says which of the changes the patch has, as a clause. It is "" if none is work by hand. */
+function patchShareText(solution: Solution): string {
+  const { changes, patch } = solution;
+  const byHandCount = changes.filter(({ isWorkByHand }) => isWorkByHand).length;
+  const patchedCount = changes.length - byHandCount;
+  if (byHandCount === 0) return "";
+  if (patchedCount === 0) return `${byHandCount === 1 ? "it is" : "they are"} work by hand`;
+  if (patch === undefined || byHandSentences(solution).length > 0)
+    return `the last ${byHandCount === 1 ? "is" : `${byHandCount} are`} work by hand`;
+  return `the patch has the first${patchedCount === 1 ? "" : ` ${patchedCount}`}`;
+}
+
+/** Says what the patch gives without the work by hand. It names the first objective that then reaches another value. */
+export function patchAloneSentences({ patchAlone, reached }: Solution): string[] {
+  if (patchAlone === undefined) return [];
+  const differing = patchAlone.reached.find(({ label, value }) =>
+    reached.some((withAll) => withAll.label === label && withAll.value !== value),
+  );
+  const figure = differing ? ` (${differing.label}: ${differing.value})` : "";
+  return [`With the patch alone, the result is ${patchAlone.label}${figure}.`];
 }
 
 /** Says what the changes need, and what their price leaves out. */
@@ -70,14 +97,19 @@ export function effectSentences(
   ];
 }
 
+/** Work by hand states its assumptions itself. */
 export function assumedSentence({ changes }: Solution): string {
-  const assumed = changes.flatMap(({ assumes }) => assumes ?? []);
+  const assumed = changes.flatMap(({ assumes, isWorkByHand }) => (isWorkByHand ? [] : (assumes ?? [])));
   return assumed.length === 0 ? "" : `The changes assume that ${listText(assumed)}; enter your own values.`;
 }
 
-/** The place of its first edit. */
-export function placeText({ edits }: SolutionChange): string {
-  return locationText(present(edits[0], "a change has an edit"));
+/** The place of its first edit. It is "" for work by hand, which is not done in a file. */
+export function placeText({ edits, isWorkByHand }: SolutionChange): string {
+  return isWorkByHand ? "" : locationText(present(edits[0], "a change has an edit"));
+}
+
+export function textWithPlace(change: SolutionChange): string {
+  return change.isWorkByHand ? change.text : `${change.text} (${placeText(change)})`;
 }
 
 /** Says why a remedy for what is left was not simulated. It can be about another workload than the sentences before it. */
@@ -93,7 +125,7 @@ export function solutionParts(
   if (improvements === undefined) return [];
   const leftOut = leftOutTexts(improvements).map(({ label, text }) => ({ label, text, needsFolder: false }));
   if (solution === undefined || best === undefined) return leftOut;
-  const changes = solution.changes.map((one) => `${one.text} (${placeText(one)})`);
+  const changes = solution.changes.map(textWithPlace);
   const apply = solution.isConfirmed && applyCommand(solution, "FOLDER");
   const parts = {
     Fix: [`${solutionTitle(solution)}: ${changes.join("; ")}.`, ...effectSentences({ reached: [] }, best)],
@@ -103,12 +135,21 @@ export function solutionParts(
       ...new Set(solution.changes.flatMap(({ costs }) => costs)),
       assumedSentence(solution),
     ],
-    "By hand": [...solution.changes.flatMap(({ manualSteps }) => manualSteps), ...byHandSentences(solution)],
+    "By hand": [
+      ...solution.changes.flatMap((change, index) => [
+        ...simulatedSentences(change).map((text) => `Change ${index + 1}: ${text}`),
+        ...change.manualSteps,
+      ]),
+      ...byHandSentences(solution),
+      ...patchAloneSentences(solution),
+    ],
     Left: solution.remaining,
     "Not tried": untriedSentences(improvements),
     Files: [
       `${FIXED_FILE}, in the folder of this report, is the scenario with the changes.`,
-      ...(apply ? [`To make them in your own files: ${apply}`] : []),
+      ...(apply
+        ? [`To ${solution.patchAlone ? "apply the patch to" : "make them in"} your own files: ${apply}`]
+        : []),
     ],
   };
   const shown = Object.entries(parts).flatMap(([label, texts]) =>
@@ -127,7 +168,7 @@ export function applyCommand({ patch }: Pick<Solution, "patch">, folder: string)
   return patch.directory ? `git -C ${quoted(patch.directory)} ${apply} < ${file}` : `git ${apply} ${file}`;
 }
 
-/** Describes the edits that the patch lacks. */
+/** Describes the edits that the patch lacks, and that the user must make in the files. */
 export function byHandSentences({ byHand }: Pick<Solution, "byHand">): string[] {
-  return byHand.map((edit) => `${editText(edit)} (${edit.reason}).`);
+  return byHand.flatMap((edit) => (edit.isWorkByHand ? [] : `${editText(edit)} (${edit.reason}).`));
 }

@@ -5,12 +5,15 @@
 
 import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
+import { unlessStopped } from "../../assessment/challenge/errors.js";
 import { comparedAs } from "../../assessment/fixes/alike-failures.js";
-import { textsOf } from "../../assessment/fixes/improvement.js";
+import { improvementOf, textsOf } from "../../assessment/fixes/improvement.js";
 import { missedIn } from "../../assessment/fixes/measured-values.js";
 import { goalFor, recommend } from "../../assessment/fixes/recommendation.js";
-import { ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
+import { type ScenarioEvidence, ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
 import { searchFixes } from "../../assessment/fixes/search.js";
+import type { EvaluateFix } from "../../assessment/fixes/trials.js";
+import { measureWorkByHand } from "../../assessment/fixes/work-by-hand.js";
 import type { VersionResults } from "../../assessment/version-results.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
@@ -37,31 +40,38 @@ export async function tryFixes(
   const { before } = trials;
   const goal = goalFor(before);
   const original = new ChangeSet(new EditedFiles(subject.opened));
-  const search = await keepingWorkers(() =>
-    searchFixes(original, (candidate, scope) => trials.evaluate(candidate, scope, goal), goal),
-  );
+  const evaluate: EvaluateFix<ScenarioEvidence> = (candidate, scope) =>
+    trials.evaluate(candidate, scope, goal);
   const { unsafeFixes: allowsUnsafe = false } = subject.opened.options;
-  const { helpful, solution, unsolved, leftOut } = recommend(search, {
-    goal,
-    original,
-    before,
-    allowsUnsafe,
+  const request = { goal, original, before, allowsUnsafe };
+  const { search, workByHand } = await keepingWorkers(async () => {
+    const search = await searchFixes(original, evaluate, goal);
+    const { solution } = recommend(search, request);
+    if (!solution?.candidate.hasWorkByHand()) return { search };
+    const workByHand = await unlessStopped(() =>
+      measureWorkByHand(solution.candidate, search.trials, evaluate),
+    );
+    return { search: workByHand ? search : { ...search, stoppedBy: "interrupt" as const }, workByHand };
   });
+  const { helpful, solution, unsolved, leftOut } = recommend(search, request);
 
   const errors = search.trials.flatMap(({ candidate, evidence: { error } }) =>
     error === undefined ? [] : `"${textsOf(candidate).join(" + ")}" could not be simulated: ${error}`,
   );
   const blocking = search.untried.filter(({ flawKey }) => unsolved.some(({ key }) => key === flawKey));
-  const files = solution && fixFiles(solution.candidate.files);
+  const files = solution && fixFiles(solution.candidate.files, workByHand?.patched.files);
   const rejected = rejectedChanges(search.trials, unsolved, solution?.candidate);
   const isExplained = leftOut !== undefined || rejected.length > 0;
   const improvements: Improvements = {
-    ...(solution && files && { solution: solutionOf(solution, search.trials, before, files, isExplained) }),
+    ...(solution &&
+      files && { solution: solutionOf(solution, search.trials, before, files, isExplained, workByHand) }),
     ...(leftOut && { unsafe: unsafeAlternativeOf(leftOut, search.trials) }),
     rejected,
     obstacles: [...new Set(blocking.map(({ obstacle }) => obstacle))],
     missed: missedIn(before),
-    helpful: helpful.map(({ improvement }) => improvement),
+    helpful: helpful.map(({ candidate, evidence: { results }, improvement }) =>
+      workByHand && results ? improvementOf(candidate, before, results, workByHand.patched) : improvement,
+    ),
     unhelpful: otherChanges(search, helpful, before, allowsUnsafe || goal === "gain"),
     unfixed: search.stoppedBy === "interrupt" ? [] : missedFailures(solution?.evidence.results ?? before),
     editedFields: [

@@ -5,12 +5,14 @@ import { verdictOfFix } from "../../assessment/fixes/recommendation.js";
 import { threatensObjective } from "../../assessment/fixes/scenario-flaws.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
+import type { MeasuredWorkByHand } from "../../assessment/fixes/work-by-hand.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails } from "../../assessment/label.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { VersionResults } from "../../assessment/version-results.js";
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
+import type { EditedFiles } from "../../remedies/fixes/files.js";
 import { monthlyRise } from "../../remedies/improvements/cost.js";
 import { describedChanges } from "../../remedies/improvements/described-changes.js";
 import type { Improvements, Solution, UnsafeAlternative } from "../../remedies/improvements/types.js";
@@ -25,6 +27,7 @@ export function solutionOf(
   before: VersionResults,
   fixes: FixFiles,
   isExplained: boolean,
+  workByHand?: MeasuredWorkByHand,
 ): Solution {
   const { files } = trial.candidate;
   const after = present(trial.evidence.results, "a solution was simulated");
@@ -36,8 +39,32 @@ export function solutionOf(
     currency: files.opened.parsed.scenario.spec.topology?.currency ?? "",
     reached,
     ...patchFields(fixes),
+    ...(workByHand && workByHandFields(workByHand, files, fixes)),
     restatesLoad: fixes.restatesLoad,
     remaining: [...remaining, ...(advice === undefined || isExplained ? [] : [advice])],
+  };
+}
+
+function workByHandFields(
+  { changes, patchAlone }: MeasuredWorkByHand,
+  files: EditedFiles,
+  fixes: FixFiles,
+): Pick<Solution, "changes" | "byHand" | "patchAlone"> {
+  const described = changes.flatMap(({ change, without, gain }) =>
+    describedChanges([change], files).map((text) => ({
+      ...text,
+      ...(without && { without: { label: outcomeOf(without, []).label, ...(gain && { gain }) } }),
+    })),
+  );
+  const edits = described.flatMap(({ isWorkByHand, edits }) => (isWorkByHand ? edits : []));
+  const outcome = patchAlone && fixes.patch !== "" ? outcomeOf(patchAlone, []) : undefined;
+  return {
+    changes: described,
+    byHand: [
+      ...fixes.described,
+      ...edits.map((edit) => ({ ...edit, isWorkByHand: true as const, reason: "it is work by hand" })),
+    ],
+    ...(outcome && { patchAlone: { label: outcome.label, reached: outcome.reached } }),
   };
 }
 

@@ -130,7 +130,10 @@ export interface Entered {
 
 export interface FoundFixes {
   readonly title: string;
+  /** The changes that the patch makes. */
   readonly items: readonly string[];
+  /** Set if the patch lacks work by hand, which the report describes. */
+  readonly hasWorkByHand: boolean;
   /** It is "" if the changes must be made by hand. */
   readonly patch: string;
 }

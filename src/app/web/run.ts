@@ -55,9 +55,10 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
     searches: scenario ? searchesOf(scenario) : [],
     fixes: solution && {
       title: solutionTitle(solution),
-      items: solution.changes.map(({ text, assumes }) =>
-        assumes ? `${text}, assuming that ${assumes}` : text,
-      ),
+      items: solution.changes
+        .filter(({ isWorkByHand }) => !isWorkByHand)
+        .map(({ text, assumes }) => (assumes ? `${text}, assuming that ${assumes}` : text)),
+      hasWorkByHand: solution.changes.some(({ isWorkByHand }) => isWorkByHand),
       patch: (solution.isConfirmed && scenario?.fixPatch) || "",
     },
     replay: isReplayed

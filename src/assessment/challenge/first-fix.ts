@@ -80,7 +80,8 @@ function firstPatchable(
   for (const need of [...poolLimitNeeds(ranked), ...ranked])
     for (const alternative of FIXES[need.fix].alternatives) {
       const candidate = new ChangeSet(files).with(need, alternative);
-      if (!candidate?.isPatchable() || raisesMinimumInVain(need, files, candidate.files)) continue;
+      if (!candidate?.isPatchable() || candidate.hasWorkByHand()) continue;
+      if (raisesMinimumInVain(need, files, candidate.files)) continue;
       return describedFix(candidate, subject);
     }
   return null;

@@ -50,6 +50,8 @@ export interface BacktrackingGoal {
   readonly flawsToFixAlongside: FlawFilter;
   /** Which blocked operations get a further change. With `onlyRollouts`, it is to the rollout's limits, which costs nothing. */
   readonly unblocks: "onlyRollouts" | "anything";
+  /** Set to allow work by hand. It is the candidate from which the search starts. */
+  readonly needsWorkByHand?: ChangeSet | undefined;
 }
 
 /** A candidate that makes the target clearly smaller, and has shown no side effect. */
@@ -75,7 +77,7 @@ export class Backtracking<Evidence extends FixEvidence> {
   constructor(search: FixSearchState<Evidence>, goal: BacktrackingGoal) {
     this.#search = search;
     this.#goal = goal;
-    this.#chooser = new FixChooser(search, goal.target);
+    this.#chooser = new FixChooser(search, goal.target, goal.needsWorkByHand);
   }
 
   /**

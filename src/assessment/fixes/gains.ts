@@ -60,13 +60,17 @@ async function gainWith<Evidence extends FixEvidence>(
   fix: FixName,
 ): Promise<ChangeSet | undefined> {
   const flawsToRemove = flawsAgainstGain(target);
-  const backtracking = new Backtracking(search, {
-    target,
-    flawsToRemove,
-    flawsToFixAlongside: ({ evidence }) => evidence.flaws.filter(({ failure }) => failure === target.failure),
-    unblocks: "anything",
-  });
-  const gain = await backtracking.solve(start, fix);
+  const solve = (needsWorkByHand?: ChangeSet) =>
+    new Backtracking(search, {
+      target,
+      flawsToRemove,
+      flawsToFixAlongside: ({ evidence }) =>
+        evidence.flaws.filter(({ failure }) => failure === target.failure),
+      unblocks: "anything",
+      needsWorkByHand,
+    }).solve(start, fix);
+  let gain = await solve();
+  if (gain === undefined && search.keysWithWorkByHand.has(target.key)) gain = await solve(start.candidate);
   if (gain === undefined) return undefined;
 
   // A change is needed if even a part of the gain is lost without it. A target that is gone has the size 0.

@@ -2,25 +2,29 @@
 
 import { type ChangeSet, caveatsOf, changeText, questionsIn } from "../../remedies/fixes/change-set.js";
 import { costOf } from "../../remedies/improvements/cost.js";
+import { markedEdits } from "../../remedies/improvements/described-changes.js";
 import type { Improvement } from "../../remedies/improvements/types.js";
 import type { VersionResults } from "../version-results.js";
 import { effectsBetween } from "./effects.js";
 import { missedIn } from "./measured-values.js";
 
+/** `patched` is the part of the candidate that a patch has. By default, that is all but the work by hand. */
 export function improvementOf(
   candidate: ChangeSet,
   before: VersionResults,
   after: VersionResults,
+  patched?: ChangeSet,
 ): Improvement {
-  const objections = questionsIn(candidate.shown()).flatMap(({ objection }) => objection ?? []);
+  const shown = candidate.shown(patched);
+  const objections = questionsIn(shown).flatMap(({ objection }) => objection ?? []);
   return {
     ...(objections.length > 0 && { objections }),
-    changes: textsOf(candidate),
-    edits: candidate.files.fieldEdits(),
+    changes: shown.map(changeText),
+    edits: markedEdits(shown, candidate.files),
     missed: missedIn(after),
     ...effectsBetween(before, after),
     cost: costOf(candidate, before.model, after.model),
-    caveats: caveatsOf(candidate.shown()),
+    caveats: caveatsOf(shown),
     recovery: after.table,
   };
 }

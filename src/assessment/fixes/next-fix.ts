@@ -12,7 +12,9 @@
  *    the worst run is on a placement that the challenge chose, the needs that prevent it precede these (scenario-flaws.ts).
  * 4. A fix has alternatives, from the mildest to the strongest (remedies/fixes/table.ts).
  *
- * Two things outrank all these rules:
+ * Three things outrank all these rules:
+ * - Work by hand, which no patch can make, is tried only if no other changes remove the flaw (removal.ts). The passes that allow
+ *   it know that it is needed, so they begin with it. Once the candidate has some, further work by hand comes after the others.
  * - The strict pass goes through this order before the lenient pass does (removal.ts). A later change therefore wins over an
  *   earlier one whose side effects only the lenient pass tolerates or repairs.
  * - The caller may restrict the choice to one fix (`onlyFix`). If a change blocks a rollout in the strict pass, the next must
@@ -48,6 +50,7 @@ interface PossibleChange {
   /** It identifies the change, whichever candidate it is added to. */
   readonly name: string;
   readonly isUnsafe: boolean;
+  readonly isWorkByHand: boolean;
   /** The candidate in which every object that needs this fix has it. */
   readonly toAllObjects: ChangeSet;
   /** The candidate in which only the object of `need` has it. */
@@ -58,12 +61,15 @@ interface PossibleChange {
 export class FixChooser {
   readonly #search: FixSearchState;
   readonly #target: Flaw;
+  readonly #needsWorkByHand: ChangeSet | undefined;
   readonly #offeredKeys = new Set<string>();
   /** The names of the changes that have blocked an operation. To save trials, this pass adds them to no other candidate. */
   readonly #blockingChanges = { toAllObjects: new Set<string>(), toOneObject: new Set<string>() };
 
-  constructor(search: FixSearchState, target: Flaw) {
+  /** Work by hand is offered only with `needsWorkByHand`, which is the candidate that other changes could not complete. */
+  constructor(search: FixSearchState, target: Flaw, needsWorkByHand?: ChangeSet) {
     this.#search = search;
+    this.#needsWorkByHand = needsWorkByHand;
     this.#target = target;
   }
 
@@ -78,7 +84,7 @@ export class FixChooser {
     onlyFix?: FixName,
   ): Generator<NextCandidate> {
     const search = this.#search;
-    for (const change of this.#changesFor(base, flaw, related, onlyFix)) {
+    for (const change of this.#inOrder(base, this.#changesFor(base, flaw, related, onlyFix))) {
       if (change.isUnsafe && !search.allowsUnsafe) {
         search.keysWithUnsafeFix.add(this.#target.key);
         return;
@@ -99,6 +105,20 @@ export class FixChooser {
         this.#blockingChanges[extent].add(change.name);
       }
     }
+  }
+
+  /** Rule 1, and the place of work by hand. */
+  *#inOrder(base: ChangeSet, changes: Iterable<PossibleChange>): Generator<PossibleChange> {
+    const start = this.#needsWorkByHand;
+    const beginsByHand = start !== undefined && !base.hasWorkByHand(start);
+    const later: PossibleChange[] = [];
+    for (const change of changes) {
+      if (change.isWorkByHand && start === undefined) this.#search.keysWithWorkByHand.add(this.#target.key);
+      else if (!change.isUnsafe && change.isWorkByHand === beginsByHand) yield change;
+      else later.push(change);
+    }
+    yield* later.filter(({ isUnsafe }) => !isUnsafe);
+    yield* later.filter(({ isUnsafe }) => isUnsafe);
   }
 
   #changesFor(
@@ -135,35 +155,28 @@ export function rankedNeeds(flaw: Flaw, workloadsLackingNodesCount = 0): Diagnos
   return distinctNeeds(flaw.needs()).sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** Rules 1 and 4. It leaves out an alternative that does not apply, or that `base` has already. */
+/** Rule 4. It leaves out an alternative that does not apply, or that `base` has already. */
 function* possibleChanges(
   base: ChangeSet,
   needs: readonly DiagnosedNeed[],
   relatedNeeds: readonly DiagnosedNeed[],
   onObstacle: OnObstacle,
 ): Generator<PossibleChange> {
-  const unsafeChanges: PossibleChange[] = [];
   for (const need of needs) {
     const otherObjects = needsOfOtherObjects(need, [...needs, ...relatedNeeds]);
     for (const [index, alternative] of FIXES[need.fix].alternatives.entries()) {
       const toOneObject = base.with(need, alternative, onObstacle);
       if (toOneObject === undefined) continue;
       const isUnsafe = !toOneObject.isPatchable(base);
-      // A safe change must not become unsafe through another object.
-      const mayKeep = (candidate: ChangeSet): boolean => isUnsafe || candidate.isPatchable(base);
+      const isWorkByHand = toOneObject.hasWorkByHand(base);
+      // A safe change must not become unsafe through another object, nor a patch become work by hand.
+      const mayKeep = (candidate: ChangeSet): boolean =>
+        (isUnsafe || candidate.isPatchable(base)) && (isWorkByHand || !candidate.hasWorkByHand(base));
       const toAllObjects = withEach(toOneObject, otherObjects, alternative, mayKeep);
-      const change = {
-        need,
-        name: `${need.fix} ${index} ${need.subject}`,
-        isUnsafe,
-        toAllObjects,
-        toOneObject,
-      };
-      if (isUnsafe) unsafeChanges.push(change);
-      else yield change;
+      const name = `${need.fix} ${index} ${need.subject}`;
+      yield { need, name, isUnsafe, isWorkByHand, toAllObjects, toOneObject };
     }
   }
-  yield* unsafeChanges;
 }
 
 /** An amount, such as more nodes, is not repeated for other objects, because the first one may be enough for all. */

@@ -57,13 +57,18 @@ export async function prune(
   return prune(search, kept, remaining, test);
 }
 
-/** Unsafe changes come first, then those that cost money, then shorter timers. Among equals, the later change comes first. */
+/**
+ * Unsafe changes come first, then work by hand, then changes that cost money, then shorter timers. Among equals, the later
+ * change comes first.
+ */
 function leastDesirableFirst(moves: readonly Move[], candidate: ChangeSet): Move[] {
   const isUnsafe = (move: Move): boolean => !candidate.isPatchable(candidate.without(move));
   const unsafe = candidate.isPatchable() ? [] : moves.filter(isUnsafe);
   const safe = moves.filter((move) => !unsafe.includes(move));
   const rankOf = ({ wanted }: Move): number => FIX_RANKS[wanted.fix];
-  return [...unsafe, ...safe.toReversed().sort((a, b) => rankOf(b) - rankOf(a))];
+  const isByHand = (move: Move): number =>
+    Number(candidate.changesOf(move).some(({ isWorkByHand }) => isWorkByHand));
+  return [...unsafe, ...safe.toReversed().sort((a, b) => isByHand(b) - isByHand(a) || rankOf(b) - rankOf(a))];
 }
 
 /** All units of an amount are one batch. Any other change is a batch by itself. */
@@ -83,7 +88,7 @@ async function withoutIfUnneeded(
   const hasSameFiles = smaller.key === candidate.key;
   if (hasSameFiles) return smaller;
   // The later changes are made again on the files without the batch, where the manifests can speak against them.
-  if (!smaller.isPatchable(candidate)) return undefined;
+  if (!smaller.isPatchable(candidate) || smaller.hasWorkByHand(candidate)) return undefined;
 
   const isRefuted = (trial: FixTrial): boolean => refutingFlaws(trial).length > 0;
   if (log.trialsOf(smaller).some(isRefuted)) return undefined;

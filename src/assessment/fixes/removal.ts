@@ -11,7 +11,8 @@
  *   a blocked rollout                            only `maxUnavailable: 1` is tried  any fix is tried
  *   another blocked operation                    the change is taken back           any fix is tried
  *
- * If neither pass removes the target, it is accepted. The changes that made it smallest are kept.
+ * If neither pass removes the target, both are repeated with work by hand, such as replicating a database. If that fails too, the
+ * target is accepted. The changes that made it smallest are kept.
  *
  * For example, a required spread over zones meets the objective, but blocks a drain. The strict pass takes it back, and tries
  * the other fixes, such as shorter tolerations. If none is enough, the lenient pass returns to the spread, and adds the node
@@ -19,8 +20,9 @@
  * target is accepted at the size 80.
  */
 
+import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import { Backtracking, type PartialGain } from "./backtracking.js";
-import type { Flaw } from "./flaws.js";
+import { type Flaw, isClearlySmaller } from "./flaws.js";
 import type { FixSearchState } from "./search-state.js";
 import {
   ALL_OWN_RUNS,
@@ -50,25 +52,37 @@ export async function removeOrAccept<Evidence extends FixEvidence>(
     ];
   const strictFlaws = targetAnd(newUncoveredHarms, regressions);
   const lenientFlaws = target.isWarningOnly ? strictFlaws : targetAnd(regressions);
-  const goal = { target, flawsToFixAlongside: search.unacceptedFlaws };
-  const strict = new Backtracking(search, {
-    ...goal,
-    flawsToRemove: strictFlaws,
-    unblocks: "onlyRollouts",
-  });
-  const lenient = new Backtracking(search, {
-    ...goal,
-    flawsToRemove: lenientFlaws,
-    unblocks: "anything",
-  });
+  const bothPasses = async (needsWorkByHand?: ChangeSet) => {
+    const goal = { target, flawsToFixAlongside: search.unacceptedFlaws, needsWorkByHand };
+    const strict = new Backtracking(search, {
+      ...goal,
+      flawsToRemove: strictFlaws,
+      unblocks: "onlyRollouts",
+    });
+    const lenient = new Backtracking(search, { ...goal, flawsToRemove: lenientFlaws, unblocks: "anything" });
+    // The lenient pass starts with the same candidates, whose trials are in the log and are not simulated again.
+    const removed = (await strict.solve(start)) ?? (await lenient.solve(start));
+    // If the strict pass has used up the budget, the lenient one has tried nothing.
+    const partialGains = [lenient, strict].flatMap(({ bestPartialGain }) => bestPartialGain ?? []);
+    return { removed, partialGain: partialGains.sort((a, b) => a.targetSize - b.targetSize).at(0) };
+  };
 
-  // The lenient pass starts with the same candidates, whose trials are in the log and are not simulated again.
-  const removed = (await strict.solve(start)) ?? (await lenient.solve(start));
+  const candidatesAtStart = search.candidatesLeft;
+  let { removed, partialGain } = await bothPasses();
+  if (removed === undefined && search.keysWithWorkByHand.has(target.key)) {
+    // The attempts to do without work by hand may have used up the budget. They count only if that work fails too.
+    const candidatesAfterPatches = search.candidatesLeft;
+    search.candidatesLeft = candidatesAtStart;
+    const byHand = await bothPasses(start.candidate);
+    removed = byHand.removed;
+    if (removed === undefined)
+      search.candidatesLeft = Math.min(search.candidatesLeft, candidatesAfterPatches);
+    const sizeWithPatches = partialGain?.targetSize ?? target.size;
+    if (byHand.partialGain && isClearlySmaller(byHand.partialGain.targetSize, sizeWithPatches, target))
+      partialGain = byHand.partialGain;
+  }
   // A removal may have needed no new candidate. It counts as one, so that the search always ends.
   if (removed !== undefined && search.candidatesLeft > 0) search.candidatesLeft--;
-  // If the strict pass has used up the budget, the lenient one has tried nothing.
-  const partialGains = [lenient, strict].flatMap(({ bestPartialGain }) => bestPartialGain ?? []);
-  const [partialGain] = partialGains.sort((a, b) => a.targetSize - b.targetSize);
   const result = removed ?? (await accept(search, start, target, partialGain, regressions));
 
   if (start.scope.kind === "assessment") {

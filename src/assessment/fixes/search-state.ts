@@ -33,6 +33,9 @@ export class FixSearchState<Evidence extends FixEvidence = FixEvidence> {
   /** The keys of the flaws for which an unsafe change was left out (next-fix.ts). */
   readonly keysWithUnsafeFix = new Set<string>();
 
+  /** The keys of the flaws for which work by hand was left out (next-fix.ts). */
+  readonly keysWithWorkByHand = new Set<string>();
+
   /** The size at which each flaw was accepted, by its key (removal.ts). Phase 4 (search.ts) deletes those that it tries again. */
   readonly acceptedSizes = new Map<string, number>();
 

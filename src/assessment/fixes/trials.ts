@@ -71,8 +71,9 @@ export class TrialLog<Evidence extends FixEvidence> {
   /** By scope and candidate, in the order in which they were made. */
   readonly #trials = new Map<string, FixTrial<Evidence>>();
 
-  constructor(evaluate: EvaluateFix<Evidence>) {
+  constructor(evaluate: EvaluateFix<Evidence>, earlier: readonly FixTrial<Evidence>[] = []) {
     this.#evaluate = evaluate;
+    for (const trial of earlier) this.#trials.set(keyOfTrial(trial), trial);
   }
 
   get trials(): FixTrial<Evidence>[] {
@@ -101,7 +102,7 @@ export class TrialLog<Evidence extends FixEvidence> {
   }
 
   async #trial(candidate: ChangeSet, scope: FixTrialScope): Promise<FixTrial<Evidence>> {
-    const key = JSON.stringify([scope.kind, scope.failures, candidate.key]);
+    const key = keyOfTrial({ candidate, scope });
     const earlier = this.#trials.get(key);
     // Different lists of changes can give the same files, and the search goes on with the list that it asked about.
     if (earlier !== undefined) return { ...earlier, candidate };
@@ -111,4 +112,8 @@ export class TrialLog<Evidence extends FixEvidence> {
     this.#trials.set(key, trial);
     return trial;
   }
+}
+
+function keyOfTrial({ candidate, scope }: Pick<FixTrial, "candidate" | "scope">): string {
+  return JSON.stringify([scope.kind, scope.failures, candidate.key]);
 }

@@ -15,6 +15,17 @@ export interface Move {
   readonly alternative: Alternative;
 }
 
+/** The changes of one object, as one. */
+export interface ShownChange extends Change {
+  /** Those that made it. */
+  readonly moves: readonly Move[];
+}
+
+interface MadeChange {
+  readonly move: Move;
+  readonly change: Change;
+}
+
 /** Gets each reason for which a fix that applies cannot be simulated. */
 export type OnObstacle = (obstacle: string) => void;
 
@@ -80,39 +91,49 @@ export class ChangeSet {
     return move === this.moves.at(-1) ? this.#changes.slice(parent.#changes.length) : parent.changesOf(move);
   }
 
-  /** Returns the changes as they are shown: one for each object. */
-  shown(): Change[] {
-    return Array.from(
-      groupedBy(this.#changes, (change) => change.of ?? change.topic ?? change).values(),
-      (own): Change => {
-        const current = own.filter(
-          (one, index) => !own.slice(index + 1).some(({ topic }) => topic && topic === one.topic),
-        );
-        const assumes = current.flatMap((one) => one.assumes ?? []).join(", ");
-        return {
-          ...own[0],
-          summary: current.map(({ summary }) => summary).join(", "),
-          edits: own.flatMap(({ edits }) => edits),
-          caveats: [...new Set(current.flatMap(({ caveats }) => caveats))],
-          // An objection to an earlier step holds for the steps that build on it.
-          questions: distinctQuestions(
-            questionsIn(
-              own.filter((change) => current.includes(change) || !mayWrite(change.questions ?? [], "patch")),
-            ),
-          ),
-          manualSteps: [...new Set(current.flatMap(({ manualSteps = [] }) => manualSteps))],
-          ...(assumes !== "" && { assumes }),
-        };
-      },
-    );
+  /** Whether it adds to `base` a change that no patch can make. */
+  hasWorkByHand(base?: ChangeSet): boolean {
+    const countIn = (changes: readonly Change[]): number =>
+      changes.filter(({ isWorkByHand }) => isWorkByHand).length;
+    return countIn(this.#changes) > (base ? countIn(base.#changes) : 0);
   }
 
-  #after(move: Move, onObstacle?: OnObstacle): ChangeSet {
+  /**
+   * Returns the part that a patch can make. Each other change is proposed again without the work by hand, and is left out
+   * if it then differs. An example is a setting of a standby that people have yet to build.
+   */
+  withoutWorkByHand(): ChangeSet {
+    const move = this.moves.at(-1);
+    if (this.#parent === undefined || move === undefined || !this.hasWorkByHand()) return this;
+    const patchable = this.changesOf(move).filter(({ isWorkByHand }) => !isWorkByHand);
+    const parent = this.#parent.withoutWorkByHand();
+    if (patchable.length === 0) return parent;
+    return parent.#after(move, undefined, (change) => patchable.some((made) => isSameChange(made, change)));
+  }
+
+  /**
+   * Returns the changes as they are shown: one for each object, and then one for the work by hand on each object. Whatever
+   * `patched` lacks counts as work by hand.
+   */
+  shown(patched: ChangeSet = this.withoutWorkByHand()): ShownChange[] {
+    const made = this.moves.flatMap((move) => this.changesOf(move).map((change) => ({ move, change })));
+    const isPatched = ({ move, change }: MadeChange): boolean =>
+      patched.moves.includes(move) && patched.changesOf(move).some((other) => isSameChange(other, change));
+    const byObject = (changes: readonly MadeChange[]): ShownChange[] =>
+      Array.from(groupedBy(changes, ({ change }) => change.of ?? change.topic ?? change).values(), merged);
+    const byHand = byObject(made.filter((change) => !isPatched(change)));
+    return [
+      ...byObject(made.filter(isPatched)),
+      ...byHand.map((change): ShownChange => ({ ...change, isWorkByHand: true })),
+    ];
+  }
+
+  #after(move: Move, onObstacle?: OnObstacle, isWanted = (_: Change) => true): ChangeSet {
     let { files } = this;
     const changes: Change[] = [];
     for (const proposal of move.alternative) {
       const change = proposal({ ...move.wanted, files });
-      if (change !== undefined && "edits" in change && change.edits.length > 0) {
+      if (change !== undefined && "edits" in change && change.edits.length > 0 && isWanted(change)) {
         const field = changedQuestion(files, change.edits);
         assert(field === undefined, `the fix ${move.wanted.fix} changes ${field}`);
         changes.push({ ...change, unblocks: move.wanted.unblocks });
@@ -126,8 +147,40 @@ export class ChangeSet {
   }
 }
 
-/** For example `shop/api: replicas 1 -> 2, spread over zones`. */
-export function changeText({ of, summary }: Pick<Change, "of" | "summary">): string {
+function isSameChange(a: Change, b: Change): boolean {
+  return a.of === b.of && a.summary === b.summary && a.isWorkByHand === b.isWorkByHand;
+}
+
+function merged(made: readonly MadeChange[]): ShownChange {
+  const all = made.map(({ change }) => change);
+  const current = all.filter(
+    (change, index) => !all.slice(index + 1).some(({ topic }) => topic && topic === change.topic),
+  );
+  const assumes = current.flatMap((change) => change.assumes ?? []).join(", ");
+  return {
+    ...all[0],
+    summary: current.map(({ summary }) => summary).join(", "),
+    edits: all.flatMap(({ edits }) => edits),
+    caveats: [...new Set(current.flatMap(({ caveats }) => caveats))],
+    // An objection to an earlier step holds for the steps that build on it.
+    questions: distinctQuestions(
+      questionsIn(
+        all.filter((change) => current.includes(change) || !mayWrite(change.questions ?? [], "patch")),
+      ),
+    ),
+    manualSteps: [...new Set(current.flatMap(({ manualSteps = [] }) => manualSteps))],
+    ...(assumes !== "" && { assumes }),
+    moves: [...new Set(made.map(({ move }) => move))],
+  };
+}
+
+/** For example `shop/api: replicas 1 -> 2, spread over zones`, or `By hand for shop/db: a backup every 1h`. */
+export function changeText({
+  of,
+  summary,
+  isWorkByHand,
+}: Pick<Change, "of" | "summary" | "isWorkByHand">): string {
+  if (isWorkByHand) return `By hand${of === undefined ? "" : ` for ${of}`}: ${summary}`;
   return of === undefined ? summary : `${of}: ${summary}`;
 }
 

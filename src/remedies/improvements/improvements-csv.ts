@@ -3,7 +3,7 @@
 import { derived, type Table, type TableCell } from "../../experiments/results/columns.js";
 import { formatPath } from "../../kube/read/field.js";
 import { flowText } from "../../kube/read/yaml-layout.js";
-import type { Effect, FieldEdit, Improvements, UnhelpfulChange } from "./types.js";
+import type { Effect, FieldEdit, Improvements, SolutionChange, UnhelpfulChange } from "./types.js";
 
 export const IMPROVEMENTS_FILE = "improvements.csv";
 
@@ -26,7 +26,7 @@ type Row = Partial<Record<(typeof COLUMNS)[number], TableCell | undefined>>;
 
 export function improvementsCsv(improvements: Improvements | undefined): Table[] {
   if (improvements === undefined) return [];
-  const { helpful, unhelpful, notTried } = improvements;
+  const { solution, helpful, unhelpful, notTried } = improvements;
   const rowsOf = (rank: number | null, changes: readonly string[], rows: readonly Row[]): TableCell[][] =>
     rows.map((row) => [rank, changes.join(" + "), ...COLUMNS.map((column) => row[column] ?? null)]);
   const rows = [
@@ -40,6 +40,9 @@ export function improvementsCsv(improvements: Improvements | undefined): Table[]
         ),
         ...caveats.map((note) => ({ kind: "notSimulated", note })),
       ]),
+    ),
+    ...(solution?.changes ?? []).flatMap((change) =>
+      change.isWorkByHand ? rowsOf(1, [change.text], [workByHandRow(change)]) : [],
     ),
     ...unhelpful.flatMap((change) =>
       rowsOf(null, change.changes, [
@@ -56,6 +59,11 @@ export function improvementsCsv(improvements: Improvements | undefined): Table[]
   return [{ file: IMPROVEMENTS_FILE, header: ["rank", "change", ...COLUMNS], rows }];
 }
 
+/** The values are those without the change and with it, and the note is what it assumes. */
+function workByHandRow({ without, assumes }: SolutionChange): Row {
+  return { ...(without?.gain && effectRow("byHand", without.gain)), kind: "byHand", note: assumes };
+}
+
 function unhelpfulRow({ blocks, isUnsafe, isUnfinished, screened }: UnhelpfulChange): Row {
   if (blocks) {
     const { kind, of, pods } = blocks;
@@ -67,9 +75,10 @@ function unhelpfulRow({ blocks, isUnsafe, isUnfinished, screened }: UnhelpfulCha
   };
 }
 
-function editRow({ file, line, object, path, from, to }: FieldEdit): Row {
+function editRow({ file, line, object, path, from, to, isWorkByHand }: FieldEdit): Row {
   const [before, after] = [from, to].map((value) => (value === null ? null : flowText(value)));
-  return { kind: "edit", file, line, of: object, field: formatPath(path), before, after };
+  const kind = isWorkByHand ? "editByHand" : "edit";
+  return { kind, file, line, of: object, field: formatPath(path), before, after };
 }
 
 function effectRow(kind: string, { measure, metric, failure, of, before, after }: Effect): Row {

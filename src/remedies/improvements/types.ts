@@ -21,6 +21,8 @@ export interface FieldEdit {
   readonly from: unknown;
   /** It is null if the field must be removed. */
   readonly to: unknown;
+  /** Set if it only describes the result of work by hand to the simulator. It is then not meant for the user's files. */
+  readonly isWorkByHand?: true;
 }
 
 export interface DescribedEdit extends FieldEdit {
@@ -109,6 +111,16 @@ export interface SolutionChange {
   readonly unblocks?: Operation;
   /** A value that Seatrial had to choose, as a clause. */
   readonly assumes?: string;
+  /** Set if no patch can make it, or if it is valid and harmless only together with such a change. fixed.yaml has it. */
+  readonly isWorkByHand?: true;
+  /** For work by hand: the result of all the other changes. It is absent if they are invalid without this one. */
+  readonly without?: ResultWithoutChange;
+}
+
+export interface ResultWithoutChange {
+  readonly label: string;
+  /** The main value that the change improves, without it and with it. */
+  readonly gain?: Effect;
 }
 
 /** What `--unsafe-fixes` would add. */
@@ -137,6 +149,8 @@ export interface Solution {
   }[];
   /** Set if fixes.patch was written. Without lines of context, `git apply` needs `--unidiff-zero`. `directory` is where its paths start. */
   readonly patch?: { readonly lacksContext: boolean; readonly directory?: string };
+  /** Set if some changes are work by hand, and the patch has the others. It is the result with only those. */
+  readonly patchAlone?: Pick<Solution, "label" | "reached">;
   /** Set if the patch also replaces `busy` with `cpu`, so that other replicas have the same total work. */
   readonly restatesLoad: boolean;
   /** What the patch leaves out. Unless this is empty, the patch alone is not the whole fix. */

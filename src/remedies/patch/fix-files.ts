@@ -18,9 +18,9 @@ export interface FixPatch extends Omit<Patch, "text"> {
   readonly described: readonly DescribedEdit[];
 }
 
-/** Writes nothing. Throws `BadInput` if the edited scenario is invalid. */
-export function fixFiles(files: EditedFiles): FixFiles {
-  return { ...fixedScenario(files), ...fixPatch(files) };
+/** Writes nothing. `patched` lacks the work by hand. Throws `BadInput` if the edited scenario is invalid. */
+export function fixFiles(files: EditedFiles, patched = files): FixFiles {
+  return { ...fixedScenario(files), ...fixPatch(patched) };
 }
 
 export function fixPatch(files: EditedFiles): FixPatch {

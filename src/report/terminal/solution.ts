@@ -11,6 +11,7 @@ import {
   assumedSentence,
   byHandSentences,
   effectSentences,
+  patchAloneSentences,
   placeText,
   priceSentences,
   solutionTitle,
@@ -117,10 +118,13 @@ function listLines(
 ): string[] {
   const hidden = changes.slice(count);
   const asking = hidden.filter(({ questions }) => questions.length > 0).length;
-  const numbers = changes.flatMap(({ manualSteps }, index) => (manualSteps.length > 0 ? `${index + 1}` : []));
+  const byHand = hidden.filter(({ isWorkByHand }) => isWorkByHand).length;
+  const numbers = changes.flatMap(({ manualSteps, isWorkByHand }, index) =>
+    manualSteps.length > 0 && !isWorkByHand ? `${index + 1}` : [],
+  );
   const omitted = [
     hidden.length > 0 &&
-      `… and ${hidden.length} more${asking > 0 ? `, ${asking} with a question` : ""} (--details)`,
+      `… and ${hidden.length} more${asking > 0 ? `, ${asking} with a question` : ""}${byHand > 0 ? `, ${byHand} by hand` : ""} (--details)`,
     depth === "questions" &&
       numbers.length > 0 &&
       `${numbers.length === 1 ? "Change" : "Changes"} ${listText(numbers)} also ${numbers.length === 1 ? "needs" : "need"} steps by hand (--details).`,
@@ -135,11 +139,11 @@ function listLines(
 function changeLines(change: SolutionChange, index: number, width: number, depth: NoteDepth): string[] {
   const lines = wrapped(`${index + 1}. ${change.text}`, width - 2, "   ").map((line) => `  ${line}`);
   const [last = "", place] = [lines.pop(), placeText(change)];
-  const fits = last.length + 2 + place.length <= width;
+  const fits = place === "" || last.length + 2 + place.length <= width;
   const notes = changeNotes(change, depth).flatMap((text) => wrapped(text, width - 5, "  "));
   return [
     ...lines,
-    ...(fits ? [last + place.padStart(width - last.length)] : [last, place.padStart(width)]),
+    ...(fits ? [(last + place.padStart(width - last.length)).trimEnd()] : [last, place.padStart(width)]),
     ...notes.map((line) => `     ${line}`),
   ];
 }
@@ -156,14 +160,15 @@ function nextLines(solution: Solution, { folder, program, width }: ScreenLayout,
   const them = solution.changes.length === 1 ? "it" : "them";
   const short = `${apply ? "The patch lacks" : "No patch could be written for"} ${counted(byHand.length, "edit")}: ${solution.byHand[0]?.reason}. --details describes ${byHand.length === 1 ? "it" : "them"}.`;
   return [
-    ...(apply ? withCommand(`Apply ${them}`, apply) : []),
+    ...(apply ? withCommand(`Apply ${solution.patchAlone ? "the patch" : them}`, apply) : []),
+    ...patchAloneSentences(solution).flatMap((text) => wrapped(text, line, "  ")),
     ...(apply && solution.restatesLoad
       ? ["The patch also replaces busy with cpu, so that the total work stays."]
       : []),
     ...(showAll ? byHand.map((text) => `By hand: ${text}`) : byHand.length > 0 ? [short] : []).flatMap(
       (text) => wrapped(text, line, "  "),
     ),
-    ...(showAll || byHand.length > 0
+    ...(showAll || solution.byHand.length > 0
       ? withCommand(
           `With the same flags, this runs ${them}`,
           withProgram(commandLine(["run", `${folder}/${FIXED_FILE}`]), program),

@@ -43,6 +43,7 @@ function fakeFix(name: FixName): Fix {
   const proposal: Proposal = ({ files, subject }) => {
     const count = countIn(files)(`${name} ${subject}`) + 1;
     if (subject === "frozen") return { obstacle: "It is frozen." };
+    if (subject === "standby" && !countIn(files)("members sqlite")) return undefined;
     if (count > 1 && name !== "nodes") return undefined;
     const edits = files.set(["kubelet"], { [`${name} ${subject}`]: count });
     return {
@@ -52,6 +53,7 @@ function fakeFix(name: FixName): Fix {
       edits,
       caveats: [],
       questions: subject === "singleton" && name === "replicas" ? [UNSAFE] : [],
+      ...(subject === "sqlite" && name === "members" && { isWorkByHand: true }),
     };
   };
   return { alternatives: [[proposal]], ...(name === "nodes" && { units: () => ["pool", "pool", "pool"] }) };
@@ -87,6 +89,49 @@ async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax 
   const all = result.chosen.map(({ candidate }) => candidate.shown().map(changeText));
   return { ...result, all, changes: all[0] ?? [], left: unsolved.map(({ key }) => key), asked };
 }
+
+describe("work by hand", () => {
+  it("is not chosen if a patch passes, although that comes later in the list", async () => {
+    const { changes } = await searchWith((count) => [
+      !count("members sqlite") &&
+        !count("tolerations sqlite") && {
+          key: "a",
+          needs: count("spread sqlite")
+            ? ["members sqlite"]
+            : ["members sqlite", "spread sqlite", "tolerations sqlite"],
+        },
+    ]);
+    expect(changes).toEqual(["sqlite: tolerations"]);
+  });
+
+  it("is listed after the patched changes, also those of its own object, and stays out of the patch", async () => {
+    const { changes, left, chosen } = await searchWith((count) => [
+      !count("members sqlite") && { key: "a", needs: ["tolerations sqlite", "members sqlite"] },
+      !count("spread sqlite") && { key: "b", needs: ["spread sqlite"] },
+    ]);
+    expect([changes, left]).toEqual([["sqlite: spread", "By hand for sqlite: members"], []]);
+    expect(chosen[0]?.candidate.withoutWorkByHand().files.field(["kubelet"])).toEqual({ "spread sqlite": 1 });
+  });
+
+  it("includes a change that applies only after it", async () => {
+    const { changes, chosen } = await searchWith((count) => [
+      !count("spread standby") && {
+        key: "a",
+        needs: [count("members sqlite") ? "spread standby" : "members sqlite"],
+      },
+    ]);
+    expect(changes).toEqual(["By hand for sqlite: members", "By hand for standby: spread"]);
+    expect(chosen[0]?.candidate.withoutWorkByHand().moves).toEqual([]);
+  });
+
+  it("is among the gains", async () => {
+    const { all } = await searchWith(
+      (count) => [!count("members sqlite") && { key: "a", size: 100, needs: ["members sqlite"] }],
+      "gain",
+    );
+    expect(all).toEqual([["By hand for sqlite: members"]]);
+  });
+});
 
 describe("the search for a PASS", () => {
   it("follows one cause to the next, and keeps only the units that are needed", async () => {

@@ -34,7 +34,7 @@ export function NextSteps(props: ViewProps & { readonly view: ExperimentView }) 
               navigation.change({ kind: "patch", source: "fixes", items: fixes.items, diff: fixes.patch })
             }
           >
-            Apply the fixes
+            {fixes.hasWorkByHand ? "Apply the patch" : "Apply the fixes"}
           </Button>
         )}
         {placeholders + fields.length > 0 && (
