@@ -58,7 +58,7 @@ export function objectivesOf(
   { backends, caches }: Pick<Expectation, "backends" | "caches">,
 ): Objective[] {
   const isExempt = stage.kind === "dataLoss" && caches.includes(stage.of);
-  const subjects = backends[stage.of] ?? [stage.of];
+  const subjects = [stage.of, ...(backends[stage.of] ?? [])];
   return objectives
     .filter(({ metric, atMost }) => metric === METRICS[stage.kind] && atMost !== undefined)
     .filter(({ of }) =>
@@ -168,7 +168,7 @@ export function measuredVerdicts(
     const censored = total.isLowerBound || total.coarseLine !== undefined || seconds === Infinity;
     if (kind === "writes") return measurement("writesStopped", of, seconds, censored);
     if (kind !== "dataLoss")
-      return (backends[of] ?? [of]).map((one) => measurement("rto", one, seconds, censored));
+      return [of, ...(backends[of] ?? [])].map((subject) => measurement("rto", subject, seconds, censored));
     const rate = rates.get(of);
     return [
       measurement("rpo", of, seconds, censored),

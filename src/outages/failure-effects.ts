@@ -78,12 +78,12 @@ export function measureStores(
 
 /**
  * Returns a row for each Service with traffic, and for each store that no such Service represents. A Service with several
- * stores shows the first of them in `stores`. `lateWorkloads` are those that are known to recover too late.
+ * stores shows the first of them in `stores`. `lateSubjects` are those that are known to recover too late.
  */
 export function measureRows(
   underFailure: RunsUnderFailure,
   stores: readonly StoreOutcome[],
-  lateWorkloads: readonly string[],
+  lateSubjects: readonly string[],
 ): RowWithBackends[] {
   const losses = stores.map(({ store, rpo, lostWrites, isCache }) => ({
     store,
@@ -94,7 +94,7 @@ export function measureRows(
   const backends = backendsIn(underFailure.runs);
   const serviceRows = Array.from(backends, ([service, workloads]) => {
     const loss = losses.find(({ store }) => workloads.has(store)) ?? NO_DATA;
-    const row = { of: service, ...serviceRecovery(service, underFailure, lateWorkloads), ...loss };
+    const row = { of: service, ...serviceRecovery(service, underFailure, lateSubjects), ...loss };
     return { row, workloads: [...workloads] };
   });
   const served = new Set(serviceRows.flatMap(({ workloads }) => workloads));
@@ -102,7 +102,7 @@ export function measureRows(
     // An external store always has a row, because its callers can be down for longer than its own users.
     .filter(({ store }) => !served.has(store) || isPlacedStore(store))
     .map((loss) => {
-      const row = { of: loss.store, ...storeRecovery(loss.store, underFailure, lateWorkloads), ...loss };
+      const row = { of: loss.store, ...storeRecovery(loss.store, underFailure, lateSubjects), ...loss };
       return { row, workloads: [] };
     });
   return [...serviceRows, ...storeRows];
@@ -165,13 +165,13 @@ function backendsIn(runs: readonly OutageRun[]): Map<string, Set<string>> {
 function serviceRecovery(
   service: string,
   { runs, didOccur, facts }: RunsUnderFailure,
-  lateWorkloads: readonly string[],
+  lateSubjects: readonly string[],
 ): RecoveryColumns {
   if (!didOccur) return NO_TRAFFIC;
   // A Service that was down before the failure has no RTO, unless the run still shows that it recovers too late.
   const showsLateRecovery = (run: OutageRun): boolean =>
     canStillMiss(run, service, facts) &&
-    lateWorkloads.some((workload) => run.backends?.[service]?.includes(workload));
+    lateSubjects.some((subject) => subject === service || run.backends?.[service]?.includes(subject));
   const untested = runs.filter((run) => wasDownBefore(run, service) && !showsLateRecovery(run));
   if (untested.length > 0) {
     const cause = untested.every((run) => wasClosedOut(run, service)) && { wasClosedOut: true as const };
@@ -198,13 +198,13 @@ function serviceRecovery(
 function storeRecovery(
   store: string,
   underFailure: RunsUnderFailure,
-  lateWorkloads: readonly string[],
+  lateSubjects: readonly string[],
 ): RecoveryColumns {
   const isMeasured = underFailure.runs.some(({ failures }) =>
     failures.some(({ workload }) => workload === store),
   );
   if (!isPlacedStore(store) || !isMeasured) return NO_TRAFFIC;
-  return { ...serviceRecovery(store, underFailure, lateWorkloads), failing: null };
+  return { ...serviceRecovery(store, underFailure, lateSubjects), failing: null };
 }
 
 /** The result names the clusters whose etcd lost its quorum. If none did, it names those that outlived another. */

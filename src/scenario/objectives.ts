@@ -168,6 +168,20 @@ export function latencyBoundsOf(input: readonly ObjectiveInput[]): { latencyBoun
   return latencyBounds.length === 0 ? {} : { latencyBounds };
 }
 
+/** Returns the field of the model that lets a run report the RTO of the named Services. */
+export function rtoServicesOf(named: readonly Pick<ObjectiveInput, "metric" | "of">[]): {
+  rtoServices?: string[];
+} {
+  const rtoServices = named.flatMap(({ metric, of = "cluster" }) =>
+    isRtoOfService({ metric, of }) ? of : [],
+  );
+  return rtoServices.length === 0 ? {} : { rtoServices: [...new Set(rtoServices)] };
+}
+
+export function isRtoOfService({ metric, of }: Pick<Objective, "metric" | "of">): boolean {
+  return (metric === "rto" || metric === "failureRto") && parseSubject(of).kind === "service";
+}
+
 /**
  * Returns the prefixes, such as `service` or `deployment`, with which an objective's `of` field may begin for
  * this metric. The rest of the field may contain `*`.

@@ -232,22 +232,27 @@ it("counts lost writes at the store's rate, and a workload as slow as its slowes
   const { verdicts, unmeasured } = measuredVerdicts(
     [
       total("dataLoss", "db", 3),
-      total("outage", "a", 10),
-      total("outage", "b", 70),
-      total("outage", "c", 5, true),
+      total("outage", "service/shop/a", 10),
+      total("outage", "service/shop/b", 70),
+      total("outage", "service/shop/c", 5, true),
     ],
     [
       { metric: "writesLost", of: "db", atMost: 100 },
       { metric: "rto", of: "*", atMost: 60 },
+      { metric: "rto", of: "service/shop/a", atMost: 20 },
       { metric: "availability", of: "cluster", atLeast: 0.9 },
     ],
-    { backends: { a: ["web", "api"], b: ["web"], c: ["tool"] }, caches: [] },
+    {
+      backends: { "service/shop/a": ["web", "api"], "service/shop/b": ["web"], "service/shop/c": ["tool"] },
+      caches: [],
+    },
     { data: [{ of: "db", writesPerSecond: 50 }] },
   );
   expect(Object.fromEntries(verdicts.map(({ of, value, met }) => [of, [value, met]]))).toEqual({
     db: [150, false],
     web: [70, false],
     api: [10, true],
+    "service/shop/a": [10, true],
   });
   expect(unmeasured.map(({ of }) => of)).toEqual(["tool", "cluster"]);
 });

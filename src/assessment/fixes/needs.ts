@@ -14,19 +14,21 @@ import { greatest } from "d3-array";
 import { ownerOf } from "../../base/metrics/bad-states.js";
 import { type CauseRow, failedIn } from "../../base/metrics/causes.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import { diagnose, diagnosePending } from "../../outages/diagnosis/diagnose.js";
+import { capacityExpiry } from "../../outages/diagnosis/expiry.js";
 import { diagnoseStates } from "../../outages/diagnosis/states.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { needsFor } from "../../remedies/list/list.js";
+import { needsFor, needsForLatePods } from "../../remedies/list/list.js";
 import { lossOf, storeThatLost } from "../../remedies/list/losses.js";
 import { FIX_RANKS, listed, type Need } from "../../remedies/list/remedy.js";
+import { isMissed } from "../judgement/judge.js";
 import type { VersionResults } from "../version-results.js";
 
 export interface HarmToFix {
@@ -74,6 +76,7 @@ function needsInRun(
     case "state":
       return [
         ...drainNeeds(run, harm.of, results.model),
+        ...latePodNeeds(run, harm.of, results),
         ...stateNeeds(run, harm.of, run.endUs ?? results.model.horizonUs),
         ...capacityNeeds(run, harm.of),
       ];
@@ -185,6 +188,20 @@ function drainNeeds({ conditions = [] }: CompactRun, node: string | undefined, {
       .filter(({ template }) => compileLabelSelector(budget.selector)(template.labels))
       .map((workload): Need => ({ fix: "unblockDrain", subject: subjectOf(workload) })),
   );
+}
+
+/** A workload can miss its time to full capacity without any failed request or bad state. */
+function latePodNeeds(run: CompactRun, subject: string | undefined, { verdicts }: VersionResults): Need[] {
+  const missed = verdicts.filter(
+    (verdict) => verdict.objective.metric === "fullCapacity" && verdict.of === subject && isMissed(verdict),
+  );
+  return missed.flatMap(({ objective: { atMost = Infinity } }) => {
+    const boundUs = Math.round(atMost * SECOND);
+    return run.failures
+      .filter(({ workload }) => workload === subject)
+      .filter(({ capacity }) => capacity?.lostPods && (capacity.fullUs ?? Infinity) > boundUs)
+      .flatMap((row) => needsForLatePods(capacityExpiry(run, row, boundUs), run.causes));
+  });
 }
 
 /** The required capacity can be missing although no pod is Pending. */

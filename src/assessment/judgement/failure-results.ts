@@ -185,10 +185,10 @@ function judgeStores(subject: FailureToJudge): StoreOutcome[] {
 /** Every objective that is not met gets a row, even if it is about something without traffic or data, such as the cluster. */
 function rowsToShow(subject: FailureToJudge, stores: readonly StoreOutcome[]): RowWithBackends[] {
   const { verdicts } = subject;
-  const lateWorkloads = verdicts
+  const lateSubjects = verdicts
     .filter((verdict) => verdict.objective.metric === "rto" && isMissed(verdict))
     .map(({ of }) => of);
-  const measured = measureRows(subject, stores, lateWorkloads);
+  const measured = measureRows(subject, stores, lateSubjects);
   const shown = new Set(measured.flatMap(({ row, workloads }) => [row.of, ...workloads]));
   const lacking = new Set(verdicts.filter(({ of, met }) => !met && !shown.has(of)).map(({ of }) => of));
   const rows = [...measured, ...Array.from(lacking, rowWithoutValues)];

@@ -165,6 +165,6 @@ function hasRtoOf(
     ({ objective, of, runs }) =>
       objective.metric === "rto" &&
       runs > 0 &&
-      results.runs.some(({ backends }) => backends?.[service]?.includes(of)),
+      (of === service || results.runs.some(({ backends }) => backends?.[service]?.includes(of))),
   );
 }

@@ -26,6 +26,7 @@ import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.
 import type { CalleeOutage, RecoveryCourse } from "../../outages/types.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { isCovered } from "./coverage.js";
+import { harmKindOf } from "./harm-kind.js";
 import type { JudgedHarm } from "./harms.js";
 import {
   calleeOutagesField,
@@ -256,8 +257,12 @@ function isRelevant(reason: Reason, outcome: PolicyOutcome, requirements: Requir
         (verdict) =>
           verdict.objective.metric === "rto" &&
           isMissed(verdict) &&
-          reason.unlessMissed?.includes(verdict.of),
+          reason.unlessMissed !== undefined &&
+          (verdict.of === reason.of || reason.unlessMissed.includes(verdict.of)),
       );
+    case "untestedStore":
+      // A store whose pods never ran accepts no write. Their state is then the reason, unless an objective needs the test.
+      return verdicts.some(isOnItsData) || !outcome.reasons?.some((other) => isBadStateOf(reason.of, other));
     case "uncoveredOutage":
       return !isBounded(reason, outcome, requirements);
     case "atRisk":
@@ -269,6 +274,10 @@ function isRelevant(reason: Reason, outcome: PolicyOutcome, requirements: Requir
     default:
       return true;
   }
+}
+
+function isBadStateOf(workload: string, reason: Reason): boolean {
+  return reason.of === workload && harmKindOf(reason) === "state" && !isMinor(reason);
 }
 
 /** A miss that the challenge has found names its objective. Without one, it is a miss of `spec.requirements`. */

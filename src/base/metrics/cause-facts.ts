@@ -45,6 +45,8 @@ export interface CauseFacts {
   readonly sleepFillsGracePeriod?: true;
   /** The object's lost pods would be replaced, but tolerate an unreachable node for longer than by default. */
   readonly staysOnLostNode?: true;
+  /** The object is a StatefulSet that did not create `pod` again, because the pod `waitsFor` was not Ready. */
+  readonly orderedWait?: { readonly pod: string; readonly waitsFor: string };
   /** The user cannot change the flags of the control plane. */
   readonly isControlPlaneManaged?: true;
   /** The number of replicas that the object had when a failure took all of them, or when one was evicted. */

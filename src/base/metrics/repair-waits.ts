@@ -14,19 +14,20 @@ export function withRepairWaits<Own extends Run>(run: Own): Own {
   const waits = ({ metric, of, censored }: MetricValue): boolean =>
     REPAIR_METRICS.includes(metric) &&
     censored !== true &&
-    run.failures.some(
-      (row) => row.workload === of && (metric === "rto" ? usersWaited(run, row) : podsWaited(run, row)),
+    run.failures.some((row) =>
+      metric === "rto" ? usersWaited(run, row, of) : row.workload === of && podsWaited(run, row),
     );
   if (!run.metrics.some(waits)) return run;
   return { ...run, metrics: run.metrics.map((one) => (waits(one) ? { ...one, untilRepair: true } : one)) };
 }
 
-function usersWaited(run: Run, row: FailureRow): boolean {
+/** `of` is a workload, a Service or a store outside the cluster. */
+function usersWaited(run: Run, row: FailureRow, of: string): boolean {
+  if (row.workload !== of && !run.backends?.[of]?.includes(row.workload)) return false;
   const services = Object.entries(run.backends ?? {}).flatMap(([service, workloads]) =>
-    workloads.includes(row.workload) ? service : [],
+    workloads.includes(of) ? service : [],
   );
-  // A store outside the cluster is behind no Service.
-  return (services.length > 0 ? services : [row.workload]).some((service) => {
+  return (services.length > 0 ? services : [of]).some((service) => {
     const { rtoUs, censored } = recoveryIn(row, service);
     return rtoUs > 0 && !censored && endOf(run, row, service, rtoUs) === "repair";
   });

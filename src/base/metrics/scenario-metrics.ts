@@ -24,17 +24,17 @@ const WHOLE_RUN_METRICS = {
   },
   rto: {
     unit: "s",
-    subjects: ["workload", "external", "storageClass"],
+    subjects: ["workload", "service", "external", "storageClass"],
     label: "Recovery time (RTO)",
     description:
-      "The time from a failure, or from a runbook's step that causes an outage, until the workload's success rate has recovered and stays there. With several failures, the longest counts. It is 0 if the failure did no harm; an objective on the mean covers only the other runs. It is reported only for workloads that receive traffic. For a store outside the cluster, it is the time for which its callers could not write.",
+      "The time from a failure, or from a runbook's step that causes an outage, until the workload's success rate has recovered and stays there. With several failures, the longest counts. It is 0 if the failure did no harm; an objective on the mean covers only the other runs. It is reported only for workloads that receive traffic, and is that of their slowest Service. It is reported for a Service that an objective, `primary` or `also` names. For a store outside the cluster, it is the time for which its callers could not write.",
     better: "lower",
     show: { details: "always", report: "always" },
     onlyAfterFailure: true,
   },
   failureRto: {
     unit: "s",
-    subjects: ["workload", "external", "storageClass"],
+    subjects: ["workload", "service", "external", "storageClass"],
     label: "Recovery time of the failures",
     description:
       "The recovery time without the outages that only a runbook's step caused. It is reported only for runs with both a failure and such an outage. An objective on `rto` with `under` bounds this value.",

@@ -9,7 +9,7 @@ import { Placements } from "../../cluster/results/placement.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { type ProviderPool, poolFinder } from "../../kube/providers/pools.js";
-import { keepsRunning, ownersOf, PodIndex } from "../../kube/rules/pod-index.js";
+import { keepsRunning } from "../../kube/rules/pod-index.js";
 import { selectsOnePod } from "../../kube/rules/service-clients.js";
 import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -166,13 +166,12 @@ function managedPoolsOf(model: Model): Map<string, ProviderPool> {
   return new Map(pools.filter(([, pool]) => pool.provider.upgrade.surge));
 }
 
-/** A run names no workload for a Service that selects a pod by its name or ordinal, because no template has that label. */
-function onePodBackends({ objects }: Model, { histories }: TrialRun): Map<string, string[]> {
+/** Returns the workloads behind each Service that selects a pod by its name or ordinal. */
+function onePodBackends({ objects }: Model, { result }: TrialRun): Map<string, readonly string[]> {
   const services = objects
-    .filter((object) => object.kind === "Service")
-    .filter((service) => selectsOnePod(service) && histories.has(subjectOf(service)));
-  const index = new PodIndex(services.length === 0 ? [] : objects);
-  return new Map(services.map((one) => [subjectOf(one), ownersOf(index.behind(one)).map(subjectOf)]));
+    .filter((object) => object.kind === "Service" && selectsOnePod(object))
+    .map(subjectOf);
+  return new Map(Object.entries(result.backends ?? {}).filter(([service]) => services.includes(service)));
 }
 
 function targetsOf(
@@ -207,7 +206,7 @@ function targetsOf(
       (one) => one.splitBy && !one.from && `service/${one.service}` === service,
     );
     const routed = route && [...new Set(route.destinations.flatMap((one) => one.workloads))];
-    const backends = routed ?? pinned.get(service) ?? result.backends?.[service] ?? [];
+    const backends = routed ?? result.backends?.[service] ?? [];
     if (unused.includes(service) || (backends.length > 0 && backends.every(holdsNoData))) continue;
     // A subset without pods can have so small a weight that the Service seems healthy.
     const hasPods = route?.destinations.every((one) => one.workloads.some((name) => hasStarted(start, name)));
@@ -236,7 +235,7 @@ function targetsOf(
   const others = [...workloads.keys()].filter(
     (name) => !covered.has(name) && (hasStarted(start, name) || broken.has(name)),
   );
-  const selected = new Set([...Object.values(result.backends ?? {}), ...pinned.values()].flat());
+  const selected = new Set(Object.values(result.backends ?? {}).flat());
   const withoutService = others.map((name): TrialTarget => {
     const target = targetFor([name]);
     const isWorker =

@@ -192,7 +192,9 @@ export class PodLosses {
       if (workload === undefined) continue;
       const lost = [...withoutBrokenSurge(store, workload)];
       const isNewLoss = lost.some(({ node }) => this.failures.disrupting(node) === begun);
-      if (!isNewLoss || lost.some(({ node }) => !nodes.has(node))) continue;
+      const services = lost.flatMap((pod) => pod.services);
+      const replicas = [...lost, ...this.#otherMembers(name, services)];
+      if (!isNewLoss || replicas.some(({ node }) => !nodes.has(node))) continue;
       workload.lostAll = {
         failure: begun,
         pods: lost.length,
@@ -304,11 +306,25 @@ export class PodLosses {
   /** Returns why the workload's application serves the Service from none of its running pods, if that is so. */
   applicationOutage(workload: string, service: number): Cause | undefined {
     if (this.#serving.applicationOutage === undefined) return undefined;
-    const pods = [...this.#workload(workload).active].filter(
-      ({ node }) => node >= 0 && this.#core.network.nodeOnNetwork(node),
-    );
+    const isRunning = ({ node }: PodRecord): boolean => node >= 0 && this.#core.network.nodeOnNetwork(node);
+    const survivors = [...this.#workload(workload).active].filter(isRunning);
+    const pods = survivors.length > 0 ? survivors : this.#otherMembers(workload, [service]).filter(isRunning);
     if (pods.some((pod) => this.#serving.isServing(pod, service))) return undefined;
     return pods.map((pod) => this.#outageAt(pod, service)).find((cause) => cause !== undefined);
+  }
+
+  /**
+   * Returns the pods of the same application in its other workloads, if they are behind one of the `services` too. Some operators
+   * give each member a StatefulSet of its own, whose pod is then not the only replica.
+   */
+  #otherMembers(workload: string, services: readonly number[]): PodRecord[] {
+    const { members = [] } =
+      this.#core.model.applications?.find(({ members }) =>
+        members.some((member) => member.workload === workload),
+      ) ?? {};
+    return members
+      .flatMap((member) => (member.workload === workload ? [] : [...this.#workload(member.workload).active]))
+      .filter((pod) => pod.services.some((service) => services.includes(service)));
   }
 
   /** The clients of an application keep trying a removed member until another one takes over. */

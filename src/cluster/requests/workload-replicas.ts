@@ -1,5 +1,7 @@
 /** Finds the workloads behind a Service, and reads what their controllers want. */
-import type { DeploymentRecord, PodRecord } from "../store/records.js";
+import type { Labels } from "../../kube/api/metadata.js";
+import { statefulPodLabels, statefulPodName } from "../../kube/rules/desired-pods.js";
+import type { DeploymentRecord, PodRecord, StatefulSetRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 
 /** Returns the workloads whose pods the Service selects, or its store outside the cluster. */
@@ -13,7 +15,17 @@ export function workloadsBehind(store: ClusterStore, service: number): string[] 
   const selected = [...owners, ...bare].filter(
     (one) => one.namespace === namespace && matches(one.template.labels),
   );
-  return [...new Set(selected.map((one) => one.workload))];
+  // A selector can name one pod of a StatefulSet, by a label that its template does not have.
+  const selectedByPod = statefulSets.filter(
+    (set) => set.namespace === namespace && labelsOfPods(set).some(matches),
+  );
+  return [...new Set([...selected, ...selectedByPod].map(({ workload }) => workload))];
+}
+
+function labelsOfPods({ name, template, replicas }: StatefulSetRecord): Labels[] {
+  return Array.from({ length: replicas }, (_, ordinal) =>
+    statefulPodLabels(template, statefulPodName(name, ordinal), ordinal),
+  );
 }
 
 /** Returns the live records of the workloads that have `spec.replicas`. */

@@ -12,8 +12,9 @@ import type { Micros } from "../../base/units/time.js";
 import { selectsOnePod } from "../../kube/rules/service-clients.js";
 import { isScalable, podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { TopologyNode } from "../../topology/topology.js";
-import { quorumOf } from "../applications/rules/model.js";
+import { type ApplicationModel, type Quorum, quorumOf } from "../applications/rules/model.js";
 import { storeRulesOf } from "../applications/rules/places.js";
+import { majorityOf } from "../applications/rules/quorum.js";
 import { recoverySteps, type StoreLoss } from "../applications/rules/recovery-steps.js";
 import type { EntryPointModel } from "../entry-points/rules/model.js";
 import type { ClusterModel } from "../model/clusters.js";
@@ -23,6 +24,7 @@ import { lostCentresOf } from "../model/requirements.js";
 import { isForeign, nodeAt } from "../network/rules/locations.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
+import { orderedWaitFacts } from "./ordered-waits.js";
 import { moverBetweenClusters, partitionFacts } from "./partition-facts.js";
 import { type ConstrainedPod, Placements } from "./placement.js";
 import { safeguardsOf } from "./safeguards.js";
@@ -169,6 +171,12 @@ function factFinder(
       ...(announcers.has(row.object) &&
         hasLostAllHosts(row) && { lostAnnouncers: announcers.get(row.object) }),
       ...timerFacts(row, model, bySubject.get(row.object)),
+      ...orderedWaitFacts(
+        row,
+        bySubject.get(row.object),
+        () => scope.pods.filter(({ workload }) => workload === row.object),
+        row.failure === undefined ? undefined : nodesOf(row.failure),
+      ),
       ...(forOnePod.has(service) && (isReplicated || hasLostItsPod) && { onePodService: service }),
       ...(row.kind === "entryFailover" && !usesEntryFailover(model.network) && { hasEntryPoints: true }),
       ...(isSlowPath(row.kind) &&
@@ -281,7 +289,8 @@ function placementFinder(
     placements ??= new Placements(own);
     const hasFailed = ({ id }: TopologyNode): boolean => failed.has(id + firstNode);
     const application = model.applications?.find(({ name }) => name === object);
-    const voters = kind === "allReplicasLost" ? undefined : application && quorumOf(application);
+    const masters = facts?.outage === "tooFewMasters" ? application && mastersOf(application) : undefined;
+    const voters = masters ?? (kind === "allReplicasLost" ? undefined : application && quorumOf(application));
     const operators = facts?.outage === "noOperator" ? application?.operators : undefined;
     const all = podsAt(operators ?? voters?.workloads ?? [object], fromUs);
     const lost = all.filter(({ node }) => failed.has(node));
@@ -301,7 +310,8 @@ function placementFinder(
         placement:
           placements.sharedClaim(lost.map((one) => placed(one, own))) ?? placements.explain(pod, hasFailed),
       };
-    const isQuorumLost = voters !== undefined && voters.members - lost.length < voters.quorum;
+    const isQuorumLost =
+      voters !== undefined && (voters === masters || voters.members - lost.length < voters.quorum);
     if (!isQuorumLost) return {};
     const others = new Map(
       lost.flatMap((one) => (one.workload === first.workload ? [] : [[one.workload, placed(one, own)]])),
@@ -319,6 +329,12 @@ function placementFinder(
     known.set(key, found);
     return found;
   };
+}
+
+/** In an application with shards, only the masters vote, and any pod can be one. */
+function mastersOf({ members, shards }: ApplicationModel): Quorum | undefined {
+  const workloads = members.map(({ workload }) => workload);
+  return shards && { workloads, members: shards.pods.length, quorum: majorityOf(shards.pods.length) };
 }
 
 /** Every pod of a snapshot has a `nodeName`, which confines its replacement only if the workload has one too. */

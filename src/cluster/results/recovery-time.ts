@@ -131,6 +131,35 @@ export function recoveryMetrics(failures: readonly FailureRow[], horizonUs: Micr
   return [...userMetrics(failures), ...failureMetrics(failures), ...capacityMetrics(failures, horizonUs)];
 }
 
+/** Returns the same RTOs for one Service, from the rows of the `workloads` behind it. */
+export function serviceRtoMetrics(
+  service: string,
+  workloads: readonly string[],
+  failures: readonly FailureRow[],
+): Measurement[] {
+  const rows = failures
+    .filter(({ workload }) => workloads.includes(workload))
+    .map((row) => ({ ...withRecoveryOf(service, row), workload: service }));
+  return [...userMetrics(rows).filter(({ metric }) => metric === "rto"), ...failureMetrics(rows)];
+}
+
+/** A row has the recovery of the workload's slowest Service, and lists those of the others if they differ. */
+function withRecoveryOf(service: string, row: FailureRow): FailureRow {
+  const recovery = row.services?.find(({ of }) => of === service);
+  if (recovery === undefined) return row;
+  const { rtoUs, censored, preShare, minShare, outageAfterUs = 0 } = recovery;
+  const hasRto = !censored && !isDown(preShare);
+  return {
+    ...row,
+    rtoUs: hasRto ? rtoUs : null,
+    rtoAtLeastUs: rtoUs,
+    censored,
+    preShare,
+    minShare,
+    outageAfterUs,
+  };
+}
+
 /** Returns the RTOs without the outages of steps, if the run has both failures and such outages. */
 function failureMetrics(rows: readonly FailureRow[]): Measurement[] {
   const injected = rows.filter((row) => !isOfStep(row));

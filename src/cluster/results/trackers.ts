@@ -2,8 +2,9 @@
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { Replication } from "../../base/metrics/replication.js";
+import type { FailureRow, Replication } from "../../base/metrics/replication.js";
 import type { RunbookRun } from "../../base/metrics/runbooks.js";
+import { namePattern } from "../../base/name-pattern.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
 import type { PairedRuns, UserRecord } from "../paired-runs.js";
@@ -20,7 +21,7 @@ import { TransitionLog } from "./recorder-transitions.js";
 import type { SuccessRates } from "./recorder-users.js";
 import { RecoveryTracker } from "./recovery.js";
 import { RecoveryCauses } from "./recovery-causes.js";
-import { recoveryMetrics } from "./recovery-time.js";
+import { recoveryMetrics, serviceRtoMetrics } from "./recovery-time.js";
 import { RemainingCapacities } from "./remaining-capacity.js";
 import { skewMetrics } from "./skew.js";
 import { SplitBrains } from "./split-brains.js";
@@ -143,6 +144,7 @@ export class Trackers {
         ...this.pods.completions(),
         ...jobMetrics(jobs),
         ...withRtosByFailure(recoveryMetrics([...failures, ...harmless], horizonUs), blame, servicesOf),
+        ...withRtosByFailure(this.#serviceRtos([...failures, ...harmless]), blame, (service) => [service]),
         ...[...podGroups].flatMap(([of, waits]) => schedulingWaitMetrics(of, waits)),
         ...[...jobGroups].flatMap(([of, waits]) => jobWaitMetrics(of, waits)),
       ],
@@ -188,6 +190,13 @@ export class Trackers {
       ...Array.from(this.users.histories(), ([name, history]) => [`service/${name}`, history] as const),
       ...this.#placed.map((of) => [of, storeHistory(this.conditions.outagesOf(of))] as const),
     ]);
+  }
+
+  #serviceRtos(failures: readonly FailureRow[]): Measurement[] {
+    const patterns = this.#model.metrics.rtoServices?.map(namePattern) ?? [];
+    return Object.entries(this.users.backends())
+      .filter(([service]) => patterns.some((pattern) => pattern.test(service)))
+      .flatMap(([service, workloads]) => serviceRtoMetrics(service, workloads, failures));
   }
 
   #countMetrics(): Measurement[] {

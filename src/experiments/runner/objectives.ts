@@ -20,7 +20,7 @@ import { isWaitOfGroup } from "../../base/metrics/waits.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
-import type { Objective } from "../../scenario/objectives.js";
+import { isRtoOfService, type Objective } from "../../scenario/objectives.js";
 import { rowsByFailure } from "../statistics/failure-runs.js";
 import { type SummaryRow, summaryRow } from "../statistics/summary.js";
 import { coveredFailures, coveredRuns, NO_CONTEXT, type ObjectiveContext } from "./objective-context.js";
@@ -93,7 +93,9 @@ export function evaluateObjectives(
     // Only some groups are measured unless they are named, and placeholder pods are meant to wait.
     const rows = summary
       .filter((row) => row.metric === objective.metric && pattern.test(row.of))
-      .filter((row) => objective.of !== "*" || !isWaitOfGroup(row));
+      .filter((row) => objective.of !== "*" || !isWaitOfGroup(row))
+      // The RTO of a workload already covers its Services.
+      .filter((row) => objective.of !== "*" || !isRtoOfService(row));
     const isExempt = ({ of }: SummaryRow): boolean =>
       DATA_METRICS.includes(objective.metric) && objective.of !== of && context.caches.includes(of);
     return policies.flatMap((policy) => {

@@ -21,6 +21,8 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
       return root.autoscaler ? { object: root.autoscaler, setting: "minReplicas" } : own("spec.replicas");
     case "tooFewMembers":
       return root.over?.domain === "site" ? undefined : own("spec.replicas");
+    case "orderedWait":
+      return own("podManagementPolicy");
     case "notRerouted":
       return own("topology.routing");
     case "usersCutOff":

@@ -74,7 +74,8 @@ export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
   const object = cause.facts?.operator?.of ?? cause.object;
   const atEnd = cause.ongoing ? refusalsToScale(run) : [];
   const conditions = [...new Set([...conditionsDuring(run, cause), ...atEnd])];
-  const own = commitChain(run, cause) ?? chainOf(conditions, cause);
+  const direct = commitChain(run, cause) ?? chainOf(conditions, cause);
+  const own = direct.length > 0 ? direct : orderedChain(cause);
   const chain = [...own, ...refusedReplacements(run, cause), ...runbookChain(run, conditions, cause, own)];
   const root = chain.at(-1);
   return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(run, cause) };
@@ -197,6 +198,11 @@ function chainOf(
   if (placement !== undefined) return [...chain, rootOfLoss(replicas, placement, autoscaler)];
   const isOnly = replicas === 1 && (kind === "allReplicasLost" || kind === "drain");
   return isOnly ? [...chain, { kind: "oneReplica", autoscaler }] : chain;
+}
+
+/** The cause `orderedStart` already says that the pods wait for each other. */
+function orderedChain({ kind, facts }: CauseRow): Root[] {
+  return facts?.orderedWait && kind !== "orderedStart" ? [{ kind: "orderedWait", ...facts.orderedWait }] : [];
 }
 
 export function databaseChain(conditions: readonly ConditionRow[]): Root[] {

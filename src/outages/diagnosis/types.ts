@@ -49,6 +49,7 @@ export type Root =
   | PlacementCause
   | { readonly kind: "oneReplica"; readonly autoscaler: string | undefined }
   | { readonly kind: "lastPod" }
+  | ({ readonly kind: "orderedWait" } & NonNullable<CauseFacts["orderedWait"]>)
   | { readonly kind: "neverReady"; readonly lastHealthyPod: NonNullable<CauseFacts["lastHealthyPod"]> }
   | { readonly kind: "evictedWhileCutOff" }
   | { readonly kind: "maxReplicas"; readonly autoscaler: string; readonly maxReplicas: number }

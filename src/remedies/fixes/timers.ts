@@ -8,7 +8,8 @@ import { signAgainstSecondPod } from "../manifests/evidence.js";
 import { shorterTolerations } from "../workloads/pods.js";
 import { TOLERATION_SECONDS } from "../workloads/remedy.js";
 import { minimumOf } from "../workloads/scaling.js";
-import { changeOf, fixOf, type Proposal } from "./fix.js";
+import { namedTolerations } from "../workloads/tolerations.js";
+import { changeOf, type Fix, fixOf, type Proposal, type Situation } from "./fix.js";
 import { ofWorkload } from "./workloads.js";
 
 /**
@@ -53,9 +54,22 @@ export const SHORTER_GRACE_PERIOD = fixOf(({ files, model }) => {
   return change && { ...change, manualSteps: [step], questions: [question] };
 });
 
-export const SHORTER_TOLERATIONS = fixOf((situation) =>
-  (situation.files.canEditManifests ? shorterOwnTolerations : shorterDefaultTolerations)(situation),
-);
+export const SHORTER_TOLERATIONS: Fix = {
+  alternatives: [
+    [withoutEveryToleration],
+    [withoutEveryToleration, shorterAnyTolerations],
+    [shorterAnyTolerations],
+  ],
+};
+
+function withoutEveryToleration(situation: Situation): ReturnType<Proposal> {
+  const taints = situation.model.topology.nodes.flatMap((node) => node.taints);
+  return situation.files.canEditManifests ? ofWorkload(namedTolerations(taints))(situation) : undefined;
+}
+
+function shorterAnyTolerations(situation: Situation): ReturnType<Proposal> {
+  return (situation.files.canEditManifests ? shorterOwnTolerations : shorterDefaultTolerations)(situation);
+}
 
 /** The pod on a node that is cut off keeps running, so a short toleration makes a singleton run twice in shorter outages. */
 const shorterOwnTolerations = ofWorkload((target, cluster) => {

@@ -3,11 +3,13 @@
 import type { Cause, CauseRow } from "../../base/metrics/causes.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { subjectText } from "../../base/words.js";
+import type { Expiry } from "../../outages/diagnosis/expiry.js";
 import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
 import { CAUSE_REMEDIES } from "./causes.js";
 import { externalAdvice } from "./external.js";
 import type { RunCauses } from "./quorum.js";
 import { fix, listed, type Need, type Remedies, textOf, type Words } from "./remedy.js";
+import { replacementRemedies, soonerEviction } from "./replacements.js";
 import { leaveCluster } from "./requests.js";
 import { ROOT_REMEDIES } from "./roots.js";
 
@@ -39,14 +41,29 @@ export function needsFor(diagnosis: Diagnosed, causes: RunCauses = []): Need[] {
   ];
 }
 
+/** Returns the advice for pods that were not back when their time ran out. What they waited for comes first. */
+export function adviceForLatePods(expiry: Expiry, causes: RunCauses = []): string {
+  const { object, wait } = expiry;
+  return wait
+    ? adviceFor({ ...wait, object, field: undefined }, causes)
+    : textOf(replacementRemedies(expiry));
+}
+
+export function needsForLatePods(expiry: Expiry, causes: RunCauses = []): Need[] {
+  const { object, wait } = expiry;
+  if (wait) return needsFor({ ...wait, object, field: undefined }, causes);
+  return listed(replacementRemedies(expiry)).flatMap(({ fix: name }) =>
+    name ? { fix: name, subject: object } : [],
+  );
+}
+
 /** Each part is needed, whereas the remedies within one are alternatives. */
 function partsOf({ chain, cause }: Diagnosed, words: Words): Remedies[] {
   const { outage, staysOnLostNode, storage } = cause?.facts ?? {};
   const root = chain.at(-1);
   const external = words.kind === "external" ? externalAdvice(cause?.facts ?? {}, words.object) : undefined;
-  const evict = `give ${words.object} a short tolerationSeconds for node.kubernetes.io/unreachable, so that its lost pods are replaced`;
   return [
-    staysOnLostNode ? fix("tolerations", evict) : "",
+    staysOnLostNode ? soonerEviction(words.object) : "",
     external ?? (root ? remediesOfRoot(root, words) : cause ? CAUSE_REMEDIES[cause.kind](words) : ""),
     cause && "fromUs" in cause && root?.kind !== "usersCutOff" ? leaveCluster(cause) : "",
     // These have no root. A step can lose writes, so it follows their other remedies.

@@ -45,6 +45,7 @@ export const ROOT_REMEDIES: {
   ...STATE_REMEDIES,
   oneReplica: (_, words) => (words.facts.eviction ? protect(words) : secondReplica(words)),
   lastPod: (_, words) => `remove what keeps ${words.object} from having all its pods`,
+  orderedWait: (_, words) => CAUSE_REMEDIES.orderedStart(words),
   neverReady: ({ lastHealthyPod }, words) => {
     const undo = textOf(STATE_REMEDIES.brokenRevision({ kind: "brokenRevision" }, words));
     if (lastHealthyPod === "rolledOut") return `${undo}; also, ${textOf(CAUSE_REMEDIES.rollout(words))}`;

@@ -84,6 +84,8 @@ export function rootText(root: Root): string {
       return "the pods were evicted during the partition, and their kubelets stopped them when it ended";
     case "lastPod":
       return "its other replicas had no pod before the failure";
+    case "orderedWait":
+      return `with podManagementPolicy OrderedReady, ${root.pod} is not created again while ${root.waitsFor} is not Ready`;
     case "neverReady":
       return `the new version never became Ready, and ${LAST_HEALTHY_POD_TEXTS[root.lastHealthyPod]}`;
     case "nowhereElse":

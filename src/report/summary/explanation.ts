@@ -28,7 +28,7 @@ import { stateClause } from "../state-text.js";
 import { decidingStep, requiringStep } from "./deciding-step.js";
 import { conditionFacts } from "./facts/conditions.js";
 import { lossCause } from "./facts/data.js";
-import { expiryFacts, missedRtoExpiry } from "./facts/expiry.js";
+import { expiryFacts, lateCapacityRemedy, missedRtoExpiry } from "./facts/expiry.js";
 import { type FactSources, outcomeIn } from "./facts/fact.js";
 import { neverScheduledFacts, stateFacts } from "./facts/states.js";
 import { decidingCauses } from "./prose.js";
@@ -304,7 +304,8 @@ function stateExplanation(of: string | undefined, sources: FactSources): Explana
     [...expiryFacts(sources), ...conditionFacts(sources)].find((one) =>
       isWhole ? one.condition === "unscheduled" : one.of === of,
     ) ?? {};
-  return sentences && { cause: sentences };
+  const remedy = lateCapacityRemedy(sources, of);
+  return sentences && { cause: sentences, ...(remedy !== "" && { remedy }) };
 }
 
 function quorumExplanation(sources: FactSources): Explanation | undefined {

@@ -27,6 +27,7 @@ import {
   profileFor,
 } from "../../policies/profiles.js";
 import { addAssumption } from "../assumptions.js";
+import { isRtoOfService } from "../objectives.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { Scenario } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
@@ -194,7 +195,7 @@ export function unknownSubject(
     ? dataSubjects(subjects, model)
     : isOneCluster(of)
       ? clusterSubjects(metric, model)
-      : subjectsOf(of, scenario, model, policies);
+      : subjectsOf({ metric, of }, scenario, model, policies);
   const pattern = namePattern(of);
   return known.some((name) => pattern.test(name)) ? undefined : { what, value: of, known };
 }
@@ -204,7 +205,7 @@ export function unknownSubject(
  * `service/`. Also returns a description of those values for error messages.
  */
 function subjectsOf(
-  of: string,
+  { metric, of }: MetricRef,
   { spec }: Scenario,
   model: Model,
   policies: readonly PolicyModel[],
@@ -218,7 +219,7 @@ function subjectsOf(
     const centres = model.topology.centres.map(({ name }) => name);
     // Results for the clients in one centre are named `service/<namespace>/<name>/<centre>`.
     const perCentre = services.flatMap((service) => centres.map((centre) => `service/${service}/${centre}`));
-    const isPerCentre = subject.name.includes("/");
+    const isPerCentre = subject.name.includes("/") && !isRtoOfService({ metric, of });
     return [
       isPerCentre ? perCentre : services.map((service) => `service/${service}`),
       "a Service with traffic",

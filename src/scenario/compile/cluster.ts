@@ -17,7 +17,7 @@ import { withApiAddressTimer } from "../evidence/api-address.js";
 import { withHiddenDependencies } from "../evidence/dependencies.js";
 import { withKubeadmEndpoint, withKubeadmTimers } from "../evidence/kubeadm.js";
 import { compileExternal } from "../external/compile.js";
-import { latencyBoundsOf, needsMeasurement } from "../objectives.js";
+import { latencyBoundsOf, needsMeasurement, rtoServicesOf } from "../objectives.js";
 import { durationUs } from "../scalars.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { SchedulerConfiguration } from "../scheduler-configuration.js";
@@ -261,6 +261,7 @@ export function compileCluster(
       ...compileMetrics(spec.metrics ?? {}, fittingIntervalUs(spec, horizonUs, traces.arrivals)),
       ...(measuresLatency(spec) ? { latency: true } : {}),
       ...latencyBoundsOf(spec.objectives ?? []),
+      ...rtoServicesOf(namedMetrics(spec)),
       ...(needsMeasurement(namedMetrics(spec), "etcdWriteLatency") ? { etcdWriteLatency: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "beforeFailure") ? { beforeFailure: true } : {}),
       ...(namedMetrics(spec).some(isSkew) ? { skew: true } : {}),

@@ -4,8 +4,9 @@ import { isMissed } from "../../../assessment/judgement/judge.js";
 import type { FailureRow } from "../../../base/metrics/replication.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
-import { nameText, subjectText } from "../../../base/words.js";
+import { capitalised, nameText, subjectText } from "../../../base/words.js";
 import { capacityExpiry, type Expiry, rtoExpiry } from "../../../outages/diagnosis/expiry.js";
+import { adviceForLatePods } from "../../../remedies/list/list.js";
 import { causeText, chainText } from "../../phrases/roots.js";
 import { STAGE_ENDS } from "../../phrases/stages.js";
 import { worstVerdict } from "../objectives.js";
@@ -36,6 +37,13 @@ export function expiryFacts(sources: FactSources): Fact[] {
   });
 }
 
+/** Returns the remedy for a workload that missed its bound on the time to full capacity, as a sentence, or "". */
+export function lateCapacityRemedy(sources: FactSources, workload: string | undefined): string {
+  const missed = missedBounds(sources).find(({ metric, of }) => metric === "fullCapacity" && of === workload);
+  const advice = missed === undefined ? "" : adviceForLatePods(missed.expiry);
+  return advice === "" ? "" : `${capitalised(advice)}.`;
+}
+
 export function missedRtoExpiry(sources: Pick<FactSources, "input" | "results">): Expiry | undefined {
   return missedBounds(sources).find(({ metric }) => metric === "rto")?.expiry;
 }
@@ -51,7 +59,7 @@ function missedBounds({ input, results }: Pick<FactSources, "input" | "results">
     const [slowest] = results.runs
       .flatMap((run) =>
         run.failures
-          .filter(({ workload }) => workload === of)
+          .filter(({ workload }) => workload === of || run.backends?.[of]?.includes(workload))
           .map((row) => ({ run, row, us: lengthOf(row, run.endUs ?? input.horizonUs) })),
       )
       .filter(({ us }) => us > boundUs)

@@ -239,8 +239,9 @@ function courseOf(
   if (worst.censored)
     return outcome.rows.some(({ rto }) => rto?.course === "unknown") ? "unknown" : "untilRepair";
   const backends = sources.results.run(worst.replication)?.backends ?? {};
-  return outcome.rows.find((row) => backends[row.of]?.includes(of) && row.rto?.value === worst.value)?.rto
-    ?.course;
+  return outcome.rows
+    .filter((row) => row.of === of || backends[row.of]?.includes(of))
+    .find((row) => row.rto?.value === worst.value)?.rto?.course;
 }
 
 function titleOf(
