@@ -8,6 +8,7 @@ import type { StudyHead } from "../experiments/results/study-tables.js";
 import type { Tuning } from "../experiments/results/tuning.js";
 import type { Recovery } from "../experiments/statistics/slower-recovery.js";
 import type { StudySummary } from "../experiments/statistics/study-summary.js";
+import type { CandidateResult } from "./comparison/result-column.js";
 import type { EtcdCause } from "./etcd-causes.js";
 import type { Answer } from "./summary/types.js";
 
@@ -19,6 +20,10 @@ export interface StudyDetails {
   /** The rows of cells.csv, one for each run. */
   readonly runs: readonly RunRow[];
   readonly verdicts: readonly VariantVerdict[];
+  /** The candidates that the verdict says to choose. */
+  readonly recommended?: readonly string[];
+  /** If anything is required: the result of each candidate, by its name. */
+  readonly results?: Readonly<Record<string, CandidateResult>>;
   /** If the study tunes the scheduler: the longest RTO of each variant in the study's own runs. */
   readonly worstRtos?: readonly (Recovery & { readonly isLessSafe: boolean })[];
   /** Set if the study tunes the scheduler. */

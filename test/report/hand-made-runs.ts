@@ -8,8 +8,9 @@ import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { policyRankings } from "../../src/experiments/results/rankings.js";
 import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
+import { policyComparison } from "../../src/report/comparison/policies.js";
 import type { Summary } from "../../src/report/summary/types.js";
-import { comparisonScreenLines } from "../../src/report/terminal/comparison-screen.js";
+import { comparisonLines } from "../../src/report/terminal/comparison.js";
 import { firstScreenLines } from "../../src/report/terminal/first-screen.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import type { Objective } from "../../src/scenario/objectives.js";
@@ -89,9 +90,11 @@ export function inputOf(
 
 /** The first screen in a terminal of 80 columns, without the files. */
 export function screenOf(summary: Summary): string[] {
-  const frame = { incomplete: [], isolation: [], files: [], cluster: "6 nodes" };
-  const linesOf = summary.choice ? comparisonScreenLines : firstScreenLines;
-  return linesOf(summary, { width: 80, folder: "results" }, frame).map(plainText);
+  const layout = { width: 80, folder: "results" };
+  const lines = summary.choice
+    ? comparisonLines(policyComparison(summary, "6 nodes", layout), { ...layout, files: [], showAll: false })
+    : firstScreenLines(summary, layout, { incomplete: [], isolation: [], files: [] });
+  return lines.map(plainText);
 }
 
 /** The failover of shop/db lost 2s of writes. */

@@ -5,10 +5,10 @@ import type { JobRow, Randomness } from "../../src/base/metrics/replication.js";
 import { randomnessOf } from "../../src/cluster/results/randomness.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { constantWarnings, summarise } from "../../src/experiments/statistics/summary.js";
+import { policyComparisonTable } from "../../src/report/comparison/policy-columns.js";
 import { ganttChart } from "../../src/report/data/gantt.js";
 import { ganttLayout } from "../../src/report/data/gantt-layout.js";
 import type { RunReportInput } from "../../src/report/data/run.js";
-import { rankingTable } from "../../src/report/ranking-table.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { failureModel, modelWith, partly, seconds } from "../hand-made.js";
 import { inputOf, type Run, runOf } from "./hand-made-runs.js";
@@ -28,15 +28,17 @@ function logRun(policy: string, [ann = 0, bob = 0]: number[], randomness: Random
 
 function answerTo(metric: string, ...runs: Run[]) {
   const summary = summaryOf(inputOf(runs, [], { declaredMetrics: [{ metric, of: "cluster" }] }));
-  return { ...summary.verdict, table: rankingTable(summary.rankings, summary) };
+  return { ...summary.verdict, table: policyComparisonTable(summary) };
 }
 
 describe("a comparison on a job log", () => {
   it("lets a small difference decide if nothing is random, and shows the published figures", () => {
     const { text, table } = answerTo("jobSlowdown", logRun("a", [2000, 6000]), logRun("b", [1900, 5700]));
     expect(text).toBe("Choose b: it has a 5 % lower mean Job slowdown than a.");
-    expect(table?.columns.map(({ cells }) => cells)).toEqual([
+    expect(table?.columns.map(({ cells }) => cells.map((cell) => cell.text))).toEqual([
       ["38", "40"],
+      // These runs have not measured the nodes in use.
+      ["–", "–"],
       ["1h 03m 20s", "1h 06m 40s"],
       ["0.8", "0.8"],
       ["1h 35m (user bob)", "1h 40m (user bob)"],

@@ -66,7 +66,7 @@ describe("waits for the repair", () => {
       ["often", null, null],
     ]);
     expect(summary.choice).toMatchObject({ chosen: ["slow"], ranked: ["slow", "once", "often"] });
-    expect(screenOf(summary).join("\n")).toMatch(/^once +until repair \(1 of 3 runs\) +until repair$/m);
+    expect(screenOf(summary).join("\n")).toMatch(/^once +until repair \(1 of 3 runs\) +– +until repair\b/m);
   });
 
   it.each([

@@ -4,8 +4,10 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
 import { recoveriesOf, slowerRecovery } from "../../src/experiments/statistics/slower-recovery.js";
-import { rankingTable } from "../../src/report/ranking-table.js";
+import { tableNotes } from "../../src/report/comparison/marks.js";
+import { policyComparisonTable } from "../../src/report/comparison/policy-columns.js";
 import { slowerSentence } from "../../src/report/summary/choice-text.js";
+import { tieSentences } from "../../src/report/summary/ranking-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { clairvoyantAmong } from "../../src/scenario/plugin-points.js";
 import { compiledOf } from "../cluster/scenarios.js";
@@ -46,10 +48,10 @@ describe("a comparison", () => {
       failure: "north-lost",
       replications: 6,
     };
-    const table = rankingTable(summary.rankings, { ...summary, policyTable });
-    expect(table?.columns[0]?.title).toBe("Node cost per run");
-    expect(table?.notes).toEqual(
-      [/3 runs.* 6 replications/, /node-hours/, /95 %/, /\d+ runs of each failure/].map((values) =>
+    const table = policyComparisonTable({ ...summary, policyTable });
+    expect(table?.columns.map(({ title }) => title)).toContain("Node cost per run");
+    expect(table && tableNotes(table, table.columns)).toEqual(
+      [/3 runs.* 6 replications/, /\d+ runs of each failure/, /node-hours/].map((values) =>
         expect.stringMatching(values),
       ),
     );
@@ -67,8 +69,8 @@ describe("a comparison", () => {
       inputOf(runs, [], { declaredMetrics: [{ metric: "nodesUsed", of: "cluster" }] }),
     );
     expect(summary.verdict.text).toContain("Avoid packed");
-    expect(rankingTable(summary.rankings, summary)?.notes.join(" ")).not.toContain("separate");
-    expect(rankingTable(summary.rankings)?.notes.join(" ")).toContain("separate");
+    expect(policyComparisonTable(summary)?.notes.join(" ")).not.toContain("separate");
+    expect(summary.rankings.flatMap((ranking) => tieSentences(ranking)).join(" ")).toContain("separate");
   });
 
   it("knows which built-in policies plan with the actual run times", () => {

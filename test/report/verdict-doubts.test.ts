@@ -29,7 +29,7 @@ function rowsOf(policies: Record<string, (replication: number) => MetricValue[]>
   return summarise(Object.keys(policies), runs).rows;
 }
 
-const NO_TABLE = { rows: [], metrics: [], hasObjectives: false };
+const NO_TABLE = { rows: [], metrics: [], shownMetrics: [], hasRecovery: false, hasObjectives: false };
 
 function sentencesOf(choice: PolicyChoice, rankings: readonly Ranking[]): readonly string[] {
   return adviceText(policyAdviceOf(choice, { rankings }, meanText), choice, rankings, NO_TABLE).sentences;

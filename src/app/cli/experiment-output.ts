@@ -10,17 +10,19 @@ import { VERSION } from "../../base/version.js";
 import type { Execution } from "../../experiments/execution/execute.js";
 import { folderOfAllShards } from "../../experiments/execution/shard-folders.js";
 import { withoutRuns } from "../../experiments/statistics/summary.js";
+import { variantComparison } from "../../report/comparison/variants.js";
 import { layoutsTable, requestLatencyOf } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { decidingSentence } from "../../report/summary/deciding-step.js";
 import { SCENARIO_ANSWER } from "../../report/summary/released-summary.js";
 import type { Answer } from "../../report/summary/types.js";
+import { comparisonLines } from "../../report/terminal/comparison.js";
 import { etcdTables } from "../../report/terminal/etcd-report.js";
 import { layoutTables } from "../../report/terminal/layouts.js";
 import { reportLines } from "../../report/terminal/report.js";
 import { doubtLines, riskLines } from "../../report/terminal/risks.js";
-import { studyTables } from "../../report/terminal/study.js";
 import type { Line } from "../../report/terminal/styles.js";
+import { tornadoExtras } from "../../report/terminal/tornado.js";
 import { type VariantTables, variantOutputLines } from "../../report/terminal/variant-output.js";
 import { proseWidth, wrapped } from "../../report/terminal/wrap.js";
 import type { ExperimentDetails } from "../experiments/open.js";
@@ -53,7 +55,11 @@ export function resultLines(
       return [
         // The summary of a shard covers only its own runs, and would otherwise look like that of the whole study.
         ...(head.shard === undefined ? [] : [...shardLines(execution, program), ""]),
-        ...afterVerdict(details.answer, studyTables(details, folder, files, width, showDetails)),
+        ...comparisonLines(
+          variantComparison(details, { folder }),
+          { width, program, folder, files, showAll: showDetails },
+          tornadoExtras(details, width),
+        ),
       ];
     case "EtcdStudy":
       return afterVerdict(details.answer, etcdTables(details, folder, files, width, showDetails));

@@ -14,7 +14,6 @@ import {
 import type { Purpose } from "../../assessment/depth.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
 import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
-import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { withRepairWaits } from "../../base/metrics/repair-waits.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
@@ -246,11 +245,10 @@ function withReportOptions(
   more: RunOptions,
 ): ScenarioModel {
   const playback = options.playback ?? (options.replication !== undefined || !isPlainJobLog(scenario.model));
-  const { policies, declaredMetrics = [] } = scenario;
+  const { policies } = scenario;
   const own = policies.length > 1 ? measuringSkew(scenario.model) : scenario.model;
-  const ranksUse = declaredMetrics.length === 0 || declaredMetrics.some(isImprovedByHarm);
-  const model =
-    policies.length > 1 && own.failures.length > 0 && ranksUse ? measuringBeforeFailure(own) : own;
+  // Every comparison shows the nodes in use, which a failure would lower.
+  const model = policies.length > 1 && own.failures.length > 0 ? measuringBeforeFailure(own) : own;
   return { ...scenario, model, options: { ...scenario.options, playback, controlRun: true, ...more } };
 }
 

@@ -72,13 +72,14 @@ import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { formatProblem } from "../../kube/read/problems.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
+import { candidateResults } from "../../report/comparison/result-column.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import { LOSSES_FILE, lossesCsv } from "../../report/losses-csv.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withLabel } from "../../report/summary/omissions.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
-import { studyAnswer } from "../../report/summary/variants.js";
+import { recommendedVariants, studyAnswer } from "../../report/summary/variants.js";
 import { PENDING, PendingParts } from "./pending.js";
 import { reportFile } from "./report-page.js";
 import { challengeFiles, readChallenges } from "./study-challenge-file.js";
@@ -121,6 +122,8 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       summary,
       runs,
       verdicts,
+      recommended: recommendedVariants(choice, tuning, head.lenientPolicies),
+      ...(hasRequirements(head) && { results: candidateResults(judgements) }),
       ...(tuning && { tuning, worstRtos }),
     };
     const differences = differencesCsv(

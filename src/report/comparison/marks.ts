@@ -1,10 +1,17 @@
 /** The marks in the table of a comparison, and the notes below it. The terminal and the page use the same ones. */
 
-import type { ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.js";
+import type { ComparisonCandidate, ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.js";
 
-export const CHOICE_MARK = "✓";
+const CHOICE_MARK = "✓";
 const MISS_MARK = "!";
 const CLEAR_MARK = "*";
+
+/** The cells that name a row. */
+export function markedNames({ name, values = [name], isChosen }: ComparisonCandidate): string[] {
+  return values.map((text, index) =>
+    isChosen && index === values.length - 1 ? `${text} ${CHOICE_MARK}` : text,
+  );
+}
 
 export function markedText(
   { text, isMiss, isClear }: ComparisonCell,

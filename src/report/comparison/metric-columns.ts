@@ -1,8 +1,9 @@
 /** The columns of a comparison that show one ranked metric: its mean, its difference from the baseline and its worst run. */
 
-import { wholeRunMetric } from "../../base/metrics/before-failure.js";
+import { NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.js";
+import { beforeFailure, wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { isJobMetric } from "../../base/metrics/job-metrics.js";
-import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import type { MetricRef, RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { untilRepairText } from "../../base/metrics/run-values.js";
 import { closeAmountText, metricTitle, runValueText } from "../summary/spread.js";
 import { differenceText, NONE } from "../terminal/estimates.js";
@@ -11,26 +12,44 @@ import type { ComparisonCell, ComparisonColumn } from "./types.js";
 
 export const REPAIR_NOTE = '"until repair" means no recovery while the failure lasts.';
 const COST_NOTE = "The cost is price × node-hours, in the currency of the prices.";
-const CENSORED_NOTE = "> is a lower bound: the runs in parentheses ended too early.";
+export const POINTS_NOTE = "pp is percentage points.";
+export const CENSORED_NOTE = "> is a lower bound: the runs in parentheses ended too early.";
 
-/** `names` are those of the table's rows. The means get the stars, unless a {@link differenceColumn} has them. */
-export function meanColumn(ranking: Ranking, names: readonly string[], hasStars = true): ComparisonColumn {
-  const { metric, of, rows } = ranking;
+/**
+ * `names` are those of the table's rows. The means get the stars, unless a {@link differenceColumn} has them. A metric that no
+ * run has measured has no ranking, and keeps its column.
+ */
+export function meanColumn(
+  ranking: Ranking | MetricRef,
+  names: readonly string[],
+  hasStars = true,
+): ComparisonColumn {
+  const { metric, of } = ranking;
+  const isBeforeFailure = metric === beforeFailure(NODES_IN_USE).metric && of === NODES_IN_USE.of;
+  const column = { id: `mean:${metric}:${of}`, title: metricTitle(isBeforeFailure ? NODES_IN_USE : ranking) };
+  const notes = [
+    ...(isBeforeFailure ? ["The nodes in use are counted before the failure."] : []),
+    ...(wholeRunMetric(metric) === "cost" ? [COST_NOTE] : []),
+  ];
+  if (!("rows" in ranking)) return { ...column, cells: names.map(() => ({ text: NONE })), notes };
   const cells = cellsOf(ranking, names, (row) => ({
     text: meanText(row, ranking),
     ...(hasStars && isClear(row, ranking) && { isClear: true }),
   }));
   return {
-    id: `mean:${metric}:${of}`,
-    title: metricTitle(ranking),
+    ...column,
     cells,
     notes: [
+      ...notes,
       ...starNotes(cells, ranking),
-      ...(wholeRunMetric(metric) === "cost" ? [COST_NOTE] : []),
-      ...(rows.some(({ meanAtLeast }) => meanAtLeast !== undefined) ? [CENSORED_NOTE] : []),
-      ...(rows.some(({ untilRepair }) => untilRepair) ? [REPAIR_NOTE] : []),
+      ...(ranking.rows.some(({ meanAtLeast }) => meanAtLeast !== undefined) ? [CENSORED_NOTE] : []),
+      ...(ranking.rows.some(({ untilRepair }) => untilRepair) ? [REPAIR_NOTE] : []),
     ],
   };
+}
+
+export function intervalNote(comparisons: number): string {
+  return `± is the 95 % confidence interval${comparisons > 1 ? ", widened for several comparisons" : ""}.`;
 }
 
 export function differenceColumn(ranking: Ranking, names: readonly string[]): ComparisonColumn {
@@ -39,16 +58,13 @@ export function differenceColumn(ranking: Ranking, names: readonly string[]): Co
     text: differenceCellText(row, ranking),
     ...(isClear(row, ranking) && { isClear: true }),
   }));
-  const widened = comparisons > 1 ? ", widened for several comparisons" : "";
   return {
     id: `difference:${metric}:${of}`,
     title: `vs ${baselineOf(ranking)}`,
     cells,
     notes: [
-      ...(unit === "share" ? ["pp is percentage points."] : []),
-      ...(rows.some(({ difference }) => difference?.margin != null)
-        ? [`± is the 95 % confidence interval${widened}.`]
-        : []),
+      ...(unit === "share" ? [POINTS_NOTE] : []),
+      ...(rows.some(({ difference }) => difference?.margin != null) ? [intervalNote(comparisons)] : []),
       ...starNotes(cells, ranking),
     ],
   };
@@ -72,9 +88,13 @@ function baselineOf({ rows }: Ranking): string {
   return rows.find(({ isBaseline }) => isBaseline)?.name ?? "the baseline";
 }
 
+/** Policies that fill the same nodes still differ by the milliseconds until each node gets its first pod. */
+const NODES_RESOLUTION = 0.05;
+
 /** Without randomness, every difference is certain, so none gets a star. */
-function isClear({ difference }: RankedRow, { isExact }: Ranking): boolean {
-  return !isExact && difference?.significant === true;
+function isClear({ difference }: RankedRow, { isExact, unit }: Ranking): boolean {
+  if (isExact || difference?.significant !== true) return false;
+  return unit !== "nodes" || Math.abs(difference.mean) >= NODES_RESOLUTION;
 }
 
 function starNotes(cells: readonly ComparisonCell[], ranking: Ranking): string[] {

@@ -9,6 +9,7 @@ import { doubtClause } from "../doubt-text.js";
 import { riskClause, riskGroups, witnessCommand } from "../risk-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import type { Answer } from "../summary/types.js";
+import { markedText } from "./marks.js";
 import type { ComparisonNote, ComparisonView } from "./types.js";
 
 /** Where the description is read, which decides how its commands name files. */
@@ -99,6 +100,20 @@ function replayNote(
 ): ComparisonNote {
   const text = folder === undefined ? "See it fail, in the folder of this report:" : "See it fail:";
   return { text, command: witnessCommand(witness, folder), rank };
+}
+
+/** The table and the reasons as paragraphs, for readers of the report without JavaScript. */
+export function comparisonTexts({ simulated, table, reasons }: ComparisonView): string[] {
+  const rows = (table?.rows ?? []).map(({ name }, index) => {
+    const figures = (table?.columns ?? []).flatMap((column) => {
+      const cell = column.cells[index];
+      return cell?.text ? `${column.title} ${markedText(cell, column)}` : [];
+    });
+    return `${name}: ${figures.join("; ")}.`;
+  });
+  const paragraphOf = (notes: readonly ComparisonNote[]): string =>
+    notes.flatMap(({ text, command = [] }) => [text, command].flat()).join(" ");
+  return [paragraphOf(simulated), ...rows, ...reasons.map(paragraphOf)].filter((text) => text !== "");
 }
 
 /** The top of the comparison's page. */

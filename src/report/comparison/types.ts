@@ -37,6 +37,8 @@ export interface ComparisonView {
   readonly reasons: readonly (readonly ComparisonNote[])[];
   /** Each is a clause that follows "Assumed:". The most important comes first. */
   readonly assumptions: readonly string[];
+  /** Files that the user acts on. The terminal names those that were written, beside the table's file and the report. */
+  readonly products?: readonly { readonly label: string; readonly file: string }[] | undefined;
 }
 
 /** A sentence, optionally with a command or a small table. */
@@ -53,6 +55,8 @@ export interface ComparisonTable {
   readonly noun: readonly [singular: string, plural: string];
   /** Replaces the noun above the names, such as with the name of a parameter. */
   readonly heading?: string | undefined;
+  /** The parameters whose `values` name the rows, each in a column of its own. They replace the heading and the names. */
+  readonly parameters?: readonly string[] | undefined;
   /** The choice comes first. */
   readonly rows: readonly ComparisonCandidate[];
   /** They follow from the input, and never from the results, so they are the same on every seed. */
@@ -65,6 +69,8 @@ export interface ComparisonTable {
 
 export interface ComparisonCandidate {
   readonly name: string;
+  /** One for each of the table's `parameters`. */
+  readonly values?: readonly string[] | undefined;
   /** Whether the verdict recommends it. Several are chosen if they tie, and none if there is nothing to recommend. */
   readonly isChosen: boolean;
   /** Set if the first screen shows it even if it leaves out other rows, as it does the baseline. */

@@ -8,19 +8,16 @@ import {
 import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
-import { untilRepairText } from "../../base/metrics/run-values.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
-import { type RankingTable, rankingTable } from "../ranking-table.js";
+import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
+import { clusterText, policyComparison } from "../comparison/policies.js";
+import type { ComparisonView } from "../comparison/types.js";
 import { measuredText } from "../recovery-text.js";
-import { SERVERS_HINT } from "../summary/challenge-text.js";
-import { openingOf } from "../summary/choice-text.js";
-import { baselineText } from "../summary/prose.js";
 import { EXACT_SENTENCES, showsDifference } from "../summary/ranking-text.js";
 import { closeAmountText, metricTitle } from "../summary/spread.js";
 import { summaryOf } from "../summary/summary.js";
-import type { Summary } from "../summary/types.js";
-import type { AnyChart, HeatCell } from "./chart-types.js";
+import type { AnyChart } from "./chart-types.js";
 import { jobMatrix } from "./compare-jobs.js";
 import { isolationMatrix, type PolicySummary, serviceMatrix } from "./compare-matrices.js";
 import { tradeOffChart } from "./compare-trade-off.js";
@@ -30,18 +27,16 @@ import { ganttChart } from "./gantt.js";
 import { limitFor, objectiveMatrix } from "./objective-matrix.js";
 import { type RankingSource, rankingChart, varies } from "./ranking-chart.js";
 import { type RecoveryData, recoveryOf } from "./recovery.js";
-import type { Note, ReportBase, VerdictData } from "./report.js";
-import { riskNotes } from "./risks.js";
+import type { Note, ReportBase } from "./report.js";
 import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
 import { titleUnder } from "./run-failures.js";
 import { userWaitChart } from "./user-waits.js";
-import { verdictOf } from "./verdict.js";
 
 export interface CompareReport extends ReportBase {
   readonly kind: "compare";
   readonly recovery: RecoveryData | null;
-  readonly risks: readonly Note[];
-  /** The tables that follow the verdict, each across the page. */
+  readonly comparison: ComparisonView;
+  /** The tables that follow the comparison, each across the page. */
   readonly leading: readonly AnyChart[];
   /** Without failures, the charts between these tables and the topology. */
   readonly overview: readonly AnyChart[];
@@ -49,8 +44,6 @@ export interface CompareReport extends ReportBase {
   readonly jobCharts: readonly AnyChart[];
   /** The charts beside the topology. */
   readonly panelCharts: readonly AnyChart[];
-  /** The sentences for which the first screen has no room. */
-  readonly findings: readonly string[];
   /** The other charts of the deciding metrics and the objectives. */
   readonly charts: readonly AnyChart[];
   /** The rankings by the other usual metrics. */
@@ -60,9 +53,6 @@ export interface CompareReport extends ReportBase {
   readonly warnings: readonly string[];
   readonly method: readonly Note[];
 }
-
-/** More columns would not fit a window of 1,280 pixels. */
-const COLUMNS_MAX = 7;
 
 export function compareReportOf(parts: RunReportInput): CompareReport {
   const { input, summary, runs } = parts;
@@ -89,8 +79,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
       runs: runs.filter(({ policy }) => policy === name),
     }),
   }));
-  const outcome = baselineText(summary);
-  const table = rankingTable(rankings, summary);
+  const comparison = policyComparison(summary, clusterText(parts.model));
   const deciding = summary.policyTable?.metrics[0];
   const [first, ...others] = rankings
     .toSorted((a, b) => Number(b === deciding) - Number(a === deciding))
@@ -102,28 +91,17 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   const furtherCharts = varying
     .sort((a, b) => Number(showsDifference(b)) - Number(showsDifference(a)))
     .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy")));
-  const rest = openingOf(summary).rest.join(" ");
   return {
     kind: "compare",
     name: input.name,
-    verdict: compareVerdict(summary, table),
+    verdict: pageVerdictOf(comparison),
+    comparison,
     recovery,
-    risks: riskNotes(summary),
-    text: [
-      rest,
-      outcome,
-      ...rankings.map(rankingText),
-      ...summary.objectives.map(({ text }) => `Objective ${text}`),
-    ],
-    leading: [...(table ? [policyMatrix(table, summary)] : []), ...isolationMatrix(policies, ranked)],
+    text: [...comparisonTexts(comparison), ...summary.objectives.map(({ text }) => `Objective ${text}`)],
+    leading: isolationMatrix(policies, ranked),
     overview: recovery === null ? overview : [],
     jobCharts: [...ganttChart(parts), ...userWaitChart(ranked).map(named)],
     panelCharts: first ? [first] : [],
-    findings: [
-      ...openingOf(summary).rest,
-      outcome,
-      summary.planHint ? `${SERVERS_HINT} ${parts.command()} ${summary.planHint.flag}` : "",
-    ].filter((text) => text !== ""),
     charts: [
       ...[...jobMatrix(under), ...serviceMatrix(under), ...differenceCharts(ranked, further)].map(named),
       ...others,
@@ -134,43 +112,6 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     policies: reports,
     warnings: [...new Set([...parts.warnings, ...runs.flatMap((run) => run.warnings)])],
     method: methodOf(parts, constant),
-  };
-}
-
-/** The verdict has the first two sentences, and the numbers describe the policy that comes first. */
-function compareVerdict(summary: Summary, table: RankingTable | undefined): VerdictData {
-  const failure = summary.policyTable?.failure;
-  const notes = [`with ${table?.names[0]}`, ...(failure ? [`under ${failure}`] : [])];
-  const numbers = (table?.columns ?? [])
-    .filter(({ kind }) => kind === "deciding" || kind === "rto" || kind === "figure")
-    .map(({ kind, title, cells: [value = ""] }) => ({
-      label: title,
-      value: value.trimEnd(),
-      notes: kind === "rto" ? notes.slice(0, 1) : notes,
-    }));
-  return verdictOf({ ...summary, verdict: openingOf(summary).verdict }, numbers, summary.assumptions);
-}
-
-function policyMatrix(table: RankingTable, { choice }: Summary): AnyChart {
-  const optional = table.columns.filter(({ kind }) => kind === "optional");
-  const spare = optional.slice(Math.max(0, optional.length + COLUMNS_MAX - table.columns.length));
-  const columns = table.columns.filter((one) => !spare.includes(one));
-  const faultOf = (name: string) => choice?.steps.find(({ removed }) => removed.includes(name))?.merit;
-  return {
-    type: "heatMap",
-    title: "Policies",
-    note: table.notes.join(" "),
-    rowTitle: "policy",
-    states: { ok: "recommended", down: "the reason to avoid it" },
-    columns: columns.map(({ title }) => title),
-    rows: table.names.map((name, row) => ({
-      name,
-      cells: columns.map(({ kind, fault, cells }): HeatCell => {
-        const text = (cells[row] ?? "").trimEnd();
-        if (fault !== undefined && fault === faultOf(name)) return { text, health: "down" };
-        return kind === "deciding" && choice?.recommended?.includes(name) ? { text, health: "ok" } : { text };
-      }),
-    })),
   };
 }
 
@@ -210,14 +151,6 @@ function sourceOf(input: ScenarioResults, ranking: Ranking): RankingSource {
     unitNote:
       wholeRunMetric(ranking.metric) === "cost" ? `price × node-hours in ${measuredText(input)}` : undefined,
   };
-}
-
-function rankingText({ metric, label, of, unit, rows }: Ranking): string {
-  const values = rows.map(
-    ({ name, mean, untilRepair, runs }) =>
-      `${name} ${mean !== null ? closeAmountText(mean, unit) : untilRepair ? untilRepairText(untilRepair, runs) : "has no mean"}`,
-  );
-  return `${metricTitle({ metric, of, label })}, mean of the runs: ${values.join("; ")}.`;
 }
 
 function methodOf({ input, runs, command }: RunReportInput, constant: readonly Ranking[]): Note[] {

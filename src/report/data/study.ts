@@ -7,20 +7,21 @@ import { variantNamer } from "../../experiments/results/rankings.js";
 import type { Confirmation } from "../../experiments/results/tuning.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
+import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
+import type { ComparisonView } from "../comparison/types.js";
+import { variantComparison } from "../comparison/variants.js";
 import type { StudyDetails } from "../experiment-details.js";
 import type { AnyChart } from "./chart-types.js";
 import { gainAgainstRto } from "./compare-trade-off.js";
-import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
+import { limitFor, objectiveMatrix } from "./objective-matrix.js";
 import { type RankingSource, rankingChart, rankingNumbers } from "./ranking-chart.js";
-import type { LargeNumber, Note, ReportBase } from "./report.js";
-import { riskNotes } from "./risks.js";
+import type { LargeNumber, ReportBase } from "./report.js";
 import { interactionChart, isOrdered, responseCharts, tornadoChart } from "./study-charts.js";
-import { verdictOf } from "./verdict.js";
 
 export interface StudyReport extends ReportBase {
   readonly kind: "study";
   readonly sections: readonly { readonly title: string; readonly charts: readonly AnyChart[] }[];
-  readonly risks?: readonly Note[];
+  readonly comparison: ComparisonView;
   readonly warnings: readonly string[];
   /** How the study was run, and how far its results can be trusted. */
   readonly method: readonly string[];
@@ -38,21 +39,17 @@ export function studyReport(details: StudyDetails): StudyReport {
     verdicts,
     ({ variant, policy }) => `${variant}${head.policies.length > 1 ? `, ${policy}` : ""}`,
   );
-  const objectives = objectiveNumber(candidates, "Variants");
   // The verdict then quotes the runs on new seeds, whose values differ from those of the charts.
   const hasNewSeeds = tuning !== undefined && "values" in tuning && !tuning.isRepeated;
-  const ranked =
-    hasNewSeeds && tuning.outcome === "held"
-      ? confirmedNumbers(tuning)
-      : withNotes(rankingNumbers(sources), hasNewSeeds ? ["in the study's own runs"] : []);
-  const numbers = [...ranked.slice(0, 4 - objectives.length), ...objectives];
+  const numbers = hasNewSeeds && tuning.outcome === "held" ? confirmedNumbers(tuning) : [];
   const method = methodOf(details);
+  const comparison = variantComparison(details);
   return {
     kind: "study",
     name: head.name,
-    verdict: verdictOf(answer, numbers, head.caveats?.assumptions),
-    text: method,
-    risks: riskNotes(answer),
+    verdict: pageVerdictOf(comparison, numbers),
+    comparison,
+    text: [...comparisonTexts(comparison), ...method],
     warnings: head.caveats?.warnings ?? [],
     sections: [
       { title: "", charts: gainAgainstRto(sources[0], details.worstRtos) },

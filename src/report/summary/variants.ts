@@ -4,7 +4,7 @@ import { isMissedIn } from "../../assessment/choice/layouts/layout-judgement.js"
 import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
 import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
 import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.js";
-import { withoutTie } from "../../assessment/choice/variants/variant-reliability.js";
+import { isDeployable, withoutTie } from "../../assessment/choice/variants/variant-reliability.js";
 import type { Judgement } from "../../assessment/judgement/judge.js";
 import type { ReasonKind } from "../../assessment/judgement/reasons.js";
 import { fails, partialFailLabel, statusOf } from "../../assessment/label.js";
@@ -16,6 +16,7 @@ import { calleeOutagesSentence } from "../uncovered-text.js";
 import {
   adviceVerb,
   alternativesText,
+  chooseText,
   clairvoyantSentence,
   meanText,
   nearestSentence,
@@ -30,6 +31,8 @@ import { phraseOf, rankingSentences } from "./ranking-text.js";
 import { reasonSentence } from "./reason-text.js";
 import { lessSafeSentence, tuningSentences } from "./tuning.js";
 import type { Answer } from "./types.js";
+
+export const WORST_FAILURE_SENTENCE = "Each figure is a mean under the variant's worst failure.";
 
 /**
  * `rankBy` is the parameter whose values were ranked by their worst variant, if there is one. `rival` is then a value
@@ -58,7 +61,7 @@ export function studyAnswer(
   const sentences = rankingSentences(rankings, rankBy === undefined ? "variants" : `values of ${rankBy}`);
   const notes = [
     ...(rankBy === undefined ? [] : ["Each figure is a mean under the least favourable circumstances."]),
-    ...(separateFailures ? ["Each figure is a mean under the variant's worst failure."] : []),
+    ...(separateFailures ? [WORST_FAILURE_SENTENCE] : []),
     ...(eachFailure?.some(({ objectives }) => objectives.some(({ under }) => under))
       ? ["For a metric with objectives, only the failures that they cover count."]
       : []),
@@ -83,9 +86,38 @@ export function studyAnswer(
   const explained = (fails(judgement) && judgements.get(chosen[0] ?? "")) || judgement;
   const misses = [explained, judgement].find(fails)?.reasons.slice(0, judgements.size > 0 ? 1 : 0) ?? [];
   const reasons = [...misses.map(reasonSentence), ...warningSentences(explained, chosen)];
-  const statements = [...meeting, ...all].toSpliced(1, 0, ...reasons);
+  const recommended = sentences.length === 0 ? [] : recommendedVariants(choice, tuning, lenientPolicies);
+  const meets = (name: string): boolean => meetsObjectives(judgements.get(name));
+  // After a FAIL, a sentence that only ranks the variants would not say that the first of them passes.
+  const isUnsaid = ruling.length === 0 && shown === undefined && fails(judgement);
+  const advice = isUnsaid
+    ? [`${chooseText(recommended, cautions.length > 0)} meets every objective.`, ...all]
+    : all;
+  const ordered =
+    meeting.length > 0 && recommended.length > 0 && recommended.every(meets)
+      ? advice.toSpliced(fails(judgement) ? advice.length : 1 + cautions.length, 0, ...meeting)
+      : [...meeting, ...all];
+  const statements = ordered.toSpliced(1, 0, ...reasons);
   const verdict = verdictOf(statusOf(judgement), [...statements, ...calleeSentences(judgements, chosen)]);
   return { verdict, judgement, question, rankings, choice: { chosen, passes } };
+}
+
+/** Returns nothing if all variants tie, if the comparison is not fair, or if new seeds have not confirmed the winner. */
+export function recommendedVariants(
+  choice: VariantChoice,
+  tuning: Tuning | undefined,
+  lenientPolicies: StudyHead["lenientPolicies"] = [],
+): string[] {
+  const { chosen, passes, ranked } = choice;
+  if (!passes || lenientPolicies.length > 0) return [];
+  const shown = withoutTie(tuning, choice);
+  if (shown !== undefined && "winner" in shown)
+    return shown.outcome === "held" && isDeployable(shown, choice) ? [shown.winner.name] : [];
+  return chosen.length < ranked.length ? [...chosen] : [];
+}
+
+function meetsObjectives(judgement: Judgement | undefined): boolean {
+  return judgement?.result === "met" || judgement?.result === "warn";
 }
 
 /** Names the Services that are only called and fail for long, with the first of the chosen variants that has any. */
@@ -100,9 +132,7 @@ function calleeSentences(judgements: ReadonlyMap<string, Judgement>, chosen: rea
 
 /** Says which variants meet the objectives, if there are any. */
 function meetingSentences(judgements: ReadonlyMap<string, Judgement>): string[] {
-  const names = [...judgements].flatMap(([name, { result }]) =>
-    result === "met" || result === "warn" ? name : [],
-  );
+  const names = [...judgements].flatMap(([name, judgement]) => (meetsObjectives(judgement) ? name : []));
   const { size } = judgements;
   const failing = [...judgements.values()].filter(fails).length;
   if (size === 0) return [];

@@ -2,7 +2,7 @@
 
 import { present } from "../../base/assert.js";
 import { counted } from "../../base/text-table.js";
-import { CHOICE_MARK, markedText, tableNotes } from "../comparison/marks.js";
+import { markedNames, markedText, tableNotes } from "../comparison/marks.js";
 import type { ComparisonColumn, ComparisonTable } from "../comparison/types.js";
 import { type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
@@ -11,6 +11,8 @@ import { columnBlocks, proseWidth, wrapped } from "./wrap.js";
 /** The ranks of the successive rows, apart from those that are kept anyway. The last is that of all further rows. */
 const ROW_RANKS = [0, 0, 1, 1, 1, 1, 3, 3, 3, 3, 7];
 const FIRST_SCREEN_ROWS_MAX = 30;
+/** A title is wrapped down to this width before a second block is started. */
+const TITLE_WIDTH_MIN = 8;
 
 export function comparisonTableSection(table: ComparisonTable, width: number, showAll: boolean): Section {
   const { rows } = table;
@@ -34,17 +36,20 @@ function comparisonTableLines(
   width: number,
 ): Line[] {
   const [singular, plural] = table.noun;
-  const header = [table.heading ?? singular.toUpperCase(), ...columns.map(({ title }) => title)];
+  const { heading = singular.toUpperCase(), parameters = [heading] } = table;
+  const header = [...parameters, ...columns.map(({ title }) => title)];
   const rows = shown.flatMap((index) => textRows(table, columns, index));
   const hidden = table.rows.length - shown.length;
   const more = `… and ${counted(hidden, `more ${singular}`, `more ${plural}`)} (--details)`;
   return [
     ...joinedSections(
-      columnBlocks({ header, rows, gap: 2 }, width).map((block) => [
-        ...styledLines(block.slice(0, -rows.length), "dim"),
-        // The further line of a cell is empty in the other blocks.
-        ...block.slice(-rows.length).filter((line) => line !== ""),
-      ]),
+      columnBlocks({ header, rows, labelColumns: parameters.length, gap: 2 }, width, TITLE_WIDTH_MIN).map(
+        (block) => [
+          ...styledLines(block.slice(0, -rows.length), "dim"),
+          // The further line of a cell is empty in the other blocks.
+          ...block.slice(-rows.length).filter((line) => line !== ""),
+        ],
+      ),
     ),
     ...styledLines(hidden > 0 ? [more] : [], "dim"),
     ...styledLines(wrapped(tableNotes(table, columns).join(" "), proseWidth(width)), "dim"),
@@ -57,7 +62,7 @@ function textRows(
   columns: readonly ComparisonColumn[],
   index: number,
 ): string[][] {
-  const { name, isChosen } = present(rows[index], "the row is in the table");
+  const names = markedNames(present(rows[index], "the row is in the table"));
   const stacks = columns.map((column) => {
     const cell = present(column.cells[index], "a column has a cell for each row");
     // The figures stay aligned whether or not a star follows them.
@@ -68,7 +73,7 @@ function textRows(
     ];
   });
   return Array.from({ length: Math.max(1, ...stacks.map(({ length }) => length)) }, (_, line) => [
-    line > 0 ? "" : isChosen ? `${name} ${CHOICE_MARK}` : name,
+    ...names.map((text) => (line > 0 ? "" : text)),
     ...stacks.map((stack) => stack[line] ?? ""),
   ]);
 }

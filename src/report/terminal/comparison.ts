@@ -4,6 +4,7 @@
  */
 
 import { withProgram } from "../../base/command-line.js";
+import { counted } from "../../base/text-table.js";
 import type { ComparisonNote, ComparisonView } from "../comparison/types.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { comparisonTableSection } from "./comparison-table.js";
@@ -66,9 +67,11 @@ function notesSection(notes: readonly ComparisonNote[], layout: ComparisonLayout
   const ranked = notes
     .flatMap((note) => (note.rank === undefined ? [] : { note, rank: note.rank }))
     .sort((a, b) => a.rank - b.rank);
+  const risks = notes.filter(({ rank, health }) => rank === undefined && health === "degraded").length;
+  const hint = styledLines(risks > 0 ? [`--details has ${counted(risks, "further risk")}.`] : [], "dim");
   return ranked.map(({ rank }, index) => ({
     rank,
-    lines: linesOf(ranked.slice(0, index + 1).map(({ note }) => note)),
+    lines: [...linesOf(ranked.slice(0, index + 1).map(({ note }) => note)), ...hint],
   }));
 }
 
@@ -99,12 +102,18 @@ function assumptionSection(assumptions: readonly string[], { width, showAll }: C
   return forms.filter(({ lines }, index) => index === 0 || lines.length <= ASSUMPTION_LINES_MAX);
 }
 
-function fileLines({ table }: ComparisonView, { folder, files, width, showAll }: ComparisonLayout): Line[] {
+function fileLines(
+  { table, products = [] }: ComparisonView,
+  { folder, files, width, showAll }: ComparisonLayout,
+): Line[] {
   if (files.length === 0) return [];
-  const others = files.filter((file) => file !== table?.file && file !== REPORT_FILE);
+  const named = [...products, ...(table ? [{ label: "Table", file: table.file }] : [])].filter(({ file }) =>
+    files.includes(file),
+  );
+  const others = files.filter((name) => name !== REPORT_FILE && !named.some(({ file }) => file === name));
   const also = showAll && others.length > 0 ? `Also in ${folder}: ${others.join(", ")}` : "";
   return [
-    ...(table && files.includes(table.file) ? [`Table:  ${folder}/${table.file}`] : []),
+    ...named.map(({ label, file }) => `${`${label}:`.padEnd("Report:".length)} ${folder}/${file}`),
     files.includes(REPORT_FILE) ? `Report: ${folder}/${REPORT_FILE}` : `CSV files: ${folder}`,
     ...styledLines(wrapped(also, proseWidth(width), "  "), "dim"),
   ];

@@ -11,14 +11,14 @@ import { HOUR, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
+import { meanColumn } from "../comparison/metric-columns.js";
 import type { EtcdCause } from "../etcd-causes.js";
 import type { EtcdDetails } from "../experiment-details.js";
-import { rankingTable } from "../ranking-table.js";
 import { closeAmountText } from "../summary/spread.js";
 import { SummaryIndex } from "../summary-index.js";
+import { comparisonTableSection } from "./comparison-table.js";
 import { estimateText, NONE, neverNotes, rangeText } from "./estimates.js";
 import { type PlotPoint, plotLines } from "./plot.js";
-import { rankingLines } from "./ranking.js";
 import { joinedSections, type Line } from "./styles.js";
 import { explanationLines } from "./summary.js";
 import { setupLines, type VariantTables } from "./variant-output.js";
@@ -49,7 +49,20 @@ export function etcdTables(
   return {
     belowVerdict: causeLines(answer.causes, proseWidth(width), showAll),
     main: [...main, ...proseLines([...noteLines(view), ...slowLines(view)], width)],
-    best: (rowsMax) => rankingLines(rankingTable(answer.rankings), width, study.rankBy ?? "VARIANT", rowsMax),
+    best: (rowsMax) => {
+      const names = answer.rankings[0]?.rows.map(({ name }) => name) ?? [];
+      const rows = names.map((name) => ({ name, isChosen: false }));
+      const columns = answer.rankings.map((ranking) => meanColumn(ranking, names));
+      const table = {
+        noun: ["variant", "variants"],
+        heading: study.rankBy,
+        rows,
+        columns,
+        notes: [],
+        file: "summary.csv",
+      } as const;
+      return comparisonTableSection(table, width, false).slice(0, rowsMax).at(-1)?.lines ?? [];
+    },
     further: [...tables, setupLines(study.question, setupText(result), folder, files, width)],
     caveats: complete ? [] : [`Incomplete: ${runs.length} of ${jobs.length} runs finished.`],
   };

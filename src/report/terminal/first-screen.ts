@@ -40,8 +40,6 @@ export interface ScreenFrame {
   readonly incomplete: readonly Line[];
   readonly isolation: readonly Line[];
   readonly files: readonly Line[];
-  /** Such as `9 nodes in 3 zones`. */
-  readonly cluster: string;
 }
 
 const NO_MARGINS = "No objective is met, so there are no margins.";

@@ -1,7 +1,6 @@
 /** Everything that `run` and `compare` print about a result. */
 
 import { counted } from "../../base/text-table.js";
-import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { CompactResult } from "../../experiments/runner/experiment.js";
@@ -12,10 +11,10 @@ import { POLICIES_FILE } from "../policies-csv.js";
 import { measuredText } from "../recovery-text.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import type { Summary } from "../summary/types.js";
-import { comparisonScreenLines } from "./comparison-screen.js";
 import { firstScreenLines } from "./first-screen.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";
+import { policyScreenLines } from "./policy-screen.js";
 import { ResultView } from "./result-view.js";
 import { stageLines } from "./stages.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
@@ -51,6 +50,8 @@ export function reportLines({
   program,
   hasTryFixes,
 }: ReportParts): Line[] {
+  if (answer.choice)
+    return policyScreenLines(result, model, answer, { width, program, folder, files, showAll: details });
   const hasRuns = result.replications.length > 0;
   const layout = { width, program, folder, hasTryFixes };
   const unfinished = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
@@ -62,11 +63,10 @@ export function reportLines({
   const titled = (lines: readonly Line[]): Line[] => (lines.length === 0 ? [] : [...dim(title), ...lines]);
   const isolation = hasRuns ? isolationLines(view, width, details) : [];
   if (!details)
-    return (answer.choice ? comparisonScreenLines : firstScreenLines)(answer, layout, {
+    return firstScreenLines(answer, layout, {
       incomplete,
       isolation: titled(isolation),
       files: fileLines(folder, files),
-      cluster: clusterText(model),
     });
   const [verdict = [], ...summary] = detailSections(answer, layout);
   const tables = hasRuns
@@ -134,12 +134,4 @@ function fileLines(folder: string, files: readonly string[]): string[] {
     ...(files.includes(POLICIES_FILE) ? [`Table:  ${folder}/${POLICIES_FILE}`] : []),
     files.includes(REPORT_FILE) ? `Report: ${folder}/${REPORT_FILE}` : `CSV files: ${folder}`,
   ];
-}
-
-/** Counts the nodes that exist from the start. */
-function clusterText({ topology, terms }: Model): string {
-  const nodes = topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined);
-  const centres = new Set(nodes.map(({ centre }) => centre)).size;
-  const places = centres > 1 ? ` in ${counted(centres, termFor("centre", terms))}` : "";
-  return `${counted(nodes.length, "node")}${places}${nodes.length < topology.nodes.length ? " at the start" : ""}`;
 }

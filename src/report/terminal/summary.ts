@@ -11,7 +11,6 @@ import { nameText } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
 import { marginRows } from "../margin-text.js";
 import { shownStages } from "../phrases/stages.js";
-import { rankingTable } from "../ranking-table.js";
 import { selectionSentences, yearlySentences } from "../recovery-text.js";
 import { fixesLoss } from "../risk-text.js";
 import { chosenRunClause } from "../state-text.js";
@@ -34,7 +33,6 @@ import type { ScreenLayout } from "./first-screen.js";
 import { improvementLines } from "./improvements.js";
 import { marginSection } from "./margins.js";
 import { objectiveSection, spareLines } from "./objectives.js";
-import { rankingLines } from "./ranking.js";
 import { recoverySection } from "./recovery.js";
 import { riskLines } from "./risks.js";
 import type { Section } from "./screen.js";
@@ -51,8 +49,6 @@ export function detailSections(summary: Summary, layout: ScreenLayout): Line[][]
   const prose = (sentences: readonly string[]): Line[] => wrapped(sentences.join(" "), line, "  ");
   const table = summary.worseRecovery ?? summary.recovery;
   const numbers = rankings.length === 0 && !summary.services.some(isHarmed) ? keyNumbers : [];
-  const title =
-    summary.policyTable?.failure === undefined ? "POLICY" : `UNDER ${summary.policyTable.failure}`;
   const margins = marginRows(summary);
   const objectives = summary.objectives.filter(
     (one) => one.status === "warn" || margins.every(({ result }) => result !== one),
@@ -70,7 +66,6 @@ export function detailSections(summary: Summary, layout: ScreenLayout): Line[][]
   return [
     verdictLines(verdict, width),
     prose([summary.explanation.decides ?? ""]),
-    rankingLines(rankingTable(rankings, summary), width, title, Infinity),
     [
       ...linesOf(objectiveSection(objectives, "study", line, true, improvements?.solution?.reached)),
       ...spareLines(summary, line),

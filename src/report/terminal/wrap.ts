@@ -33,7 +33,7 @@ export function commandLines(command: string, width: number): string[] {
 }
 
 /** Formats a table. If it is too wide, its headers are wrapped over several lines, the widest first. */
-export function headedLines(table: TextTable, width: number): string[] {
+export function headedLines(table: TextTable, width: number, headerWidthMin = HEADER_WIDTH_MIN): string[] {
   const { header, rows } = table;
   const cellWidths = header.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   for (let limit = Math.max(...header.map(({ length }) => length)); ; limit--) {
@@ -45,7 +45,7 @@ export function headedLines(table: TextTable, width: number): string[] {
       stacks.map((stack) => stack[line - height + stack.length] ?? ""),
     );
     const lines = tableLines({ ...table, header: top, rows: [...below, ...rows] });
-    if (limit <= HEADER_WIDTH_MIN || lines.every((line) => line.length <= width)) return lines;
+    if (limit <= headerWidthMin || lines.every((line) => line.length <= width)) return lines;
   }
 }
 
@@ -64,7 +64,7 @@ export function headedBlocks(table: TextTable, width: number): string[] {
 }
 
 /** The lines of each table of {@link headedBlocks}. */
-export function columnBlocks(table: TextTable, width: number): string[][] {
+export function columnBlocks(table: TextTable, width: number, headerWidthMin?: number): string[][] {
   const { header, rows, labelColumns = 1 } = table;
   const keeping = (keep: (column: number) => boolean): TextTable => {
     const pick = (row: readonly string[]): string[] =>
@@ -75,6 +75,7 @@ export function columnBlocks(table: TextTable, width: number): string[][] {
     const lines = headedLines(
       keeping((column) => column < end),
       width,
+      headerWidthMin,
     );
     if (end > labelColumns + 1 && lines.some((line) => line.length > width)) continue;
     return end >= header.length
@@ -84,6 +85,7 @@ export function columnBlocks(table: TextTable, width: number): string[][] {
           ...columnBlocks(
             keeping((column) => column >= end),
             width,
+            headerWidthMin,
           ),
         ];
   }

@@ -116,7 +116,7 @@ describe.each([
   it("reports the objectives that a variant misses", () => {
     if (missed === undefined) expect(texts("whole")).not.toHaveProperty(["objectives.csv"]);
     else {
-      expect(whole).toContain(`MISSED  ${missed}`);
+      expect(whole).toMatch(new RegExp(`(MISSED |Missed with) ${missed}`));
       expect(texts("whole")["objectives.csv"]).toMatch(
         /,true(,\d*){3},[\w-]*,\n.*,false(,\d*){3},[\w-]*,\n$/s,
       );

@@ -4,7 +4,7 @@
  */
 
 import { METRICS } from "../../../base/metrics/metric-table.js";
-import type { Ranking } from "../../../base/metrics/ranking.js";
+import type { MetricRef, Ranking } from "../../../base/metrics/ranking.js";
 import { contestOf } from "../../../experiments/results/rankings.js";
 import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
 import { rankAll } from "../../../experiments/statistics/ranking.js";
@@ -22,6 +22,7 @@ import type { PolicyChoice } from "./policy-choice.js";
 import { rankedResults } from "./policy-choice.js";
 import type { PolicyFigures } from "./policy-figures.js";
 import { gainOf } from "./policy-gain.js";
+import { screenMetricsOf } from "./screen-metrics.js";
 
 export interface PolicyTable {
   /** The best comes first. */
@@ -33,6 +34,10 @@ export interface PolicyTable {
   /** With `failure`: the runs of one policy under all failures, without those on placements that the challenge chose. */
   readonly replications?: number;
   readonly hasObjectives: boolean;
+  /** The metrics that get a column on the screen and the page. They are the same on every seed. */
+  readonly shownMetrics: readonly MetricRef[];
+  /** Whether the scenario can disrupt a Service, so that the table has the worst recovery. */
+  readonly hasRecovery: boolean;
 }
 
 export interface PolicyRow
@@ -54,13 +59,18 @@ export interface PolicyRow
 }
 
 /** Every comparison has these, because a policy can lead by any other metric at their expense. */
-export const STANDARD_METRICS: readonly string[] = ["availability", PENDING_METRIC];
+const STANDARD_METRICS: readonly string[] = ["availability", PENDING_METRIC];
 
 export function policyTableOf(results: ScenarioResults, choice: PolicyChoice): PolicyTable {
   const { rankedUnder, objectives } = results;
+  const shownMetrics = screenMetricsOf(rankedResults(results));
+  const hasTraffic = results.summary.some(({ metric }) => metric === "availability");
   return {
     rows: choice.figures.map((figures) => policyRowOf(results, choice, figures)),
-    metrics: metricsOf(results, choice),
+    metrics: metricsOf(results, choice, shownMetrics),
+    shownMetrics,
+    hasRecovery:
+      (hasTraffic && results.hasFailures === true) || choice.figures.some(({ slowest }) => slowest),
     ...(rankedUnder !== undefined && {
       failure: rankedUnder,
       replications: Math.max(...choice.figures.map(({ policy }) => ownRunsUnder(results, policy).length)),
@@ -105,7 +115,7 @@ function risksOf({ placements }: ScenarioResults): readonly ReportedRisk[] {
   return placements ? reportedFindings(placements).risks : [];
 }
 
-function metricsOf(results: ScenarioResults, choice: PolicyChoice): Ranking[] {
+function metricsOf(results: ScenarioResults, choice: PolicyChoice, shown: readonly MetricRef[]): Ranking[] {
   const { policies, rankings = [] } = results;
   const { summary } = rankedResults(results);
   const deciding = gainOf(choice, rankings)?.ranking;
@@ -113,5 +123,9 @@ function metricsOf(results: ScenarioResults, choice: PolicyChoice): Ranking[] {
   const missingStandard = STANDARD_METRICS.map((metric) => ({ metric, of: "cluster" }))
     .filter((name) => !rankings.some((ranking) => isOf(name, ranking)))
     .flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary));
-  return [...decidingFirst, ...rankAll(missingStandard)];
+  const ranked = [...decidingFirst, ...rankAll(missingStandard)];
+  const missingShown = shown
+    .filter((name) => !ranked.some((ranking) => isOf(name, ranking)))
+    .flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary));
+  return [...ranked, ...rankAll(missingShown)];
 }

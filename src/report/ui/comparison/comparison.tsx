@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
 import { present } from "../../../base/assert.js";
 import { capitalised, countText } from "../../../base/words.js";
-import { CHOICE_MARK, markedText, tableNotes } from "../../comparison/marks.js";
+import { markedNames, markedText, tableNotes } from "../../comparison/marks.js";
 import type {
   ComparisonCell,
   ComparisonColumn,
@@ -46,18 +46,20 @@ export function Comparison({
 }
 
 function CandidateTable({ table }: { readonly table: ComparisonTable }) {
-  const { noun, heading, rows, columns } = table;
-  const names: Column<number> = {
-    title: heading ?? capitalised(noun[0]),
-    cell: (index) => {
-      const { name, isChosen } = present(rows[index], "the row is in the table");
-      return (
-        <span class="comparison-name" data-chosen={isChosen}>
-          {isChosen ? `${name}\u00a0${CHOICE_MARK}` : name}
-        </span>
-      );
-    },
-  };
+  const { noun, heading = capitalised(noun[0]), parameters = [heading], rows, columns } = table;
+  const names = parameters.map(
+    (title, position): Column<number> => ({
+      title,
+      cell: (index) => {
+        const row = present(rows[index], "the row is in the table");
+        return (
+          <span class="comparison-name" data-chosen={row.isChosen}>
+            {markedNames(row)[position]}
+          </span>
+        );
+      },
+    }),
+  );
   const figures = columns.map(
     (column): Column<number> => ({
       title: column.title,
@@ -74,7 +76,7 @@ function CandidateTable({ table }: { readonly table: ComparisonTable }) {
   ];
   return (
     <>
-      <DataTable label={capitalised(noun[1])} columns={[names, ...figures]} rows={[...rows.keys()]} />
+      <DataTable label={capitalised(noun[1])} columns={[...names, ...figures]} rows={[...rows.keys()]} />
       <p class="comparison-notes muted">
         <Prose text={notes.join(" ")} />
       </p>

@@ -8,8 +8,8 @@ import type { RecoveryLines } from "../../data/recovery.js";
 import { ChartGrid, JobCharts } from "../charts/chart-grid.js";
 import { Button, Select } from "../common/controls.js";
 import { Page } from "../common/page.js";
-import { Verdict } from "../verdict/verdict.js";
-import { DetailsButton, NotesCard, PrintButton, RisksCard, SectionTitle } from "./notes.js";
+import { Comparison } from "../comparison/comparison.js";
+import { DetailsButton, NotesCard, PrintButton, SectionTitle } from "./notes.js";
 import { RecoveryCard } from "./recovery.js";
 import { RunPage } from "./run.js";
 import { RunScreen, type RunScreenProps } from "./run-screen.js";
@@ -51,7 +51,6 @@ function AllPolicies({
     overview,
     jobCharts,
     panelCharts,
-    findings,
     charts,
     furtherCharts,
     warnings,
@@ -68,7 +67,7 @@ function AllPolicies({
   };
   const opening = (
     <>
-      <Verdict {...verdict} />
+      <Comparison verdict={verdict} comparison={data.comparison} />
       <div class="compare-leading">
         {leading.map((chart) => (
           <ChartGrid key={chart.title} charts={[chart]} />
@@ -102,8 +101,6 @@ function AllPolicies({
             comparison,
             timeline: { showsAllPolicies: true },
           })}
-      <RisksCard risks={data.risks} />
-      <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
       {recovery && <RecoveryCard data={recovery} replayOf={replayOf} />}
       {recovery && <JobCharts charts={jobCharts} />}
       <ChartGrid charts={charts} />

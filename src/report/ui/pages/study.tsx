@@ -3,18 +3,17 @@ import { Fragment } from "preact";
 import type { StudyReport } from "../../data/study.js";
 import { ChartGrid } from "../charts/chart-grid.js";
 import { Page } from "../common/page.js";
-import { Verdict } from "../verdict/verdict.js";
-import { NotesCard, PrintButton, RisksCard, SectionTitle } from "./notes.js";
+import { Comparison } from "../comparison/comparison.js";
+import { NotesCard, PrintButton, SectionTitle } from "./notes.js";
 
 export function StudyPage({
-  data: { name, verdict, risks = [], sections, warnings, method, command },
+  data: { name, verdict, comparison, sections, warnings, method, command },
 }: {
   readonly data: StudyReport;
 }) {
   return (
     <Page name={name} actions={<PrintButton />}>
-      <Verdict {...verdict} />
-      <RisksCard risks={risks} />
+      <Comparison verdict={verdict} comparison={comparison} />
       {sections.map(({ title, charts }, index) => (
         <Fragment key={index}>
           {title && <SectionTitle>{title}</SectionTitle>}

@@ -1,0 +1,172 @@
+/** Fills the description of a comparison of scheduling policies. */
+
+import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
+import { selectorsText } from "../../base/failures/failure-selectors.js";
+import type { Ranking } from "../../base/metrics/ranking.js";
+import { counted } from "../../base/text-table.js";
+import { termFor } from "../../base/topology-terms.js";
+import { capitalised, listText } from "../../base/words.js";
+import type { Model } from "../../cluster/model/model.js";
+import { PENDING_METRIC } from "../../experiments/statistics/placed-work.js";
+import { lossesText } from "../plan/words.js";
+import { chosenRunClause } from "../state-text.js";
+import { SERVERS_CAVEAT } from "../summary/challenge-text.js";
+import { ADD_FAILURE_STEP, decidingSentence } from "../summary/deciding-step.js";
+import { baselineText, objectiveResultCell } from "../summary/prose.js";
+import { showsDifference } from "../summary/ranking-text.js";
+import { lowerCased, metricTitle } from "../summary/spread.js";
+import type { ObjectiveResult, Summary } from "../summary/types.js";
+import { uncoveredNotes } from "../uncovered-text.js";
+import { meanColumn } from "./metric-columns.js";
+import { answerParts, type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.js";
+import { policyComparisonTable } from "./policy-columns.js";
+import type { ComparisonNote, ComparisonTable, ComparisonView } from "./types.js";
+
+const OBJECTIVES_MAX = 2;
+const UNMET_RANKS = [2, 3, 3, 8, 8, 8];
+const FURTHER_METRIC_RANKS = [2, 5];
+/** A sentence with more figures than this could not be read. */
+const FIGURES_MAX = 5;
+
+/** `cluster` is the {@link clusterText} of the scenario. */
+export function policyComparison(
+  summary: Summary,
+  cluster: string,
+  reader: ComparisonReader = {},
+): ComparisonView {
+  const { objectives, opening, terms } = summary;
+  const parts = answerParts(summary, summary.assumptions);
+  const table = policyComparisonTable(summary);
+  const unmet = objectives.filter(({ status, untested }) => status === "fail" || untested);
+  const stated = [...parts.verdict.sentences, ...parts.caveats];
+  const sentences = [...opening.reasons, ...opening.notes].filter((text) => !stated.includes(text));
+  return {
+    ...parts,
+    simulated: [
+      { text: simulatedText(summary, cluster), rank: 0 },
+      ...objectiveNotes(
+        objectives.filter((objective) => !unmet.includes(objective)),
+        summary,
+      ),
+      ...uncoveredNotes(summary.worseRecovery ?? summary.recovery, terms).map((text) => ({ text, rank: 0 })),
+    ],
+    table,
+    reasons: [
+      [
+        ...rankedNotes(unmetSentences(unmet, objectives), UNMET_RANKS),
+        ...rankedNotes(furtherMetricSentences(summary, table), FURTHER_METRIC_RANKS),
+      ],
+      [...rankedNotes(sentences), ...stepNotes(summary, parts.verdict.text, reader)],
+      backgroundNotes(summary),
+    ],
+  };
+}
+
+/** Such as `9 nodes in 3 zones`. It counts the nodes that exist from the start. */
+export function clusterText({ topology, terms }: Model): string {
+  const nodes = topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined);
+  const centres = new Set(nodes.map(({ centre }) => centre)).size;
+  const places = centres > 1 ? ` in ${counted(centres, termFor("centre", terms))}` : "";
+  return `${counted(nodes.length, "node")}${places}${nodes.length < topology.nodes.length ? " at the start" : ""}`;
+}
+
+function simulatedText(
+  { incident, recovery, rankedUnder, policyTable, terms }: Summary,
+  cluster: string,
+): string {
+  const policies = counted(policyTable?.rows.length ?? 0, "scheduling policy", "scheduling policies");
+  const survive = isOfPlannedClusters(policyTable) ? policyTable?.rows[0]?.need?.survive : undefined;
+  if (survive)
+    return `Simulated: ${policies}, each on the nodes that it needs, under the loss of ${lossesText(survive, terms)}. The exit code is that of the file's own failures on ${cluster}.`;
+  const turns = `${counted(recovery?.failures.length ?? 0, "failure")} took turns, of which ${rankedUnder} is the worst.`;
+  return `Simulated: ${policies} on ${cluster}. ${rankedUnder === undefined ? incident : turns}`.trim();
+}
+
+/** Lists the objectives that every policy meets. */
+function objectiveNotes(objectives: readonly ObjectiveResult[], { terms }: Summary): ComparisonNote[] {
+  const texts = objectives.map(({ metric, of, bound, objective: { under } }) => {
+    const title = lowerCased(metricTitle({ metric, of }));
+    return `${title} ${bound}${under ? ` for ${selectorsText(under, terms)}` : ""}`;
+  });
+  if (texts.length === 0) return [];
+  const others = texts.slice(OBJECTIVES_MAX);
+  return [
+    { text: `Objective${texts.length > 1 ? "s" : ""}: ${listText(texts, OBJECTIVES_MAX)}.`, rank: 1 },
+    ...(others.length > 0 ? [{ text: `The other objectives: ${listText(others, others.length)}.` }] : []),
+  ];
+}
+
+function unmetSentences(unmet: readonly ObjectiveResult[], all: readonly ObjectiveResult[]): string[] {
+  if (all.length === 1 && all[0]?.isStated) return [];
+  return unmet.map((objective) => {
+    const result =
+      objective.untested === "some" && objective.status !== "fail"
+        ? "partly tested"
+        : objectiveResultCell(objective);
+    return `${capitalised(result)}: ${objective.label} (${objective.measured}).`;
+  });
+}
+
+/** The columns are the same on every seed, so a metric without one that tells the policies apart gets a sentence. */
+function furtherMetricSentences({ policyTable }: Summary, table: ComparisonTable | undefined): string[] {
+  if (table === undefined || policyTable === undefined) return [];
+  const names = table.rows.map(({ name }) => name).slice(0, FIGURES_MAX);
+  const matters = (ranking: Ranking): boolean =>
+    ranking.metric === PENDING_METRIC
+      ? ranking.rows.some(({ mean }) => mean !== null && mean > 0)
+      : // The worst recovery stands for the mean RTO, but does not count the waits for the repair.
+        ranking.metric === "rto"
+        ? ranking.rows.some(({ untilRepair }) => untilRepair)
+        : showsDifference(ranking);
+  return policyTable.metrics.filter(matters).flatMap((ranking) => {
+    const { id, cells } = meanColumn(ranking, names);
+    if (table.columns.some((column) => column.id === id && !column.isDetail)) return [];
+    const figures = cells.map(({ text }, index) => `${text} with ${names[index]}`);
+    return `${metricTitle(ranking)}: ${figures.join(", ")}.`;
+  });
+}
+
+/** What to do next. The risks of the other policies are left to `--details`. */
+function stepNotes(summary: Summary, stated: string, reader: ComparisonReader): ComparisonNote[] {
+  const { placements, choice, policyTable, verdict, judgement, planHint } = summary;
+  const hasPlannedClusters = isOfPlannedClusters(policyTable);
+  const risks = hasPlannedClusters
+    ? policyTable?.rows.flatMap(({ planned }) => planned?.risks ?? [])
+    : placements?.risks;
+  const [reason] = verdict.status === "warn" ? judgement.reasons : [];
+  return [
+    ...rankedNotes([(reason && stepFor(reason, hasPlannedClusters)) ?? ""], [0]),
+    ...doubtNotesOf(summary, reader),
+    ...riskNotesOf(
+      risks ?? [],
+      `${stated} ${verdict.text}`,
+      reader,
+      ({ policy }) => choice?.chosen.includes(policy) === true,
+    ),
+    ...(planHint ? [{ text: `${SERVERS_CAVEAT} To find out, add ${planHint.flag}.`, rank: 1 }] : []),
+  ];
+}
+
+/** The step that decides a WARN, if neither the table nor the lines of the risks show it. */
+function stepFor(reason: Reason, hasPlannedClusters: boolean): string | undefined {
+  const lacksFailure = reason.kind === "noSuchFailure" || reason.kind === "untriedRequirement";
+  // The usual step offers --each-failure, which cannot be combined with --survive.
+  if (lacksFailure && hasPlannedClusters) return ADD_FAILURE_STEP;
+  const isAssumed = reason.kind === "doubt" || reason.kind === "simplification";
+  return lacksFailure || isAssumed ? decidingSentence(reason) : undefined;
+}
+
+/** What happened under the baseline, and the worst run of any policy. */
+function backgroundNotes(summary: Summary): ComparisonNote[] {
+  const { worstRun, rankings } = summary;
+  const baseline = rankedNotes([baselineText(summary)], []);
+  if (worstRun === null || rankings[0]?.isExact) return baseline;
+  const { policy, replication, isChosen, state, text, command } = worstRun;
+  const run = isChosen ? chosenRunClause(state) : `replication ${replication}`;
+  return [
+    ...baseline,
+    { text: `Worst run (${policy}, ${run}): ${text}.` },
+    ...(command === null ? [] : [{ text: "Replay it:", command }]),
+  ];
+}

@@ -1,0 +1,39 @@
+/** The last column of a comparison, which says whether each candidate meets the objectives. */
+
+import type { Judgement } from "../../assessment/judgement/judge.js";
+import { type JudgedResult, REASONS } from "../../assessment/judgement/reasons.js";
+import type { ComparisonCell, ComparisonColumn } from "./types.js";
+
+export interface CandidateResult {
+  readonly result: JudgedResult;
+  /** Whether a result of `warn` is about a risk to the objectives, and not about other harm. */
+  readonly isAtRisk: boolean;
+  /** Set where they are counted. */
+  readonly missedObjectives?: number;
+}
+
+export function candidateResults(
+  judgements: ReadonlyMap<string, Judgement>,
+): Record<string, CandidateResult> {
+  return Object.fromEntries(
+    [...judgements].map(([name, { result, reasons }]) => [
+      name,
+      { result, isAtRisk: result === "warn" && reasons.some(({ kind }) => !REASONS[kind].isHarm) },
+    ]),
+  );
+}
+
+export function resultColumn(
+  results: readonly CandidateResult[],
+  notes: readonly string[] = [],
+): ComparisonColumn {
+  return { id: "objectives", title: "Objectives", cells: results.map(resultCell), notes, isResult: true };
+}
+
+function resultCell({ result, isAtRisk, missedObjectives = 1 }: CandidateResult): ComparisonCell {
+  if (result === "missed")
+    return { text: missedObjectives > 1 ? `${missedObjectives} missed` : "missed", isMiss: true };
+  if (result === "undecided") return { text: "not decided" };
+  if (result === "untested") return { text: "not tested" };
+  return { text: isAtRisk ? "at risk" : "met" };
+}

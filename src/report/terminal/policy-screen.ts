@@ -1,0 +1,61 @@
+/** Prints a comparison of policies: its description, and below it the tables that only this kind has. */
+
+import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
+import type { Model } from "../../cluster/model/model.js";
+import type { CompactResult } from "../../experiments/runner/experiment.js";
+import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
+import { summarise } from "../../experiments/statistics/summary.js";
+import { clusterText, policyComparison } from "../comparison/policies.js";
+import type { Summary } from "../summary/types.js";
+import { type ComparisonLayout, comparisonLines } from "./comparison.js";
+import { isolationLines } from "./isolation.js";
+import { differenceLines, metricTableLines } from "./metric-tables.js";
+import { ResultView } from "./result-view.js";
+import { type Line, styledLines } from "./styles.js";
+
+const ISOLATION_RANK = 4;
+
+export function policyScreenLines(
+  result: CompactResult,
+  model: Model,
+  summary: Summary,
+  layout: ComparisonLayout,
+): Line[] {
+  const { width, folder, showAll } = layout;
+  const comparison = policyComparison(summary, clusterText(model), { folder });
+  const unfinished = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
+  const view = { ...comparison, caveats: [...comparison.caveats, ...(result.complete ? [] : [unfinished])] };
+  if (result.replications.length === 0) return comparisonLines(view, layout);
+  const separateFailures = separateFailuresOf(model);
+  const failure = separateFailures.length < 2 ? undefined : summary.rankedUnder;
+  const tables = new ResultView(
+    failure === undefined ? result : underFailure(result, separateFailures, failure),
+  );
+  const isPlanned = isOfPlannedClusters(summary.policyTable);
+  const scope = [
+    isPlanned && "With the file's own nodes",
+    failure !== undefined && `${isPlanned ? "under" : "Under"} ${failure}`,
+  ]
+    .filter(Boolean)
+    .join(", ");
+  const titled = (lines: readonly Line[]): Line[] =>
+    lines.length === 0 ? [] : [...styledLines(scope === "" ? [] : [`${scope}:`], "dim"), ...lines];
+  return comparisonLines(view, layout, [
+    { rank: isPlanned ? undefined : ISOLATION_RANK, lines: titled(isolationLines(tables, width, showAll)) },
+    { lines: showAll ? titled(metricTableLines(tables, width)) : [] },
+    { lines: showAll ? differenceLines(tables, width) : [] },
+  ]);
+}
+
+/** A mean over failures that take turns would describe none of them. */
+function underFailure(
+  result: CompactResult,
+  separateFailures: readonly string[],
+  failure: string,
+): CompactResult {
+  const replications = result.replications.filter(
+    ({ replication }) => failureOfRun(replication, separateFailures) === failure,
+  );
+  const { rows, comparison } = summarise(result.header.policies, replications);
+  return { ...result, replications, summary: rows, comparison };
+}
