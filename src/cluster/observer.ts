@@ -6,7 +6,7 @@
 
 import type { FailureTarget } from "../base/failures/targets.js";
 import type { Eviction, Shortage } from "../base/metrics/cause-facts.js";
-import type { CauseKindName } from "../base/metrics/cause-kinds.js";
+import type { CauseKindName, ImageWait } from "../base/metrics/cause-kinds.js";
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type { PendingReasons } from "../base/metrics/pending-reasons.js";
 import type { WaitReason } from "../base/metrics/wait-reasons.js";
@@ -48,6 +48,8 @@ export interface Observer {
   podFailed(pod: PodRecord, cause: CauseKindName, detail?: string, shortage?: Shortage): void;
   /** A kubelet has found a resource of its node below the eviction threshold. */
   nodeShortage(node: number, shortage: Shortage): void;
+  /** A pod waits long for images that its node can get, or no longer does. */
+  waitsForImages(pod: PodRecord, wait: ImageWait | undefined): void;
   /** The descheduler or the scheduler is about to remove a pod, and reports the rule that it follows. */
   evicting(pod: PodRecord, eviction: Eviction): void;
   /**

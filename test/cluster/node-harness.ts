@@ -389,6 +389,7 @@ const NO_ETCD: Etcd = {
 
 const SILENT: Observer = {
   evicting: () => {},
+  waitsForImages: () => {},
   pod: () => {},
   podFailed: () => {},
   nodeShortage: () => {},

@@ -432,6 +432,7 @@ function silentObserver(): Observer {
     synced: nothing,
     backOff: nothing,
     evicting: nothing,
+    waitsForImages: nothing,
     leader: nothing,
     voters: nothing,
     restoring: nothing,

@@ -65,9 +65,12 @@ describe("a remedy", () => {
     ["trafficDistribution", "packetLoss", /trafficDistribution/],
     ["zeroMaxUnavailable", "brokenVersion", /maxUnavailable/],
   ])("proposes %s only if the scenario lacks it", (safeguard, kind, change, facts = {}) => {
+    // Only a Deployment can roll out with maxUnavailable 0.
+    const object = "deployment/shop/web";
     const remedy = (...safeguards: Safeguard[]) =>
-      rankCauses([{ replication: 0, causes: [cause(kind, 0, 60, { facts: { ...facts, safeguards } })] }])[0]
-        ?.remedy;
+      rankCauses([
+        { replication: 0, causes: [cause(kind, 0, 60, { object, facts: { ...facts, safeguards } })] },
+      ])[0]?.remedy;
     expect(remedy()).toMatch(change);
     expect(remedy(safeguard)).not.toMatch(change);
     expect(remedy(safeguard)).not.toBe("");

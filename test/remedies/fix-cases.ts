@@ -9,6 +9,7 @@ import { type Company, PG, scenarioOfCompany } from "../capacity/designs/support
 import type { Partly } from "../hand-made.js";
 import * as entry from "./entry-designs.js";
 import { zonesOf } from "./operated-clusters.js";
+import { REQUEST_FIX_CASES } from "./request-designs.js";
 import type { Asked } from "./situations.js";
 import * as store from "./store-designs.js";
 import {
@@ -310,6 +311,8 @@ export const FIX_CASES: Readonly<Record<FixName, Cases>> = {
     }),
     "internal traffic": front({ internalTrafficPolicy: "Local" }),
   },
+
+  ...REQUEST_FIX_CASES,
 
   // Stores
   etcdLayout: {

@@ -1,4 +1,4 @@
-/** A fix may change how a client keeps its connections, and nothing else in the traffic or the calls. */
+/** A fix may change how the application is written, and nothing else in the traffic, the calls, the load or the timings. */
 import { expect, it } from "vitest";
 import type { Situation } from "../../src/remedies/fixes/fix.js";
 import { changedQuestion } from "../../src/remedies/fixes/question.js";
@@ -33,6 +33,35 @@ it.each(["traffic", "calls"] as const)("allows only the settings of a connection
     asList(),
     asList(ENTRIES[list], { connectionLifetime: "30s" }),
   ]).toEqual(Array(4).fill(`workload.${list}`));
+});
+
+it("lets only clients inside the cluster retry, and no user wait longer", async () => {
+  const files = await project().open();
+  const inside = files.with(files.set(["workload", "traffic", 0], { inCluster: true }));
+  const changed = (base: typeof files, list: string, members: Record<string, unknown>) =>
+    changedQuestion(base, base.set(["workload", list, 0], members));
+  expect([
+    changed(files, "calls", { retries: 2, timeout: "1s", probes: [] }),
+    changed(inside, "traffic", { retries: 2 }),
+    changed(files, "traffic", { retries: 2 }),
+    changed(inside, "traffic", { timeout: "1m" }),
+    changed(files, "calls", { fraction: 0.5 }),
+  ]).toEqual([undefined, undefined, "workload.traffic", "workload.traffic", "workload.calls"]);
+});
+
+it("allows a queue and a time to stop, but no cheaper request, faster start or more bandwidth", async () => {
+  const of = "deployment/shop/app";
+  const opened = await project().open();
+  const files = opened.with(opened.set(["workload"], { load: [{ of, cpu: "10ms" }] }));
+  expect(
+    [
+      files.set(["workload", "load", 0], { queue: 10 }),
+      files.set(["workload"], { timings: [{ of, stop: "20s" }] }),
+      files.set(["workload", "load", 0], { cpu: "1ms" }),
+      files.set(["workload"], { timings: [{ of, stop: "20s", ready: "1s" }] }),
+      files.set(["kubelet"], { pullsAtFullSpeed: 4 }),
+    ].map((edits) => changedQuestion(files, edits)),
+  ).toEqual([undefined, undefined, "workload.load", "workload.timings", "kubelet.pullsAtFullSpeed"]);
 });
 
 it("writes the lifetime of the traffic and the calls to a patch that applies", async () => {

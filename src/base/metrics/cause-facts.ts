@@ -39,6 +39,10 @@ export interface CauseFacts {
   readonly lostAnnouncers?: string | undefined;
   /** The object is an entry point that notices a lost host in this way. */
   readonly failsOverBy?: "bfd" | "lease";
+  /** The object is an entry point of a kind that has no health checks. */
+  readonly uncheckedKind?: "nodePort" | "nginx";
+  /** The Service for whose answers the object's pods were waiting. */
+  readonly blockingCallee?: string;
   /** The object is a BGP entry point without BFD, and has this hold time. */
   readonly holdUs?: Micros;
   /** The object's preStop sleep takes its whole grace period. */
@@ -172,6 +176,7 @@ export type Safeguard =
   | "bfd"
   | "dnsFallback"
   | "oneCheckSuccess"
+  | "prePulledImages"
   | "preStopSleep"
   | "readinessProbe"
   | "retries"

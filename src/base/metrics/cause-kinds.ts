@@ -250,6 +250,15 @@ export const CAUSE_KINDS = {
       `containers of ${object} could not start although their image was on the node: imagePullPolicy: Always needs the registry, which was unreachable`,
     setting: "imagePullPolicy",
   },
+  imagePullQueue: {
+    description:
+      "Pods waited at least 30s for their images, and their node was still pulling those of other pods.",
+    sentence: ({ object }) => `pods of ${object} waited in their node's queue of image pulls`,
+  },
+  slowImagePull: {
+    description: "Pods waited at least 30s for their images, which their node was pulling.",
+    sentence: ({ object }) => `pods of ${object} waited for their images to be pulled`,
+  },
   volume: {
     description: "Pods waited for a volume to be attached.",
     sentence: ({ object }) => `pods of ${object} waited for their volumes to be attached`,
@@ -478,6 +487,8 @@ export const CAUSE_KINDS = {
 } satisfies Record<string, CauseKind>;
 
 export type CauseKindName = keyof typeof CAUSE_KINDS;
+
+export type ImageWait = Extract<CauseKindName, "imagePullQueue" | "slowImagePull">;
 
 export function causeKind(name: CauseKindName): CauseKind {
   return CAUSE_KINDS[name];

@@ -27,6 +27,7 @@ export class SetLosses implements Losses {
 
   /** These reports come from inside a cluster, which has already noted them. */
   readonly evicting = ignore;
+  readonly waitsForImages = ignore;
   readonly unschedulable = ignore;
   readonly podRefused = ignore;
   readonly autoscaledDown = ignore;

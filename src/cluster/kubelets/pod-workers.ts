@@ -48,12 +48,12 @@ export class PodWorkers {
     clientOf: (node: number) => ApiClient,
   ) {
     this.#core = core;
-    const { registry } = core.model.kubelet;
+    const { imagePulls } = core.model.kubelet;
     this.#deps = {
       statuses: new StatusManager(core, clientOf, (pod) => this.onRemoved(pod)),
       volumes,
       addresses,
-      images: registry === undefined ? undefined : new Images(core, registry),
+      images: imagePulls && new Images(core, imagePulls),
       admission: new NodeAdmission(core.model.topology),
     };
     this.pressure = new NodePressure(core);

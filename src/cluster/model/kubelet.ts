@@ -35,11 +35,8 @@ export interface KubeletModel {
   readonly timings?: ReadonlyMap<string, PodTimings>;
   /** For `--margins`: the applications that start from `fromUs` on take `byUs` longer to listen and to be Ready. */
   readonly slowerStart?: { readonly fromUs: Micros; readonly byUs: Micros };
-  /**
-   * The centre that hosts the image registry. If undefined, an image pull always succeeds after
-   * `imagePullUs`.
-   */
-  readonly registry?: number;
+  /** If undefined, an image pull always succeeds after `imagePullUs`. */
+  readonly imagePulls?: ImagePullModel;
   /**
    * The total grace period of a graceful node shutdown; 0 disables it. The last part of it,
    * `shutdownGraceCriticalUs`, is reserved for critical pods.
@@ -55,6 +52,18 @@ export interface KubeletModel {
    * cores.
    */
   readonly cores?: TopologyPolicy;
+}
+
+/** How nodes get the images that they lack. */
+export interface ImagePullModel {
+  /** The centres that host the registry or a mirror. A node needs to reach one of them. */
+  readonly registries: readonly number[];
+  /** For each node. It is Infinity if there is no limit. */
+  readonly parallelPullsMax: number;
+  /** More simultaneous pulls than these share a node's bandwidth. */
+  readonly pullsAtFullSpeed: number;
+  /** Whether the nodes that exist at the start have every image. */
+  readonly isPrePulled: boolean;
 }
 
 /** How long the pods of a workload take to start and to stop. */

@@ -83,7 +83,8 @@ function whyDemandIsTooHigh(core: ClusterCore, { service, offered, capacity, wor
     const { namespace, name } = store.service(worst.blockedBy);
     const detail = `Service ${namespace}/${name}`;
     const note = worst.whyCalleeIsSlow?.();
-    return { kind: "slowDependency", object, effect: "direct", detail, note };
+    const facts = { blockingCallee: `service/${namespace}/${name}` };
+    return { kind: "slowDependency", object, effect: "direct", detail, note, facts };
   }
   const { routing } = store.service(service);
   const setting = routing?.externalLocal

@@ -10,7 +10,7 @@
 import { hasTrait, targetsAtRisk } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { CauseFacts, Eviction } from "../../base/metrics/cause-facts.js";
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
+import type { CauseKindName, ImageWait } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.js";
@@ -54,6 +54,8 @@ const OBSTACLES: Partial<Record<ConditionFact["condition"], CauseKindName>> = {
   volume: "volume",
   address: "noAddress",
 };
+
+const NODE_LOSSES: readonly CauseKindName[] = ["nodeFailure", "allReplicasLost", "nodeNotReady", "starting"];
 
 /** These causes of a condition have a kind of their own. */
 const OBSTACLES_BY_CAUSE: Partial<Record<NonNullable<ConditionFact["cause"]>, CauseKindName>> = {
@@ -103,6 +105,7 @@ export class PodLosses {
   /** Why the scheduler found no node for a pod. */
   readonly #pending = new WeakMap<PodRecord, Pick<PodLossCause, "detail" | "facts">>();
   readonly #evictions = new WeakMap<PodRecord, Eviction>();
+  readonly #imageWaits = new WeakMap<PodRecord, ImageWait>();
   readonly #ready = new Set<PodRecord>();
   /** The replacements for pods that had been Ready, and whose version was not broken. */
   readonly #replacesHealthy = new WeakSet<PodRecord>();
@@ -160,6 +163,13 @@ export class PodLosses {
       failure: knownFailure ?? this.#failureOfProblem(pod, kind),
       ...(shortage && { facts: { shortage } }),
     });
+    this.#onChange(pod.workload);
+  }
+
+  waitsForImages(pod: PodRecord, wait: ImageWait | undefined): void {
+    if (pod.services.length === 0 || this.#imageWaits.get(pod) === wait) return;
+    if (wait === undefined) this.#imageWaits.delete(pod);
+    else this.#imageWaits.set(pod, wait);
     this.#onChange(pod.workload);
   }
 
@@ -375,6 +385,11 @@ export class PodLosses {
     if (fault !== undefined) return { kind: "brokenPod", detail: faultText(fault.reason) };
     if (isNodeUp && obstacle !== undefined && !this.#serving.isServing(pod)) return obstacle;
     const onNode = this.#nodeFailure(pod, "repaired");
+    const imageWait = this.#imageWaits.get(pod);
+    // After an eviction or a rollout, the old pod could have served until the pull ended, so that reason stays.
+    const wasLostWithNode = known === undefined || NODE_LOSSES.includes(known.kind);
+    if (isNodeUp && imageWait !== undefined && wasLostWithNode)
+      return { kind: imageWait, failure: (known ?? onNode)?.failure };
     if (isNodeUp) return known ?? onNode ?? { kind: "starting" };
     return onNode ?? known ?? { kind: "nodeFailure", detail: this.#nodeText(pod) };
   }

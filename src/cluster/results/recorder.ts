@@ -5,7 +5,7 @@
 
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Eviction, Shortage } from "../../base/metrics/cause-facts.js";
-import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
+import type { CauseKindName, ImageWait } from "../../base/metrics/cause-kinds.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Replication, StageName } from "../../base/metrics/replication.js";
@@ -150,6 +150,10 @@ export class ClusterRecorder implements Observer {
       ...(holder && { holder: { ...holder, of: this.#owners.get(holder.of) ?? holder.of } }),
       ...(autoscaling?.nodes?.autoscaler && { hasNodeAutoscaler: true }),
     };
+  }
+
+  waitsForImages(pod: PodRecord, wait: ImageWait | undefined): void {
+    this.#trackers.losses.waitsForImages(pod, wait);
   }
 
   evicting(pod: PodRecord, eviction: Eviction): void {

@@ -11,7 +11,7 @@ import type { Model } from "../model/model.js";
 /** `objects` are those of the cause's cluster, by their subjects. */
 export function safeguardsOf(
   { of, via, object }: Pick<CauseRow, "of" | "via" | "object">,
-  { topology: { routing }, network, load }: Model,
+  { topology: { routing }, network, load, kubelet }: Model,
   objects: ReadonlyMap<string, KubernetesObject>,
 ): Safeguard[] {
   const [service, workload] = [objects.get(via ?? of), objects.get(object)];
@@ -21,6 +21,7 @@ export function safeguardsOf(
     bfd: routing !== undefined && routing.kind !== "convergence" && routing.bfd !== undefined,
     dnsFallback: typeof dns?.whenAllUnhealthy === "object",
     oneCheckSuccess: dns?.check?.successes === 1,
+    prePulledImages: kubelet.imagePulls?.isPrePulled === true,
     preStopSleep: containers.some(({ preStop }) => preStopSeconds(preStop) > 0),
     readinessProbe: containers.some(({ readinessProbe }) => readinessProbe !== undefined),
     retries: (load?.users.get(qualifiedName(of))?.retries ?? 0) > 0,

@@ -41,6 +41,8 @@ const REPLACEMENT_WAITS: readonly CauseKindName[] = [
   "providerVolume",
   "imagePull",
   "imagePullAlways",
+  "imagePullQueue",
+  "slowImagePull",
   "noAddress",
   "starting",
 ];

@@ -54,6 +54,8 @@ const WAITS: Partial<Record<CauseKindName, OutageStage>> = {
   providerVolume: "attached",
   imagePull: "pulled",
   imagePullAlways: "pulled",
+  imagePullQueue: "pulled",
+  slowImagePull: "pulled",
   noAddress: "addressed",
   noQuorum: "quorum",
   noPrimary: "failover",

@@ -1,8 +1,10 @@
 /** A fix changes the design, and never the question. This lists the fields that state the question, so that a fix which edits one is a fault. */
-import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import { formatPath } from "../../kube/read/field.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { Edit } from "../manifests/edits.js";
+import { itemsAt } from "../workloads/remedy.js";
 import type { EditedFiles } from "./files.js";
 
 /** Below the scenario's `spec`. `*` stands for each item of a list. */
@@ -20,6 +22,8 @@ const QUESTION: readonly (readonly string[])[] = [
   ],
   ...[
     "isolation",
+    "kubelet.imagePull",
+    "kubelet.pullsAtFullSpeed",
     "assumptions",
     "applications.detect",
     "applications.without",
@@ -32,9 +36,19 @@ const QUESTION: readonly (readonly string[])[] = [
   ...["actors.*.when", "actors.*.at", "actors.*.after"],
 ].map((path) => path.split("."));
 
-/** How a client keeps its connections is part of the design, although the entries of these lists state it. */
-const CLIENT_LISTS = ["workload.calls", "workload.traffic"];
-const CLIENT_SETTINGS = ["connectionLifetime", "deadConnectionTimeout"];
+const CONNECTION_SETTINGS = ["connectionLifetime", "deadConnectionTimeout"];
+
+/**
+ * How the application is written is part of the design, although the entries of these lists state it. None of these fields
+ * removes a request, or turns a failure into a success. The timeout and the retries of users outside the cluster would,
+ * because they decide when a request has failed.
+ */
+const DESIGN_FIELDS: Readonly<Record<string, (entry: Mapping) => readonly string[]>> = {
+  "workload.calls": () => [...CONNECTION_SETTINGS, "retries", "timeout", "probes"],
+  "workload.traffic": ({ inCluster }) => [...CONNECTION_SETTINGS, ...(inCluster === true ? ["retries"] : [])],
+  "workload.load": () => ["queue"],
+  "workload.timings": () => ["stop"],
+};
 
 /** Returns the first field of the question that the edits change, or undefined. */
 export function changedQuestion(before: EditedFiles, edits: readonly Edit[]): string | undefined {
@@ -51,12 +65,13 @@ export function changedQuestion(before: EditedFiles, edits: readonly Edit[]): st
 
 function questionAt(data: unknown, path: YamlPath): unknown {
   const value = valueAt(data, path);
-  if (!CLIENT_LISTS.includes(path.join(".")) || !Array.isArray(value)) return value;
-  return value.map((entry) =>
-    isMapping(entry)
-      ? Object.fromEntries(Object.entries(entry).filter(([key]) => !CLIENT_SETTINGS.includes(key)))
-      : entry,
-  );
+  const designFieldsOf = DESIGN_FIELDS[path.join(".")];
+  if (designFieldsOf === undefined) return value;
+  return itemsAt(data, path).flatMap((entry) => {
+    const members = Object.entries(entry).filter(([key]) => !designFieldsOf(entry).includes(key));
+    // What is left of an entry that a fix has added for such a field only names its workload.
+    return members.length === 1 && "of" in entry ? [] : Object.fromEntries(members);
+  });
 }
 
 function isContainers(step: string | number): boolean {

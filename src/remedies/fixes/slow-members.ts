@@ -10,7 +10,7 @@ import { fixOf } from "./fix.js";
 import { scenarioOnlyStep } from "./manual-steps.js";
 
 /** The time until the alert, and again until the first step. Together they outlast the usual automatic failover. */
-const REACTION = "1m";
+export const REACTION = "1m";
 
 export const LEAVE_SLOW_CENTRE = fixOf(({ files, run: { causes = [] } }) => {
   const found = causes.flatMap(({ of, object, facts: { commit } = {} }) =>

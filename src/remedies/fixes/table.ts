@@ -14,6 +14,18 @@ import {
 import { dropMinDomains, honorTaints, relaxAntiAffinity, requireSpread } from "../workloads/placement.js";
 import { readinessProbe } from "../workloads/pods.js";
 import { REPLACE_ARBITER } from "./arbiter.js";
+import { MORE_ADDRESSES } from "./containers/addresses.js";
+import { OUT_OF_SERVICE, SAME_NODE } from "./containers/attached-volumes.js";
+import { PARALLEL_IMAGE_PULLS, PRE_PULLED_IMAGES, REGISTRY_MIRROR } from "./containers/images.js";
+import {
+  DISTINCT_PORTS,
+  FIRST_REPLICA,
+  GRACEFUL_STOP,
+  LONGER_TERMINATION,
+  MIN_READY,
+} from "./containers/lifecycle.js";
+import { ON_DEMAND_NODES } from "./containers/on-demand.js";
+import { PATIENT_LIVENESS, PATIENT_READINESS, STARTUP_PROBE } from "./containers/probes.js";
 import { BACKUP_INTERVAL, BACKUP_PLACE, SYNC_STANDBY } from "./data.js";
 import { API_LOAD_BALANCER, AUTOMATIC_FAILBACK, CROSS_ZONE, MORE_ENTRY_PLACES } from "./entry-places.js";
 import { FASTER_CHECKS, SHORTER_TTL } from "./entry-timers.js";
@@ -43,6 +55,28 @@ import {
   QUORUM_COMMIT,
   SYNC_REPLICATION,
 } from "./replication.js";
+import {
+  ALL_ANNOUNCERS,
+  DNS_FALLBACK,
+  ENTRY_CAPACITY,
+  FASTER_TAKEOVER,
+  HEALTH_CHECKS,
+  MILDER_EJECTION,
+  OTHER_SERVICE_CHECK,
+  READINESS_GATE,
+  SOONER_HEALTHY,
+} from "./requests/balancers.js";
+import {
+  CALL_TIMEOUT,
+  CONNECTION_TIMEOUT,
+  FEWER_RETRIES,
+  independentProbe,
+  RETRY,
+} from "./requests/clients.js";
+import { ALLOW_TRAFFIC } from "./requests/network-policies.js";
+import { BOUNDED_QUEUE, CALLEE_REPLICAS } from "./requests/overload.js";
+import { ALL_ZONES, ofBackend, READY_ENDPOINTS, SERVICE_SELECTOR, TARGET_PORT } from "./requests/services.js";
+import { LEAVE_SLOW_NETWORK } from "./requests/slow-network.js";
 import { RESTART_AFTER_REPAIR } from "./restart.js";
 import { RUNBOOK_STEP } from "./runbook-step.js";
 import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.js";
@@ -75,6 +109,50 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   unblock: ofManifests(...UNBLOCK),
   localTraffic: LOCAL_TRAFFIC,
   clusterTraffic: CLUSTER_TRAFFIC,
+
+  // Containers
+  startupProbe: STARTUP_PROBE,
+  patientLiveness: PATIENT_LIVENESS,
+  patientReadiness: PATIENT_READINESS,
+  independentReadiness: independentProbe("readiness"),
+  independentLiveness: independentProbe("liveness"),
+  independentStartup: independentProbe("startup"),
+  longerTermination: LONGER_TERMINATION,
+  gracefulStop: GRACEFUL_STOP,
+  minReady: ofBackend(MIN_READY),
+  firstReplica: FIRST_REPLICA,
+  distinctPorts: DISTINCT_PORTS,
+  registryMirror: REGISTRY_MIRROR,
+  prePull: PRE_PULLED_IMAGES,
+  parallelPulls: PARALLEL_IMAGE_PULLS,
+  podAddresses: MORE_ADDRESSES,
+  outOfService: OUT_OF_SERVICE,
+  sameNode: SAME_NODE,
+  onDemand: ON_DEMAND_NODES,
+
+  // Requests
+  connectionTimeout: CONNECTION_TIMEOUT,
+  callTimeout: CALL_TIMEOUT,
+  fewerRetries: FEWER_RETRIES,
+  retries: RETRY,
+  boundedQueue: BOUNDED_QUEUE,
+  calleeReplicas: CALLEE_REPLICAS,
+  allZones: ALL_ZONES,
+  spreadBackends: ofBackend(ofManifests([requireSpread], ...MORE_REPLICAS)),
+  serviceSelector: SERVICE_SELECTOR,
+  targetPort: TARGET_PORT,
+  readyEndpoints: READY_ENDPOINTS,
+  allowTraffic: ALLOW_TRAFFIC,
+  healthChecks: HEALTH_CHECKS,
+  allAnnouncers: ALL_ANNOUNCERS,
+  entryCapacity: ENTRY_CAPACITY,
+  dnsFallback: DNS_FALLBACK,
+  leaveSlowNetwork: LEAVE_SLOW_NETWORK,
+  otherServiceCheck: OTHER_SERVICE_CHECK,
+  readinessGate: READINESS_GATE,
+  milderEjection: MILDER_EJECTION,
+  soonerHealthy: SOONER_HEALTHY,
+  fasterTakeover: FASTER_TAKEOVER,
 
   // Stores
   etcdLayout: OTHER_ETCD_LAYOUT,

@@ -3,7 +3,7 @@ import type { CauseFacts } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { partitionRemedies } from "./partitions.js";
 import { lostPods, protect, replicate, spareReplicas } from "./pods.js";
-import { fix, type Remedies, unlessSet, type Words, worded } from "./remedy.js";
+import { fix, notSimulated, type Remedies, unlessSet, type Words, worded } from "./remedy.js";
 import { avoidNetwork, entryPointAdvice, keepLocal, retry, soonerMove } from "./requests.js";
 import { longhornAdvice, storageAdvice } from "./storage.js";
 
@@ -12,9 +12,12 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
   nodeFailure: lostPods,
   allReplicasLost: lostPods,
   spotInterruption: ({ object, effect }) =>
-    effect === "deadEndpoint"
-      ? `let the pods of ${object} leave within the notice: check its PodDisruptionBudget and its start-up time`
-      : `run some replicas of ${object} on on-demand nodes, or on other instance types`,
+    worded(
+      effect === "deadEndpoint"
+        ? `let the pods of ${object} leave within the notice: check its PodDisruptionBudget and its start-up time`
+        : `run some replicas of ${object} on on-demand nodes, or on other instance types`,
+      [fix("unblockDrain"), fix("replicas"), fix("spread"), fix("onDemand")],
+    ),
   nodeNotReady: (words) => (words.effect === "deadEndpoint" ? worded("", lostPods(words)) : lostPods(words)),
   partition: (words) => [
     words.facts.partition && !words.facts.canStayLocal ? "" : [keepLocal(words), retry(words.facts)],
@@ -24,7 +27,10 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
   slowNetwork: avoidNetwork,
   slowCommit: none,
   deadConnection: () =>
-    "make the clients detect dead connections, with gRPC keepalive pings or TCP_USER_TIMEOUT",
+    fix(
+      "connectionTimeout",
+      "make the clients detect dead connections, with gRPC keepalive pings or TCP_USER_TIMEOUT",
+    ),
   entryFailover: ({ facts }) =>
     soonerMove(
       `move clients sooner, with faster health checks or a shorter DNS TTL (${
@@ -36,15 +42,27 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
   noCentreLeft: () =>
     fix("entryPlaces", "run the application in one more location, which does not fail together with these"),
   noHealthyCentre: ({ facts }) => [
-    unlessSet(facts, "dnsFallback", "name a location that survives in whenAllUnhealthy: { fallback: NAME }"),
+    fix(
+      "dnsFallback",
+      unlessSet(
+        facts,
+        "dnsFallback",
+        "name a location that survives in whenAllUnhealthy: { fallback: NAME }",
+      ),
+    ),
     soonerMove(`lower ${unlessSet(facts, "oneCheckSuccess", "check.successes", "check.every")} and the ttl`),
+    fix("soonerHealthy"),
   ],
   manualFailback: ({ facts }) => [
     fix("runbookStep", unlessSet(facts, "restoreTrafficTo", "add restoreTrafficTo to a runbook")),
     fix("automaticFailback", "use failback: automatic"),
   ],
   entryPoint: ({ object, facts }) => entryPointAdvice(object, facts),
-  ejected: () => "shorten the proxy's ejection time (fail_timeout in nginx), or let it tolerate more errors",
+  ejected: () =>
+    fix(
+      "milderEjection",
+      "shorten the proxy's ejection time (fail_timeout in nginx), or let it tolerate more errors",
+    ),
   deadTarget: ({ object }) => [
     fix("fasterChecks", `give ${object} faster health checks, and let clients retry on another address`),
     fix("shorterTtl"),
@@ -59,60 +77,115 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
       "preStop",
       `${preStopSleep(facts)} outlasts the load balancer's deregistration, within terminationGracePeriodSeconds${forProxy(facts)}`,
     ),
-  pendingTarget: () =>
-    "keep old pods until the load balancer uses the new ones, with a readiness gate or minReadySeconds",
+  pendingTarget: () => [
+    fix(
+      "minReady",
+      "keep old pods until the load balancer uses the new ones, with a readiness gate or minReadySeconds",
+    ),
+    fix("readinessGate"),
+  ],
   zoneNotEnabled: ({ object }) => fix("entryPlaces", `enable ${object} in every zone that has pods`),
   zoneWithoutTarget: () => fix("crossZone", "turn on cross-zone load balancing, or keep a pod in every zone"),
-  entryPointCapacity: ({ object }) => `give ${object} more or larger hosts`,
+  entryPointCapacity: ({ object }) => fix("entryCapacity", `give ${object} more or larger hosts`),
 
   // Containers
   crash: none,
   slowStartKilled: ({ object, facts }) =>
-    `${unlessSet(facts, "startupProbe", `give ${object} a startupProbe whose`, `extend the startupProbe of ${object} until its`)} failureThreshold × periodSeconds is longer than its start-up`,
-  livenessKill: () =>
-    "raise timeoutSeconds and failureThreshold of the livenessProbe, or remove it, and add capacity for the peak",
-  readinessFailed: () =>
+    fix(
+      "startupProbe",
+      `${unlessSet(facts, "startupProbe", `give ${object} a startupProbe whose`, `extend the startupProbe of ${object} until its`)} failureThreshold × periodSeconds is longer than its start-up`,
+    ),
+  livenessKill: () => [
+    fix(
+      "patientLiveness",
+      "raise timeoutSeconds and failureThreshold of the livenessProbe, or remove it, and add capacity for the peak",
+    ),
+    fix("spareReplicas"),
+  ],
+  readinessFailed: () => [
     fix(
       "spareReplicas",
       "keep enough replicas for the peak, and raise timeoutSeconds and failureThreshold of the readinessProbe",
     ),
+    fix("patientReadiness"),
+  ],
   readinessDependency: ({ detail }) =>
-    `take the call to ${detail} out of the readinessProbe, so that only the requests that need it fail`,
+    fix(
+      "independentReadiness",
+      `take the call to ${detail} out of the readinessProbe, so that only the requests that need it fail`,
+    ),
   livenessDependency: ({ detail }) =>
-    `take the call to ${detail} out of the livenessProbe, because a restart does not bring it back`,
+    fix(
+      "independentLiveness",
+      `take the call to ${detail} out of the livenessProbe, because a restart does not bring it back`,
+    ),
   startupDependency: ({ detail }) =>
-    `take the call to ${detail} out of the startupProbe, and let the application connect when it can`,
-  oomKill: ({ object }) => `raise the memory request and limit of ${object}, or bound its request queue`,
-  memoryEviction: ({ object }) => `raise the memory request of ${object} to what its pods use`,
+    fix(
+      "independentStartup",
+      `take the call to ${detail} out of the startupProbe, and let the application connect when it can`,
+    ),
+  // These two have a root, unless an older version has stored the results.
+  oomKill: ({ object }) =>
+    fix("boundedQueue", `raise the memory request and limit of ${object}, or bound its request queue`),
+  memoryEviction: ({ object }) =>
+    notSimulated(
+      `raise the memory request of ${object} to what its pods use`,
+      "the results do not record how much that is",
+    ),
   diskEviction: none,
   storageLimit: none,
-  brokenVersion: ({ object, facts }) =>
-    unlessSet(
-      facts,
-      "readinessProbe",
-      `give ${object} a readinessProbe`,
-      `make the readinessProbe of ${object} detect the defect`,
-    ) + unlessSet(facts, "zeroMaxUnavailable", ", and use a rolling update with maxUnavailable 0"),
-  brokenPod: ({ object }) => `repair the pods of ${object}, and take a new snapshot`,
-  portConflict: () => "give each container its own port",
-  imagePull: () => "mirror the registry, or pull the image onto every node in advance",
-  imagePullAlways: () => fix("pullPolicy", "set imagePullPolicy: IfNotPresent, with a fixed tag or digest"),
+  brokenVersion: containBrokenVersion,
+  brokenPod: ({ object }) =>
+    notSimulated(
+      `repair the pods of ${object}, and take a new snapshot`,
+      "the snapshot does not show what would repair them",
+    ),
+  portConflict: () => fix("distinctPorts", "give each container its own port"),
+  imagePull: ({ facts }) => [fix("registryMirror", "mirror the registry"), prePull(facts)],
+  imagePullAlways: () => [
+    fix("pullPolicy", "set imagePullPolicy: IfNotPresent, with a fixed tag or digest"),
+    fix("registryMirror"),
+  ],
+  imagePullQueue: ({ facts }) => [
+    prePull(facts),
+    fix("parallelPulls", "raise the kubelet's maxParallelImagePulls if the nodes have bandwidth to spare"),
+  ],
+  slowImagePull: ({ facts }) => [
+    prePull(facts),
+    notSimulated(
+      "make the image smaller",
+      "only a measurement can tell how long the smaller image takes (kubelet.imagePull)",
+    ),
+  ],
   volume: ({ object, facts }) =>
     longhornAdvice(facts.storeTrait, object) ??
-    "if a failed node holds the volume, taint it with node.kubernetes.io/out-of-service",
+    fix("outOfService", "if a failed node holds the volume, taint it with node.kubernetes.io/out-of-service"),
   storageDown: ({ object, facts }) => (facts.storage ? storageAdvice(facts.storage, object) : ""),
   multiAttach: () =>
-    "use a ReadWriteMany volume, give each pod its own claim, or keep the pods on one node with a required pod affinity",
+    worded(
+      "use a ReadWriteMany volume, give each pod its own claim, or keep the pods on one node with a required pod affinity",
+      [fix("unblockRollout"), fix("sameNode")],
+    ),
   providerVolume: ({ object }) =>
-    `keep another replica of ${object} running elsewhere, with a volume of its own`,
-  noAddress: () => "enlarge the address range or the subnets for pods",
+    fix("replicas", `keep another replica of ${object} running elsewhere, with a volume of its own`),
+  noAddress: () => fix("podAddresses", "enlarge the address range or the subnets for pods"),
   noReadinessProbe: ({ object }) => fix("readinessProbe", `give ${object} a readinessProbe`),
   exitedEarly: ({ facts }) =>
     fix("preStop", `${preStopSleep(facts)} lasts until the proxies have removed the pod${forProxy(facts)}`),
   gracePeriodExceeded: () =>
-    "raise terminationGracePeriodSeconds above the preStop hook and the shutdown together",
-  unfinishedRequests: () =>
-    "let the application finish its requests after SIGTERM (stop in workload.timings), within terminationGracePeriodSeconds",
+    fix(
+      "longerTermination",
+      "raise terminationGracePeriodSeconds above the preStop hook and the shutdown together",
+    ),
+  unfinishedRequests: () => [
+    fix(
+      "gracefulStop",
+      "let the application finish its requests after SIGTERM (stop in workload.timings), within terminationGracePeriodSeconds",
+    ),
+    // The pod gets no new requests during the sleep, and finishes those that it has.
+    fix("preStop"),
+    fix("longerTermination"),
+  ],
 
   // Replicated applications
   noQuorum: takeover,
@@ -140,23 +213,20 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
   preempted: none,
   rollout: (words) => {
     if (words.facts.holdsData) return replicate(words, "update one copy at a time");
-    return words.kind === "deployment"
-      ? fix(
-          "rollout",
-          unlessSet(
-            words.facts,
-            "zeroMaxUnavailable",
-            "use the RollingUpdate strategy with maxUnavailable: 0",
-            "keep the old pods for longer, with minReadySeconds",
-          ),
-        )
-      : fix("replicas", `run more replicas of ${words.object} than a rollout takes down at once`);
+    if (words.kind !== "deployment")
+      return fix("replicas", `run more replicas of ${words.object} than a rollout takes down at once`);
+    return words.facts.safeguards?.includes("zeroMaxUnavailable")
+      ? [fix("minReady", "keep the old pods for longer, with minReadySeconds"), fix("rollout")]
+      : fix("rollout", "use the RollingUpdate strategy with maxUnavailable: 0");
   },
   scaledDown: ({ effect }) =>
-    effect === "overload"
-      ? "keep enough replicas; if a HorizontalPodAutoscaler sets them, leave spec.replicas out of the manifest"
-      : "keep at least one replica while the Service is in use",
-  noReplicas: () => "keep at least one replica while the Service is in use",
+    notSimulated(
+      effect === "overload"
+        ? "keep enough replicas; if a HorizontalPodAutoscaler sets them, leave spec.replicas out of the manifest"
+        : "keep at least one replica while the Service is in use",
+      "the scenario itself orders the scale-down, and a fix leaves its events as they are",
+    ),
+  noReplicas: () => fix("firstReplica", "keep at least one replica while the Service is in use"),
   podDeleted: none,
   drain: protect,
   consolidation: protect,
@@ -172,29 +242,80 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
         ? `give ${words.object} more replicas or more CPU before demand peaks`
         : `raise the minReplicas of ${words.object} before demand peaks, or let its autoscaler start earlier with a lower target`,
     ),
-  retryStorm: ({ object }) =>
-    `bound the request queue of ${object} so that it answers or refuses within the clients' timeout, or retry less`,
-  slowResponse: () => "raise the clients' timeout, or make requests cheaper",
-  slowDependency: ({ detail }) =>
-    `make the calls to ${detail} fail sooner, with a short timeout and a bounded queue, or give it more capacity`,
-  hotZone: () => "let requests cross zones, or size each zone for its own demand",
-  localTrafficPolicy: ({ detail }) => [
-    "run a pod wherever requests arrive",
-    fix("clusterTraffic", `set ${detail}: Cluster`),
+  retryStorm: ({ object }) => [
+    fix(
+      "boundedQueue",
+      `bound the request queue of ${object} so that it answers or refuses within the clients' timeout`,
+    ),
+    fix("fewerRetries", "retry less"),
+    fix("spareReplicas"),
   ],
-  noPods: () => "check that the selector matches the labels of the pods",
-  unreachablePort: () => "set targetPort to the name or the number of a port of the containers",
-  invalidBackend: () => "correct the route's backend, or add the object that it needs",
+  slowResponse: () =>
+    notSimulated(
+      "raise the clients' timeout, or make requests cheaper",
+      "the timeout and the cost of a request are part of the question",
+    ),
+  slowDependency: ({ detail }) => [
+    fix("callTimeout", `make the calls to ${detail} fail sooner, with a short timeout and a bounded queue`),
+    fix("calleeReplicas", "give it more capacity"),
+    fix("boundedQueue"),
+  ],
+  hotZone: ({ callee }) => [
+    fix("allZones", "let requests cross zones"),
+    fix("clusterTraffic", "", callee),
+    fix("spread"),
+    fix("spareReplicas", "size each zone for its own demand"),
+  ],
+  localTrafficPolicy: ({ detail }) =>
+    worded(`run a pod wherever requests arrive, or set ${detail}: Cluster`, [
+      fix("clusterTraffic"),
+      fix("spreadBackends"),
+    ]),
+  noPods: () => fix("serviceSelector", "check that the selector matches the labels of the pods"),
+  unreachablePort: () =>
+    fix("targetPort", "set targetPort to the name or the number of a port of the containers"),
+  invalidBackend: () =>
+    notSimulated(
+      "correct the route's backend, or add the object that it needs",
+      "the manifests do not show which backend is meant",
+    ),
   staleEndpoints: none,
   notReadyPublished: () =>
-    "give clients a Service without publishNotReadyAddresses, and keep this one for the peers",
-  networkPolicy: () => "allow this traffic in the NetworkPolicy",
-  serviceMissing: () => "create the Service before its callers start",
+    fix(
+      "readyEndpoints",
+      "give clients a Service without publishNotReadyAddresses, and keep this one for the peers",
+    ),
+  networkPolicy: () => fix("allowTraffic", "allow this traffic in the NetworkPolicy"),
+  serviceMissing: () =>
+    notSimulated(
+      "create the Service before its callers start",
+      "the scenario itself states when and where the Service exists",
+    ),
   unknown: none,
 };
 
 function none(): string {
   return "";
+}
+
+function containBrokenVersion({ object, kind, facts }: Words): Remedies {
+  const rollout =
+    kind === "deployment"
+      ? unlessSet(facts, "zeroMaxUnavailable", ", and use a rolling update with maxUnavailable 0")
+      : "";
+  if (!facts.safeguards?.includes("readinessProbe"))
+    return worded(`give ${object} a readinessProbe${rollout}`, [fix("readinessProbe"), fix("rollout")]);
+  const detect = `make the readinessProbe of ${object} detect the defect`;
+  return rollout === ""
+    ? notSimulated(detect, "every simulated probe already detects the simulated defects")
+    : fix("rollout", detect + rollout);
+}
+
+/** A node that joins later lacks the images, even if the others have them. */
+function prePull(facts: CauseFacts): Remedies {
+  return facts.safeguards?.includes("prePulledImages")
+    ? []
+    : fix("prePull", "pull the image onto every node in advance");
 }
 
 function takeover({ facts: { outage } }: Words): Remedies {

@@ -4,7 +4,7 @@ import type { CauseRow } from "../../base/metrics/causes.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { MINUTE, SECOND } from "../../base/units/time.js";
 import type { Root } from "../../outages/diagnosis/types.js";
-import { fix, type Remedies, unlessSet, type Words, worded } from "./remedy.js";
+import { type FixName, fix, type Remedies, unlessSet, type Words, worded } from "./remedy.js";
 
 /** A health check of the Service moves the users in about this time, so it does not help with a shorter outage. */
 const FAILOVER_US = 2 * MINUTE;
@@ -27,17 +27,27 @@ export function soonerMove(text: string): Remedies {
 
 export function entryPointAdvice(object: string, facts: CauseFacts): Remedies {
   const lacksHost = !facts.hasSeveralHosts || facts.hasLostAllHosts;
-  const fixes = [lacksHost ? fix("entryPlaces") : [], fix("fasterChecks"), fix("shorterTtl")];
+  const fixes = [
+    facts.lostAnnouncers !== undefined ? fix("allAnnouncers") : [],
+    lacksHost ? fix("entryPlaces") : [],
+    facts.uncheckedKind ? fix("healthChecks") : [],
+    fix("fasterChecks"),
+    fix("fasterTakeover"),
+    fix("shorterTtl"),
+  ];
   return worded(entryPointText(object, facts), fixes);
 }
 
 function entryPointText(object: string, facts: CauseFacts): string {
   if (facts.lostAnnouncers !== undefined)
     return `let ${facts.lostAnnouncers} select nodes in more failure domains`;
+  if (facts.uncheckedKind === "nodePort")
+    return `replace ${object} with a load balancer whose health checks remove dead nodes`;
   if (!facts.hasSeveralHosts)
     return `give ${object} redundant hosts, and health checks that remove dead targets quickly`;
   if (facts.hasLostAllHosts)
     return `give ${object} a host in another failure domain, because this failure took all of its hosts`;
+  if (facts.uncheckedKind === "nginx") return `give ${object} active health checks that remove dead nodes`;
   return facts.failsOverBy === "lease"
     ? `keep the API and etcd's quorum available, because ${object} needs a Lease; with them, a shorter Lease moves it sooner`
     : `make ${object} fail over sooner, with ${fasterFailover(facts)}, and keep its hosts from failing together`;
@@ -50,9 +60,8 @@ function fasterFailover({ holdUs, failsOverBy }: CauseFacts): string {
     : `BFD or a BGP hold time below its ${secondsText(holdUs / SECOND)}`;
 }
 
-/** It has no fix, because Seatrial cannot know that the clients can repeat their requests. */
-export function retry(facts: CauseFacts): string {
-  return unlessSet(facts, "retries", "retry failed requests on another pod");
+export function retry(facts: CauseFacts): Remedies {
+  return facts.safeguards?.includes("retries") ? [] : fix("retries", "retry failed requests on another pod");
 }
 
 export function keepLocal({ facts, callee }: Words): Remedies {
@@ -61,14 +70,14 @@ export function keepLocal({ facts, callee }: Words): Remedies {
     "trafficDistribution",
     "keep requests in their zone with trafficDistribution",
   );
-  return text && fix("localTraffic", text, callee);
+  return text === "" ? [] : fix("localTraffic", text, callee);
 }
 
-function shift(facts: CauseFacts, change: string): Remedies {
+function shift(facts: CauseFacts, change: string, runbook: FixName = "runbookStep"): Remedies {
   const sooner = "let the runbook reach shiftTrafficFrom sooner in this failure";
   return [
     soonerAfterShift(facts),
-    fix("runbookStep", unlessSet(facts, "shiftTrafficFrom", change, sooner), "traffic"),
+    fix(runbook, unlessSet(facts, "shiftTrafficFrom", change, sooner), "traffic"),
   ];
 }
 
@@ -81,8 +90,11 @@ function soonerAfterShift({ shiftWaitsForTtl }: CauseFacts): Remedies {
 export function avoidNetwork(words: Words): Remedies {
   const { object, facts } = words;
   if (facts.needsPrimary)
-    return `bring the primary of ${object} and its callers to the same side of that link, with switchover or shiftTrafficFrom in a runbook`;
-  return [shift(facts, "shift traffic away from the affected zone"), keepLocal(words)];
+    return worded(
+      `bring the primary of ${object} and its callers to the same side of that link, with switchover or shiftTrafficFrom in a runbook`,
+      [fix("leaveSlowNetwork"), fix("leaveSlowCentre")],
+    );
+  return [shift(facts, "shift traffic away from the affected zone", "leaveSlowNetwork"), keepLocal(words)];
 }
 
 export function moveUsers(
@@ -108,7 +120,11 @@ export function moveUsers(
     case "ownCheck":
       return isLasting
         ? [
-            "give check.service a Service all of whose requests fail in this case",
+            fix(
+              "otherServiceCheck",
+              "give check.service a Service all of whose requests fail in this case",
+              service,
+            ),
             shift(facts, "add a runbook with shiftTrafficFrom"),
           ]
         : soonerMove("move users sooner, with faster health checks or a shorter DNS TTL");

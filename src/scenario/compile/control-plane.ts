@@ -36,6 +36,7 @@ import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { centreId, type Instance, placeControlPlane } from "./control-plane-placement.js";
 import { compileDatabase, SIZE_FIELDS, sizeOf } from "./etcd-database.js";
+import { compileImagePulls } from "./image-pulls.js";
 
 /**
  * Compiles `spec.controlPlane`. `place` is the location of `spec` in the scenario file. `standby` lists the
@@ -241,7 +242,12 @@ export function compileKubelet(
   problems: Problems,
 ): KubeletModel {
   const defaults = KUBELET_DEFAULTS;
-  const { registry } = input;
+  const imagePulls = compileImagePulls(
+    input,
+    (name) => centreId(name, topology, placeBelow(place, "kubelet", "registry"), problems),
+    placeBelow(place, "kubelet"),
+    problems,
+  );
   const leaseSeconds = input.nodeLeaseDurationSeconds ?? defaults.nodeLeaseDurationSeconds;
   return {
     leaseRenewUs: Math.round(leaseSeconds * defaults.leaseRenewFraction * SECOND),
@@ -257,9 +263,7 @@ export function compileKubelet(
       readinessUs: variateUs(input.readiness ?? defaults.readiness),
       initContainerUs: variateUs(input.initContainer ?? defaults.initContainer),
     },
-    ...(registry === undefined
-      ? {}
-      : { registry: centreId(registry, topology, placeBelow(place, "kubelet", "registry"), problems) }),
+    ...(imagePulls && { imagePulls }),
     shutdownGraceUs: durationUs(input.shutdownGracePeriod ?? defaults.shutdownGracePeriod),
     shutdownGraceCriticalUs: durationUs(
       input.shutdownGracePeriodCriticalPods ?? defaults.shutdownGracePeriodCriticalPods,

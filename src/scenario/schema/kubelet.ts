@@ -1,7 +1,7 @@
 /** The schema of `spec.kubelet`. A field that models a Kubernetes setting has that setting's name. */
 import { z } from "zod";
 import { KUBELET_DEFAULTS } from "../defaults.js";
-import { oneOf, optional } from "../fields.js";
+import { flag, oneOf, optional } from "../fields.js";
 import {
   distribution,
   duration,
@@ -46,8 +46,26 @@ export const kubelet = z.strictObject({
   ),
   imagePull: optional(distribution, "The time to pull a pod's images.", KUBELET_DEFAULTS.imagePull),
   registry: optional(
-    name,
-    "The centre that hosts the image registry. If it is set, each node pulls the images that it lacks, one at a time, and caches them. A pod that needs a pull waits while the registry is unreachable. By default, every pod start takes `imagePull` and pulls never fail.",
+    z.union([name, z.array(name).min(1)], { error: "expected a centre, or a list of centres" }),
+    "The centre that hosts the image registry, or a list of the centres that host it or a mirror. If it is set, each node pulls the images that it lacks, and caches them. A pod that needs a pull waits while all are unreachable. By default, every pod start takes `imagePull` and pulls never fail.",
+  ),
+  serializeImagePulls: optional(
+    flag,
+    "With `registry`: whether a node pulls for one pod at a time (KubeletConfiguration `serializeImagePulls`). Default: `true`, unless `maxParallelImagePulls` is above 1.",
+  ),
+  maxParallelImagePulls: optional(
+    wholeNumber(1),
+    "With `registry`: the largest number of simultaneous pulls on a node (KubeletConfiguration `maxParallelImagePulls`). Default: no limit, unless pulls are serialized.",
+  ),
+  pullsAtFullSpeed: optional(
+    wholeNumber(1),
+    "With `registry`: how many simultaneous pulls a node's network and disk carry without slowing down. More share that bandwidth equally. With the default, parallel pulls let a short pull overtake a long one, but the last ends no sooner.",
+    1,
+  ),
+  prePulledImages: optional(
+    flag,
+    "With `registry`: whether the nodes that exist at the start already have every image. A node that joins later still pulls.",
+    false,
   ),
   container: optional(
     distribution,

@@ -83,7 +83,7 @@ export function readService(object: Field): Service {
 const DISTRIBUTIONS = ["PreferClose", "PreferSameZone", "PreferSameNode"] as const;
 
 /** The deprecated annotation takes precedence if both are set (hintsEnabled in k8s.io/endpointslice). */
-const HINT_ANNOTATIONS = [
+export const HINT_ANNOTATIONS = [
   "service.kubernetes.io/topology-aware-hints",
   "service.kubernetes.io/topology-mode",
 ];

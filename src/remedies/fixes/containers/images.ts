@@ -1,0 +1,61 @@
+/** Changes to how nodes get their images. They are made in the registry and on the nodes, so no patch has them. */
+import { countText } from "../../../base/words.js";
+import { fixOf, type Proposal } from "../fix.js";
+import { sparedCentres } from "../store.js";
+
+const PARALLEL_PULLS = [3, 10] as const;
+
+/** How much the pulls gain depends on `kubelet.pullsAtFullSpeed`, which is a fact about the nodes, and stays as it is. */
+export const PARALLEL_IMAGE_PULLS = fixOf(...PARALLEL_PULLS.map(parallelPulls));
+
+/** The mirror goes to a centre with nodes that the failure spares, and to another site if there is one. */
+export const REGISTRY_MIRROR = fixOf((situation) => {
+  const { files, model } = situation;
+  const { centres, nodes } = model.topology;
+  const stated = [files.field(["kubelet", "registry"]) ?? []].flat();
+  const sites = centres.filter(({ name }) => stated.includes(name)).map(({ site }) => site);
+  const candidates = sparedCentres(situation).filter(
+    ({ id, name }) => !stated.includes(name) && nodes.some(({ centre }) => centre === id),
+  );
+  const mirror = candidates.find(({ site }) => !sites.includes(site)) ?? candidates[0];
+  // A further mirror needs a run that shows the need for it.
+  if (mirror === undefined || stated.length !== model.kubelet.imagePulls?.registries.length) return undefined;
+  return {
+    of: "the registry",
+    summary: `a mirror in ${mirror.name}`,
+    edits: files.set(["kubelet"], { registry: [...stated, mirror.name] }),
+    isWorkByHand: true,
+    assumes: "the mirror has every image, and nodes fall back to it at once",
+    caveats: ["The price leaves out the mirror. It must not need the cluster in order to start."],
+  };
+});
+
+export const PRE_PULLED_IMAGES = fixOf(({ files, model }) =>
+  model.kubelet.imagePulls === undefined
+    ? undefined
+    : {
+        of: "the nodes",
+        summary: "pull every image in advance",
+        edits: files.set(["kubelet"], { prePulledImages: true }),
+        isWorkByHand: true,
+        assumes: "a DaemonSet keeps the images of each release on every node",
+        caveats: ["The images need disk space on every node, and a new node must still pull them."],
+      },
+);
+
+function parallelPulls(count: number): Proposal {
+  return ({ files, model }) => {
+    const { imagePulls } = model.kubelet;
+    const stated = Number(files.field(["kubelet", "maxParallelImagePulls"]) ?? 1);
+    if (imagePulls === undefined || Math.max(imagePulls.parallelPullsMax, stated) >= count) return undefined;
+    return {
+      of: "the kubelets",
+      summary: `serializeImagePulls: false, maxParallelImagePulls: ${count}`,
+      topic: "maxParallelImagePulls",
+      edits: files.set(["kubelet"], { serializeImagePulls: false, maxParallelImagePulls: count }),
+      isWorkByHand: true,
+      assumes: `a node's bandwidth carries ${countText(imagePulls.pullsAtFullSpeed, "pull")} at full speed (pullsAtFullSpeed)`,
+      caveats: ["Simultaneous pulls load the node's network and disk, and the registry."],
+    };
+  };
+}

@@ -1,0 +1,123 @@
+/** Changes to when the pods of a workload start and stop. */
+import { durationText } from "../../../base/units/duration-text.js";
+import { SECOND } from "../../../base/units/time.js";
+import { nameText } from "../../../base/words.js";
+import { mean } from "../../../engine/variates.js";
+import { preStopSeconds } from "../../../kube/api/pods.js";
+import { ifChanged, itemsAt, setMembers } from "../../workloads/remedy.js";
+import { minimumOf, scaleTo } from "../../workloads/scaling.js";
+import { fixOf, type Proposal } from "../fix.js";
+import { ofWorkload } from "../workloads.js";
+
+const GRACE_SECONDS = [60, 120, 300, 600] as const;
+const MIN_READY_SECONDS = [15, 60, 180] as const;
+
+export const LONGER_TERMINATION = fixOf(...GRACE_SECONDS.map(longerTermination));
+
+export const MIN_READY = fixOf(...MIN_READY_SECONDS.map(minReady));
+
+/** The application works on its requests for all of the grace period that its preStop hook leaves, but for a second. */
+export const GRACEFUL_STOP = fixOf(({ files, model: { kubelet }, subject }) => {
+  const spec = files.manifests().target(subject)?.workload.template.spec;
+  if (spec === undefined) return undefined;
+  const hookSeconds = Math.max(...spec.containers.map(({ preStop }) => preStopSeconds(preStop)));
+  const seconds = Math.floor(spec.terminationGracePeriodSeconds - hookSeconds) - 1;
+  const timings = itemsAt(files.field([]), ["workload", "timings"]);
+  const entry = { of: subject, stop: `${seconds}s` };
+  const isStated = timings.some(({ of, stop }) => of === entry.of && stop === entry.stop);
+  if (isStated || seconds * SECOND <= mean((kubelet.timings?.get(subject) ?? kubelet).terminationUs))
+    return undefined;
+  return {
+    of: nameText(subject),
+    summary: "finish its requests after SIGTERM",
+    topic: "stop",
+    edits: files.set(["workload"], { timings: [...timings, entry] }),
+    isWorkByHand: true,
+    assumes: `it exits ${durationText(seconds * SECOND)} after SIGTERM`,
+    caveats: ["Pods take longer to stop, so rollouts and drains do too."],
+  };
+});
+
+export const FIRST_REPLICA = fixOf((situation) => {
+  const change = ofWorkload((target) => (minimumOf(target) === 0 ? scaleTo(target, 1) : undefined))(
+    situation,
+  );
+  if (change === undefined || "obstacle" in change) return change;
+  const question = {
+    text: `May ${nameText(situation.subject)} run?`,
+    detail: "Its manifest asks for no pod.",
+  };
+  return { ...change, caveats: [...change.caveats, "The pod needs capacity."], questions: [question] };
+});
+
+/** The application must listen on the other port too, which no patch can make it do. */
+export const DISTINCT_PORTS = fixOf((situation) => {
+  const change = ofWorkload(({ source, paths: { pod }, workload }) => {
+    if (source === undefined || pod === undefined) return undefined;
+    const { containers, initContainers } = workload.template.spec;
+    const listed = [
+      ...containers.map((container, index) => ({ container, path: ["containers", index] })),
+      ...initContainers.flatMap((container, index) =>
+        container.restartPolicy === "Always" ? { container, path: ["initContainers", index] } : [],
+      ),
+    ];
+    const ports = listed.flatMap(({ container, path }) =>
+      container.ports.map((port, index) => ({
+        ...port,
+        owner: container.name,
+        path: [...pod, ...path, "ports", index],
+      })),
+    );
+    const repeated = ports.filter((port, index) =>
+      ports
+        .slice(0, index)
+        .some(
+          ({ containerPort, protocol }) => containerPort === port.containerPort && protocol === port.protocol,
+        ),
+    );
+    const firstFree = Math.max(...ports.map(({ containerPort }) => containerPort)) + 1;
+    return ifChanged({
+      summary: repeated
+        .map(({ owner }, index) => `container ${owner} listens on port ${firstFree + index}`)
+        .join(", "),
+      edits: repeated.flatMap(({ path }, index) =>
+        setMembers(source, path, { containerPort: firstFree + index }),
+      ),
+      caveat: "The probes and the clients of that container must use the new port.",
+      question: undefined,
+    });
+  })(situation);
+  return change && "edits" in change ? { ...change, isWorkByHand: true } : change;
+});
+
+function longerTermination(seconds: number): Proposal {
+  return (situation) => {
+    const original = situation.files.original.manifests().target(situation.subject);
+    const old = original?.workload.template.spec.terminationGracePeriodSeconds;
+    return ofWorkload(({ source, paths: { pod }, workload }) =>
+      source && pod && workload.template.spec.terminationGracePeriodSeconds < seconds
+        ? {
+            summary: `terminationGracePeriodSeconds ${old} -> ${seconds}`,
+            topic: "terminationGracePeriodSeconds",
+            edits: setMembers(source, pod, { terminationGracePeriodSeconds: seconds }),
+            caveat: "A pod that hangs then delays rollouts and drains for that long.",
+            question: undefined,
+          }
+        : undefined,
+    )(situation);
+  };
+}
+
+function minReady(seconds: number): Proposal {
+  return ofWorkload(({ source, manager, workload }) =>
+    source && manager === undefined && "minReadySeconds" in workload && workload.minReadySeconds < seconds
+      ? {
+          summary: `minReadySeconds: ${seconds}`,
+          topic: "minReadySeconds",
+          edits: setMembers(source, ["spec"], { minReadySeconds: seconds }),
+          caveat: "Each step of a rollout takes that much longer.",
+          question: undefined,
+        }
+      : undefined,
+  );
+}

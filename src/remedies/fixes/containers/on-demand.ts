@@ -1,0 +1,47 @@
+/** Keeps the pods of a workload off spot nodes. */
+import { valueAt } from "../../../base/units/plain-data.js";
+import { PROVIDERS } from "../../../kube/providers/table.js";
+import { itemsAt, setMembers } from "../../workloads/remedy.js";
+import { fixOf } from "../fix.js";
+import { ofWorkload } from "../workloads.js";
+
+const SPOT_LABELS = Object.values(PROVIDERS).flatMap(({ spot }) => Object.entries(spot?.labels ?? {}));
+const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+
+/** The rule is `NotIn`, because an on-demand node lacks the label at some providers. A node must match one of the terms. */
+export const ON_DEMAND_NODES = fixOf((situation) => {
+  const { nodes } = situation.model.topology;
+  const label = SPOT_LABELS.find(([key, value]) => nodes.some(({ labels }) => labels[key] === value));
+  if (label === undefined)
+    return { obstacle: "No label of the nodes shows which of them are spot instances." };
+  const [key, value] = label;
+  if (nodes.every(({ labels }) => labels[key] === value))
+    return { obstacle: "The cluster has no on-demand node. Add a pool of them." };
+  const rule = { key, operator: "NotIn", values: [value] };
+  return ofWorkload(({ source, paths: { affinity, nodeSelector }, workload }) => {
+    if (source === undefined || affinity === undefined) return undefined;
+    const path = [...affinity, "nodeAffinity", REQUIRED];
+    const terms = itemsAt(source.manifest, [...path, "nodeSelectorTerms"]);
+    const nodeSelectorTerms = (terms.length > 0 ? terms : [{}]).map((term) => ({
+      ...term,
+      matchExpressions: [...itemsAt(term, ["matchExpressions"]).filter((other) => other.key !== key), rule],
+    }));
+    const asksForSpot =
+      nodeSelector !== undefined &&
+      valueAt(source.manifest, [...nodeSelector, "nodeSelector", key]) === value;
+    return {
+      summary: "only on-demand nodes",
+      edits: [
+        ...setMembers(source, path, { nodeSelectorTerms }),
+        ...(asksForSpot ? setMembers(source, [...nodeSelector, "nodeSelector"], { [key]: undefined }) : []),
+      ],
+      caveat: "On-demand nodes cost more, and the pods stay Pending if those are full.",
+      question: asksForSpot
+        ? {
+            text: `May ${workload.metadata.name} leave the spot nodes?`,
+            detail: "Its nodeSelector asks for them.",
+          }
+        : undefined,
+    };
+  })(situation);
+});

@@ -1,0 +1,145 @@
+/** Changes to which pods a Service sends requests to. The subject is the Service, unless a fix says otherwise. */
+import { parseSubject } from "../../../base/metrics/subject.js";
+import { valueAt } from "../../../base/units/plain-data.js";
+import { nameText } from "../../../base/words.js";
+import { compileMatchLabels } from "../../../kube/api/selectors.js";
+import type { Service } from "../../../kube/api/services.js";
+import { HINT_ANNOTATIONS } from "../../../kube/read/kinds/cluster.js";
+import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { manifestKey, type WrittenObject } from "../../manifests/edits.js";
+import { itemsAt, setMembers } from "../../workloads/remedy.js";
+import { type Alternative, type Fix, fixOf, type Proposal, type Situation } from "../fix.js";
+import { OWN_MANIFESTS } from "../workloads.js";
+
+/** The subject is a workload whose Service keeps requests in their zone. */
+export const ALL_ZONES = fixOf((situation) => {
+  const { cause } = situation;
+  return cause && anyZone({ ...situation, subject: cause.via ?? cause.of });
+});
+
+const anyZone = ofService((source) => {
+  const hints = HINT_ANNOTATIONS.filter((key) => valueAt(source.manifest, ["metadata", "annotations", key]));
+  return {
+    summary: hints.length > 0 ? "no topology-aware routing" : "no trafficDistribution",
+    edits: [
+      ...setMembers(source, ["spec"], { trafficDistribution: undefined }),
+      ...hints.flatMap((key) => setMembers(source, ["metadata", "annotations"], { [key]: undefined })),
+    ],
+    caveats: ["Requests then cross zones, which takes longer and may be charged."],
+  };
+});
+
+/** The members of a StatefulSet find each other by its Service before they are Ready, so they need another one first. */
+export const READY_ENDPOINTS = fixOf(
+  ofService((source, service, situation) => {
+    const name = nameText(situation.subject);
+    const isForPeers = workloadsBeside(service, situation).some(
+      (workload) => workload.kind === "StatefulSet" && workload.serviceName === service.metadata.name,
+    );
+    const change = {
+      summary: `publishNotReadyAddresses true -> false${isForPeers ? ", and another Service for the peers" : ""}`,
+      edits: service.publishNotReadyAddresses
+        ? setMembers(source, ["spec"], { publishNotReadyAddresses: undefined })
+        : [],
+      caveats: [`The pods of ${name} then get no requests through it until they are Ready.`],
+    };
+    const text = `Can the pods of ${name} become Ready without reaching each other through it?`;
+    return isForPeers ? { ...change, isWorkByHand: true } : { ...change, questions: [{ text }] };
+  }),
+);
+
+export const SERVICE_SELECTOR = fixOf(
+  ofService((source, service, situation) => {
+    const name = nameText(situation.subject);
+    const workloads = workloadsBeside(service, situation);
+    if (service.selector === undefined || backendsOf(service, situation).length > 0) return undefined;
+    const meant = workloads.find(({ metadata }) => metadata.name === service.metadata.name);
+    if (meant === undefined || !("selector" in meant) || meant.selector.matchExpressions.length > 0)
+      return { obstacle: `The manifests do not show which pods Service ${name} is meant to select.` };
+    return {
+      summary: `the selector of ${meant.kind} ${name}`,
+      edits: setMembers(source, ["spec"], { selector: meant.selector.matchLabels }),
+      caveats: [`All pods of ${meant.kind} ${name} then get its requests.`],
+      questions: [{ text: `Is Service ${name} meant for the ${meant.kind} of that name?` }],
+    };
+  }),
+);
+
+export const TARGET_PORT = fixOf(
+  ofService((source, service, situation) => {
+    const name = nameText(situation.subject);
+    const declared = backendsOf(service, situation).flatMap(({ template }) =>
+      template.spec.containers.flatMap(({ ports }) => ports),
+    );
+    const numbers = [...new Set(declared.map(({ containerPort }) => containerPort))];
+    const index = itemsAt(source.manifest, ["spec", "ports"]).findIndex(
+      ({ targetPort }) =>
+        typeof targetPort === "string" && !declared.some((port) => port.name === targetPort),
+    );
+    const port = service.ports[index];
+    if (port === undefined) return undefined;
+    const meant = numbers.length === 1 ? numbers[0] : numbers.find((number) => number === port.port);
+    if (meant === undefined)
+      return { obstacle: `The manifests do not show which port of its pods Service ${name} is meant for.` };
+    return {
+      summary: `targetPort ${port.targetPort} -> ${meant}`,
+      edits: setMembers(source, ["spec", "ports", index], { targetPort: meant }),
+      caveats: ["The Service must then be changed whenever that port is."],
+      questions: [{ text: `Do the pods of ${name} serve these requests on port ${meant}?` }],
+    };
+  }),
+);
+
+/** Lets the fix of a workload take a Service too, which stands for the first workload behind it. */
+export function ofBackend({ alternatives }: Fix): Fix {
+  const forBackend =
+    (proposal: Proposal): Proposal =>
+    (situation) => {
+      const [subject] = workloadsBehind(situation.subject, situation);
+      return proposal({ ...situation, subject: subject ?? situation.subject });
+    };
+  return {
+    alternatives: alternatives.map(
+      ([first, ...others]): Alternative => [forBackend(first), ...others.map(forBackend)],
+    ),
+  };
+}
+
+/** Returns the Services through which requests reach the subject, which is a workload or a store. */
+export function servicesBefore(situation: Situation): string[] {
+  const { model, subject, cause } = situation;
+  const selecting = model.objects
+    .filter((object) => object.kind === "Service")
+    .filter((service) => backendsOf(service, situation).map(subjectOf).includes(subject));
+  return [...new Set([...(cause ? [cause.via ?? cause.of] : []), ...selecting.map(subjectOf)])];
+}
+
+export function workloadsBehind(service: string | undefined, situation: Situation): string[] {
+  const found = situation.model.objects.find((object) => subjectOf(object) === service);
+  return found?.kind === "Service" ? backendsOf(found, situation).map(subjectOf) : [];
+}
+
+function ofService(
+  changeFor: (source: WrittenObject, service: Service, situation: Situation) => ReturnType<Proposal>,
+): Proposal {
+  return (situation) => {
+    const { files, model, subject } = situation;
+    if (!files.canEditManifests) return OWN_MANIFESTS;
+    const { namespace = "", name } = parseSubject(subject);
+    const source = files.manifests().written.get(manifestKey("", "Service", namespace, name));
+    const service = model.objects.find((object) => subjectOf(object) === subject);
+    const change = source && service?.kind === "Service" ? changeFor(source, service, situation) : undefined;
+    return change && "edits" in change ? { of: nameText(subject), ...change } : change;
+  };
+}
+
+function workloadsBeside({ metadata: { namespace } }: Service, { model }: Situation) {
+  return model.objects.filter(isWorkload).filter(({ metadata }) => metadata.namespace === namespace);
+}
+
+function backendsOf(service: Service, situation: Situation) {
+  const { selector } = service;
+  return workloadsBeside(service, situation).filter(
+    ({ template }) => selector !== undefined && compileMatchLabels(selector)(template.labels),
+  );
+}

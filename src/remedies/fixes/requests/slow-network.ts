@@ -1,0 +1,38 @@
+/** A runbook for a slow or lossy network, which neither Kubernetes nor a health check reacts to. */
+import { qualifiedName } from "../../../base/metrics/subject.js";
+import { itemsAt } from "../../workloads/remedy.js";
+import { failuresBehind, fixOf, type Proposal } from "../fix.js";
+import { REACTION } from "../slow-members.js";
+
+/** A link has two ends, and only a simulation shows which of them the users should leave. */
+export const LEAVE_SLOW_NETWORK = fixOf(leaveCentre(0), leaveCentre(1));
+
+function leaveCentre(nth: number): Proposal {
+  return (situation) => {
+    const { files, model, cause } = situation;
+    const ids = failuresBehind(situation)
+      .filter(({ kind }) => kind === "slow")
+      .flatMap(({ targets }) => targets)
+      .flatMap((target) => {
+        if (target.kind === "link") return [target.from, target.to];
+        return target.kind === "centre" ? target.centre : [];
+      });
+    const centre = model.topology.centres[[...new Set(ids)][nth] ?? -1]?.name;
+    const actors = itemsAt(files.field([]), ["actors"]);
+    const name = `leave-${centre}`;
+    if (cause === undefined || centre === undefined || actors.some((actor) => actor.name === name))
+      return undefined;
+    return {
+      summary: `a runbook that takes the traffic out of ${centre} when its network is slow`,
+      edits: files.set(["actors", actors.length], {
+        name,
+        when: { serviceDown: { service: qualifiedName(cause.of), for: REACTION } },
+        after: REACTION,
+        do: [{ shiftTrafficFrom: centre }],
+      }),
+      isWorkByHand: true,
+      assumes: `the alert takes ${REACTION}, the decision ${REACTION}`,
+      caveats: ["The other locations must carry all the traffic."],
+    };
+  };
+}
