@@ -69,6 +69,8 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   readonly note: string;
   /** The clause, the note and the other affected objects, in one or more full sentences. */
   readonly sentence: string;
+  /** The part of `sentence` about the other affected objects and clusters, or "". */
+  readonly alsoAffected: string;
   /** When requests failed, such as `from 6m to 7m 05s (1m 05s)`. */
   readonly when: string;
   /** The Kubernetes setting involved, or "". */
@@ -172,6 +174,12 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     .join(", so ")
     .concat(shortage ? ` (${shortageText(shortage)})` : "");
   const notes = [main.note ?? "", reasonText(diagnosis)];
+  const alsoAffected = [
+    others.length === 0 ? "" : `the same kind of problem affected ${listText(others)}`,
+    otherClusters.length === 0
+      ? ""
+      : `it also happened in ${listText(otherClusters.map((name) => `cluster ${name}`))}`,
+  ];
   return {
     kind: main.kind,
     roots: diagnosis.chain.map((root) => root.kind),
@@ -196,11 +204,9 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
       first,
       ...notes,
       main.via === undefined ? "" : `requests to ${subjectText(main.of)} depend on ${subjectText(main.via)}`,
-      others.length === 0 ? "" : `the same kind of problem affected ${listText(others)}`,
-      otherClusters.length === 0
-        ? ""
-        : `it also happened in ${listText(otherClusters.map((name) => `cluster ${name}`))}`,
+      ...alsoAffected,
     ]),
+    alsoAffected: sentencesOf(alsoAffected),
     when: whenText(periods),
     setting: diagnosis.field?.setting ?? "",
     location: locationText(diagnosis.field, lines),

@@ -114,14 +114,3 @@ export function idleRunbookSentences({ timeline, rto, missed }: FailureOutcome):
     ...sentence(timeline.undecided, "triggered, but the run ended before the first step"),
   ];
 }
-
-/** Returns the sentences about one failure, which the first of them names if there are several. */
-export function namedSentences(
-  sentences: readonly string[],
-  { failure }: FailureOutcome,
-  failures: readonly FailureOutcome[],
-): string[] {
-  return sentences.map((text, index) =>
-    index === 0 && failures.length > 1 ? `Under ${failure}: ${text}` : text,
-  );
-}

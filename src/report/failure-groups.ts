@@ -79,7 +79,7 @@ export function worstStores(failures: readonly FailureOutcome[]): StoreOutcome[]
 }
 
 /** The result must stand beside the figures that it is about, so the Service with an objective replaces the slowest one. */
-function shownOutcome(outcome: FailureOutcome): FailureOutcome {
+export function shownOutcome(outcome: FailureOutcome): FailureOutcome {
   const row = decidingRow(outcome);
   if (row === undefined) return outcome;
   const { of, rto, failing, peakFailing } = row;

@@ -81,7 +81,7 @@ describe("the table of objectives", () => {
   it("is left out if the verdict states the only objective", () => {
     const stated = { ...MET, isStated: true } as const;
     expect(objectiveSection([stated], "study", 80, false)).toEqual([]);
-    expect(linesOf(objectiveSection([stated], "study", 80, true))).toHaveLength(2);
+    expect(objectiveSection([stated], "study", 80, true)).toEqual([]);
     expect(linesOf(objectiveSection([stated, MET], "study", 80, false))).toHaveLength(3);
   });
 
@@ -194,14 +194,13 @@ describe("the short report", () => {
     expect(briefOf(summaryWith([], { objectives: [] }), [])).toBeNull();
     expect(briefOf(summaryWith([]), [])).toEqual({
       objectives: [{ label: MET.label, reached: MET.measured, result: "met", spare: "", status: "pass" }],
-      hiddenObjectives: "",
       course: null,
       inputs: [],
     });
     expect(briefOf(summaryWith([{}]), [])?.margins?.groups).toMatchObject([{ label: MET.label }]);
   });
 
-  it("has at most twelve objectives and eight inputs, the deciding ones first", () => {
+  it("has every objective and at most eight inputs, the deciding ones first", () => {
     const objectives = Array(13).fill({ ...MET, spareSeconds: 5 });
     const assumptions = [..."abcdefghi"].map(
       (text) =>
@@ -213,8 +212,7 @@ describe("the short report", () => {
         }) as const,
     );
     const brief = briefOf(summaryWith([], { objectives, assumptions }), []);
-    expect(brief?.objectives.map(({ spare }) => spare)).toEqual(Array(12).fill("5s to spare"));
-    expect(brief?.hiddenObjectives).toBe("The details have 1 more objective: met.");
+    expect(brief?.objectives.map(({ spare }) => spare)).toEqual(Array(13).fill("5s to spare"));
     expect(brief?.inputs.map(({ text }) => text).join("")).toBe("iabcdefg");
   });
 });

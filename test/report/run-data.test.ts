@@ -6,7 +6,6 @@ import { measurement } from "../../src/base/metrics/metric-table.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { runVerdict } from "../../src/report/data/run.js";
 import { breakdownsOf } from "../../src/report/data/run-breakdowns.js";
-import { overallTables, resultTables } from "../../src/report/data/run-tables.js";
 import { pendingGroups } from "../../src/report/summary/facts/capacity.js";
 import { isolationResults } from "../../src/report/summary/facts/isolation.js";
 import { PolicyResults } from "../../src/report/summary/spread.js";
@@ -16,15 +15,6 @@ import { inputOf, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.
 
 function numbersOf(input: ScenarioResults) {
   return runVerdict({ input, summary: summaryOf(input) }).numbers;
-}
-
-function tableOf(input: ScenarioResults, title: string) {
-  const summary = summaryOf(input);
-  const tables = [
-    ...overallTables(input),
-    ...resultTables(input, summary, new PolicyResults(input, "default")),
-  ];
-  return tables.find((table) => table.title === title);
 }
 
 describe("an outage in two of five runs", () => {
@@ -47,22 +37,11 @@ describe("an outage in two of five runs", () => {
         health: "down",
       },
     ]);
-    expect(tableOf(input, "Objectives in detail")?.rows[0]).toContainEqual({
-      text: "met on average",
-      health: "degraded",
-    });
   });
 
   it("draws the recovery of the slowest run", () => {
     expect(breakdownsOf(SOMETIMES_DOWN)).toMatchObject([
       { kind: "users", bars: [{ workload: "shop/cart", slowest: { replication: 1, seconds: 387 } }] },
-    ]);
-  });
-
-  it("says in how many runs the Service was down entirely", () => {
-    expect(tableOf(input, "Services")?.rows.map(([name, state]) => [name, state])).toEqual([
-      ["shop/cart", { text: "outage", health: "down", note: "down in 2 of 5 runs" }],
-      ["shop/web", { text: "available", health: "ok" }],
     ]);
   });
 });
@@ -79,10 +58,6 @@ describe("an objective that every run meets", () => {
     const verdict = runVerdict({ input, summary: summaryOf(input) });
     expect(verdict).toMatchObject({ status: "none", assumptions: ["recovery within 4m (s.yaml:9)"] });
     expect(verdict.numbers.filter(({ health }) => health !== undefined)).toEqual([]);
-    expect(tableOf(input, "Objectives in detail")?.rows[0]).toContainEqual({
-      text: "met",
-      health: "unknown",
-    });
   });
 });
 
@@ -161,13 +136,10 @@ describe("Pending pods", () => {
       pending("c", 3, "1 Insufficient gpu, 8 Insufficient cpu"),
     ];
     const runs = [runOf(0, [], { conditions: conditions.slice(1) }), runOf(1, [], { conditions })];
-    expect(pendingGroups(runs)).toMatchObject({
-      replication: 1,
-      groups: [
-        { reason: "Insufficient cpu, gpu", pods: 5, workloads: ["c", "b"] },
-        { reason: "Insufficient memory", pods: 4, workloads: ["a"] },
-      ],
-    });
+    expect(pendingGroups(runs)).toEqual([
+      { reason: "Insufficient cpu, gpu", pods: 5 },
+      { reason: "Insufficient memory", pods: 4 },
+    ]);
     expect(summaryOf(inputOf(runs.slice(1))).findings).toContainEqual(
       expect.stringMatching(
         /^5 pods of Deployment b and Deployment c .*: 1 Insufficient gpu, 8 Insufficient cpu/,

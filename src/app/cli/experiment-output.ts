@@ -50,7 +50,7 @@ export function resultLines(
     case undefined:
       return shardLines(execution, program);
     case "Scenario":
-      return reportLines({ ...details, verdicts, details: showDetails, folder, files, width, program });
+      return reportLines({ ...details, details: showDetails, folder, files, width, program });
     case "Study":
       return [
         // The summary of a shard covers only its own runs, and would otherwise look like that of the whole study.

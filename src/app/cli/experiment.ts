@@ -76,6 +76,7 @@ export async function show(
   const { details, runs, warnings, writeErrors, failed, folder, files } = execution;
   if (details !== undefined || runs.skipped === 0) {
     terminal.onJson?.(JSON.stringify(jsonDocument(execution)));
+    terminal.onDetails?.(resultLines(execution, true, terminal));
     if (options.json === true) terminal.out(JSON.stringify(jsonDocument(execution), undefined, 2));
     else if (options.quiet !== true) {
       for (const warning of warnings) terminal.err(`warning: ${warning}`);

@@ -117,13 +117,13 @@ export function addExecutionOptions(command: Command): Command {
     .option("--shard <i/n>", "run only the i-th of n shards; seatrial merge combines them", shard);
 }
 
+export const DETAILS_HELP =
+  "print the first screen uncut, with every failure, cause, stage and assumption; a comparison adds its table of all metrics. Means and intervals are in summary.csv and --json, stage times in failures.csv, and the timeline in timeseries.csv";
+
 /** Adds the options of `run` and `compare`. */
 export function addRunOptions(command: Command): Command {
   return addExecutionOptions(addStudyOptions(command))
-    .option(
-      "--details",
-      "also print all metrics by policy, their differences, the recovery stages and a timeline",
-    )
+    .option("--details", DETAILS_HELP)
     .option(
       "--primary <metric[:of]>",
       "the metric to answer with and rank by, e.g. makespan or jobWaitMean:namespace/team-a",

@@ -31,6 +31,8 @@ export interface Terminal {
   readonly program?: string | undefined;
   /** Receives what `--json` prints, whichever format was asked for, so that one simulation can give both. */
   readonly onJson?: (text: string) => void;
+  /** Likewise receives what `--details` prints about an experiment. */
+  readonly onDetails?: (lines: readonly Line[]) => void;
 }
 
 /** The line width when standard output is a file or a pipe. */

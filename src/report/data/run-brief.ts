@@ -2,7 +2,7 @@
 
 import type { VerdictStatus } from "../../assessment/label.js";
 import { secondsText } from "../../base/units/duration-text.js";
-import { countText, listText } from "../../base/words.js";
+import { listText } from "../../base/words.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { withCourses } from "../course-text.js";
 import { type MarginText, marginRows, marginsNote } from "../margin-text.js";
@@ -23,8 +23,6 @@ export interface Brief {
     readonly spare: string;
     readonly status: VerdictStatus;
   }[];
-  /** A sentence that counts the others, or "". */
-  readonly hiddenObjectives: string;
   /** The recovery that decides the verdict. It is null if no outage ended. */
   readonly course: Course | null;
   readonly inputs: readonly DecidingInput[];
@@ -42,8 +40,7 @@ interface DecidingInput {
   readonly source: "given" | "assumed";
 }
 
-/** With the limits on the failures, the stages and the remedies, these keep the report short. */
-const OBJECTIVES_MAX = 12;
+/** With the limits on the failures, the stages and the remedies, this keeps the report short. */
 const INPUTS_MAX = 8;
 
 /** Returns null if the scenario has neither objectives nor failures. */
@@ -60,14 +57,8 @@ export function briefOf(summary: Summary, byFailure: readonly FailureResults[]):
     rto?.censored && failure !== course?.failure ? failure : [],
   );
   const endless = open.length === 0 ? [] : [`Under ${listText(open, 2)}, there was no recovery to show.`];
-  const hidden = objectives.slice(OBJECTIVES_MAX);
-  const results = [...new Set(hidden.map(objectiveResultCell))].join(" or ");
   return {
-    objectives: objectives.slice(0, OBJECTIVES_MAX).map(objectiveRow),
-    hiddenObjectives:
-      hidden.length === 0
-        ? ""
-        : `The details have ${countText(hidden.length, "more objective")}: ${results}.`,
+    objectives: objectives.map(objectiveRow),
     course: course && { ...course, notes: [...course.notes, ...endless] },
     inputs: [
       ...withCourses(failures)

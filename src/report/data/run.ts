@@ -13,7 +13,6 @@ import { solutionParts } from "../solution-text.js";
 import { assumedSentences, stepTexts } from "../summary/closing-text.js";
 import type { Highlight } from "../summary/facts/fact.js";
 import { proseOf, tableRemarks, unstated } from "../summary/prose.js";
-import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
 import { loadSentences } from "../survivor-text.js";
 import { uncoveredNotes } from "../uncovered-text.js";
@@ -23,14 +22,12 @@ import { ganttChart } from "./gantt.js";
 import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { Note, ReportBase, VerdictData } from "./report.js";
 import { riskNotes } from "./risks.js";
-import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { type Brief, briefOf } from "./run-brief.js";
 import { type Cause, causesOf } from "./run-causes.js";
 import { type Course, coursesOf, courseTexts } from "./run-courses.js";
 import { type FailureResults, resultsByFailure } from "./run-failures.js";
 import { highlightsOf } from "./run-highlights.js";
 import { type RunScreenData, runScreenOf } from "./run-screen.js";
-import { overallTables, type ResultTable, resultTables } from "./run-tables.js";
 import { userWaitChart } from "./user-waits.js";
 import { verdictOf } from "./verdict.js";
 
@@ -63,8 +60,7 @@ export interface RunSectionsData {
   readonly tried: readonly TriedChange[];
   /** The Gantt chart and the waits by user. */
   readonly jobCharts: readonly AnyChart[];
-  /** These cover all failures, and name the one that each row or sentence is about. */
-  readonly tables: readonly ResultTable[];
+  /** These cover all failures, and name the one that each sentence is about. */
   readonly findings: readonly string[];
   /** One for each failure if they take turns, the worst first. Otherwise one for all runs. */
   readonly details: readonly RunDetails[];
@@ -78,8 +74,6 @@ export interface RunDetails {
   /** What the panel beside the topology shows. */
   readonly highlights: readonly Highlight[];
   readonly causes: readonly Cause[];
-  readonly breakdowns: readonly Breakdown[];
-  readonly tables: readonly ResultTable[];
 }
 
 export interface Provenance {
@@ -157,7 +151,6 @@ export function runReportOf(parts: RunReportInput): RunReport {
       findings: [[...reasons, ...notes].join(" "), incident, ...findings].filter((text) => text !== ""),
       tried: summary.improvements ? triedChanges(summary.improvements) : [],
       jobCharts: [...ganttChart(parts), ...userWaitChart(input)],
-      tables: overallTables(input),
       details: byFailure.map(detailsOf),
       warnings: [...new Set([...warnings, ...runs.flatMap((run) => run.warnings)])],
       provenance: provenanceOf(parts, byFailure[0]?.summary.worstRun ?? summary.worstRun),
@@ -183,14 +176,11 @@ function explanationParts(summary: Summary, hasTryFixes: boolean): ExplanationPa
   ];
 }
 
-function detailsOf({ failure, input, summary }: FailureResults): RunDetails {
-  const results = new PolicyResults(input, summary.policy);
+function detailsOf({ failure, summary }: FailureResults): RunDetails {
   return {
     failure,
     highlights: highlightsOf(summary),
     causes: causesOf(summary),
-    breakdowns: breakdownsOf(results.runs),
-    tables: resultTables(input, summary, results),
   };
 }
 

@@ -18,7 +18,7 @@ export function harmSentences(
   results: PolicyResults,
   first: ServiceRow,
   services: readonly ServiceRow[],
-): { sentences: string[]; startsWithName: boolean; namesFailure: boolean } {
+): { sentences: string[]; startsWithName: boolean; namesFailure: boolean; beyondTable?: string[] } {
   const others = services.filter((one) => one !== first && isHarmed(one));
   const headline = harmHeadline(results, first, results.missesRto(first.of));
   const { startsWithName } = headline;
@@ -30,8 +30,10 @@ export function harmSentences(
     return { sentences: sentences.filter((text) => text !== ""), startsWithName, namesFailure: false };
   }
   const deeper = deeperSentence(first, headline.lowestSuccess);
-  const sentences = [headline.text, ...courseSentences(results, first), deeper, rest];
-  return { sentences: sentences.filter((text) => text !== ""), startsWithName, namesFailure: true };
+  const { course, longestStage } = courseSentences(results, first);
+  const sentences = [headline.text, ...course, deeper, rest].filter((text) => text !== "");
+  const beyondTable = [...course, deeper].filter((text) => text !== "" && !longestStage.includes(text));
+  return { sentences, startsWithName, namesFailure: true, beyondTable };
 }
 
 /** Whether the cause only restates the injected failure. */
@@ -73,27 +75,27 @@ function unrecoveredRuns(results: PolicyResults, { of }: ServiceRow): number {
   return runHarms(results, of).filter(({ recovery }) => recovery?.censored).length;
 }
 
-/** Explains the Service's longest outage, and names a further one in the same run. */
-function courseSentences(results: PolicyResults, service: ServiceRow): string[] {
+/** Explains the Service's longest outage, and names a further one in the same run. `course` includes `longestStage`. */
+function courseSentences(
+  results: PolicyResults,
+  service: ServiceRow,
+): { course: string[]; longestStage: string[] } {
+  const none = { course: [], longestStage: [] };
   const causes = rankCauses(results.runs, service.of);
   const [main] = causes;
-  if (main === undefined) return [];
+  if (main === undefined) return none;
   const { stages, row } = slowestRecovery(results, service);
   const run = results.run(service.recovery?.worst.replication ?? -1);
-  if (!hasRecoveryTime(service) || run === undefined || row === undefined) return [];
+  if (!hasRecoveryTime(service) || run === undefined || row === undefined) return none;
   const [scaling, further] = [scalingSentence(run, row), furtherOutageSentence(results, run, service, row)];
   const late = stages.some(({ stage }) => stage === "repaired")
     ? lateRecovery(run, service, row, main)
     : undefined;
-  if (late !== undefined) return [scaling, late, further];
+  if (late !== undefined) return { ...none, course: [scaling, late, further] };
   // The stages of a runbook have a table of their own.
   const needsStages = stages.length > 0 && row.users?.some(({ stage }) => stage === "step") !== true;
-  return [
-    lateStartSentence(row),
-    ...(isObvious(main) && needsStages ? stageSentences(results, causes, stages) : []),
-    scaling,
-    further,
-  ];
+  const longestStage = isObvious(main) && needsStages ? stageSentences(results, causes, stages) : [];
+  return { course: [lateStartSentence(row), ...longestStage, scaling, further], longestStage };
 }
 
 /** A recovery whose cause is obvious is explained by its longest stage instead. */

@@ -111,24 +111,30 @@ export function underText({ failure }: { readonly failure?: string | undefined }
 }
 
 /** For example `nodeSelector (app.yaml:14)`, or "" if no setting is to blame. */
-export function settingText({ setting, location }: RankedCause): string {
+export function settingText({ setting, location }: Pick<RankedCause, "setting" | "location">): string {
   return location === "" ? setting : `${setting} (${location})`;
 }
 
-/** Returns "" if nothing was assumed. Those that decide the result come first. */
+/** Each assumption with the place that changes it. Those that decide the result come first. */
+export function assumptionTexts({ assumptions }: Pick<Summary, "assumptions">): string[] {
+  const rank = ({ decidesResult, isKey }: Assumption): number => (decidesResult ? 0 : isKey ? 1 : 2);
+  return assumptions
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((assumption) => {
+      const { text, line, field } = assumption;
+      if (line === undefined && field !== undefined) return `${text} (${field})`;
+      return `${text} (${shownFileOf(assumption)}${line === undefined ? "" : `:${line}`})`;
+    });
+}
+
+/** Returns "" if nothing was assumed. */
 export function assumptionsText(
-  { assumptions }: Pick<Summary, "assumptions">,
+  summary: Pick<Summary, "assumptions">,
   max = Number.POSITIVE_INFINITY,
 ): string {
-  const rank = ({ decidesResult, isKey }: Assumption): number => (decidesResult ? 0 : isKey ? 1 : 2);
-  const sorted = assumptions.toSorted((a, b) => rank(a) - rank(b));
-  const parts = sorted.slice(0, max).map((assumption) => {
-    const { text, line, field } = assumption;
-    if (line === undefined && field !== undefined) return `${text} (${field})`;
-    return `${text} (${shownFileOf(assumption)}${line === undefined ? "" : `:${line}`})`;
-  });
-  const more = sorted.length > max ? [`${sorted.length - max} more (--details)`] : [];
-  return parts.length === 0 ? "" : `Assumed: ${[...parts, ...more].join("; ")}.`;
+  const texts = assumptionTexts(summary);
+  const more = texts.length > max ? [`${texts.length - max} more (--details)`] : [];
+  return texts.length === 0 ? "" : `Assumed: ${[...texts.slice(0, max), ...more].join("; ")}.`;
 }
 
 export function statedSentences(facts: readonly RankedFact[]): string[] {

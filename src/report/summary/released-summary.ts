@@ -4,7 +4,7 @@ import { Conversion } from "../../base/translation.js";
 import { WITH_IMPROVEMENTS } from "../../remedies/released-questions.js";
 import type { RankedFact } from "./facts/table.js";
 
-export type ReleasedFact = Omit<RankedFact, "startsWithName">;
+export type ReleasedFact = Omit<RankedFact, "startsWithName" | "beyondTable">;
 
 /** The translation table (base/translation.ts) of a summary. Nothing reads one back, so no key has to be restored. */
 export const SCENARIO_ANSWER = {
@@ -13,6 +13,6 @@ export const SCENARIO_ANSWER = {
   facts: new Conversion(releasedFact, (released: ReleasedFact): RankedFact => released),
 } as const;
 
-function releasedFact({ startsWithName: _, ...released }: RankedFact): ReleasedFact {
+function releasedFact({ startsWithName: _name, beyondTable: _table, ...released }: RankedFact): ReleasedFact {
   return released;
 }

@@ -213,7 +213,7 @@ function rtoOf(reason: Reason, table: RecoveryTable | null | undefined): number 
 }
 
 /** Returns the first reason. Of several outages that no objective bounds, it is the longest. */
-function withLongestOutage(
+export function withLongestOutage(
   reasons: readonly Reason[],
   table: RecoveryTable | null | undefined,
 ): Reason | undefined {

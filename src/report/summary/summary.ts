@@ -225,11 +225,19 @@ function worstRunOf(
   const runs = input.runs.filter(
     ({ policy, replication }) => policy === choice.policy && replication === choice.replication,
   );
-  const own = all.some(({ takesTurns }) => takesTurns)
-    ? `${incidentSentence(incidentsOf({ runs }), input.terms).slice(0, -1)}; `
-    : "";
+  const incident = all.some(({ takesTurns }) => takesTurns)
+    ? incidentSentence(incidentsOf({ runs }), input.terms).slice(0, -1)
+    : undefined;
   const state = runs[0]?.facts?.state;
-  if (runs.some(isChosen))
-    return { ...choice, text: own + choice.text, isChosen: true, ...(state && { state }), command: null };
-  return { ...choice, text: own + choice.text, command: replayCommand?.(choice) ?? null };
+  const failure = outcomes
+    .flatMap(({ underFailures = [] }) => underFailures)
+    .find(({ results }) => results.policy === choice.policy && results.run(choice.replication))
+    ?.input.failure;
+  const described = {
+    ...choice,
+    ...(incident !== undefined && { text: `${incident}; ${choice.text}`, incident }),
+    ...(failure !== undefined && { failure }),
+  };
+  if (runs.some(isChosen)) return { ...described, isChosen: true, ...(state && { state }), command: null };
+  return { ...described, command: replayCommand?.(choice) ?? null };
 }

@@ -183,6 +183,12 @@ export interface WorstRun {
   readonly state?: RunState;
   /** What makes it the worst, as a clause such as `shop/cart recovered after 6m 27s`. */
   readonly text: string;
+  /** The name of the Service that has recovered, if the run is the worst for its recovery. */
+  readonly service?: string;
+  /** If the failures take turns: the one that it had. */
+  readonly failure?: string;
+  /** That failure as a clause, such as `zone a lost its power at 5m`. */
+  readonly incident?: string;
   /** The stages of that recovery, in order. */
   readonly stages: readonly {
     readonly stage: OutageStage;

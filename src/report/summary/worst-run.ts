@@ -43,7 +43,7 @@ export function mostHarmfulRun(policies: readonly PolicyHarm[]): Choice | undefi
   if (isUnrecovered(worst.service))
     return { policy, replication, text: `${name} had not recovered after ${time}`, stages: [] };
   const { stages } = slowestRecovery(worst.results, worst.service);
-  return { policy, replication, text: `${name} recovered after ${time}`, stages };
+  return { policy, replication, text: `${name} recovered after ${time}`, service: name, stages };
 }
 
 /** Returns the stages of a Service's slowest recovery, and the row of its failure. */

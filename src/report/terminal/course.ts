@@ -1,8 +1,6 @@
 /** Prints the timeline of a disaster, the way back, and what the disaster leaves behind. */
 import type { FailureOutcome } from "../../outages/types.js";
 import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
-import { aftermathSentences, copySentences, idleRunbookSentences, namedSentences } from "../disaster-text.js";
-import { capacitySentences, unseenPending } from "../survivor-text.js";
 import type { Section } from "./screen.js";
 import { type Line, styledLines } from "./styles.js";
 import { wrapped } from "./wrap.js";
@@ -37,31 +35,12 @@ export function wayBackLines(failures: readonly FailureOutcome[], width: number)
   return wayBack ? wrapped(`${wayBack.title}.`, width, "  ") : [];
 }
 
-/** The timelines of all failures, and what each leaves behind. */
-export function courseDetails(failures: readonly FailureOutcome[], width: number): Line[][] {
-  const shown = withCourses(failures);
-  const prose = (sentences: readonly string[]): Line[] => wrapped(sentences.join(" "), width, "  ");
-  return [
-    ...shown.flatMap((outcome) => [
-      tableLines(recoveryCourse(outcome), width),
-      tableLines(wayBackCourse(outcome), width),
-      prose(aftermathSentences(outcome)),
-    ]),
-    ...failures
-      .filter((outcome) => !shown.includes(outcome))
-      .map((outcome) => prose(namedSentences(troubleSentences(outcome), outcome, failures))),
-  ];
-}
-
-/** Without a timeline, enough capacity is not worth a sentence. */
-function troubleSentences(outcome: FailureOutcome): string[] {
-  return [
-    ...idleRunbookSentences(outcome),
-    ...((outcome.carriedLoad?.fraction ?? 1) < 1 || unseenPending(outcome).length > 0
-      ? capacitySentences(outcome)
-      : []),
-    ...copySentences(outcome),
-  ];
+/** The timelines of all failures, and of their ways back. */
+export function allCourseLines(failures: readonly FailureOutcome[], width: number): Line[][] {
+  return withCourses(failures).flatMap((outcome) => [
+    tableLines(recoveryCourse(outcome), width),
+    tableLines(wayBackCourse(outcome), width),
+  ]);
 }
 
 function tableLines(table: CourseTable | undefined, width: number): Line[] {

@@ -1,26 +1,30 @@
 /**
  * The first screen of `run`. It has fixed parts, in this order: the verdict, at most two tables, one cause, one
  * next step, the assumptions and the files. Only the rows of the tables and the list of assumptions give way to its height.
+ *
+ * `--details` is the same screen uncut. It continues after the next step with what the screen has no part for (details.ts).
  */
 
 import { REQUEST_METRICS } from "../../assessment/judgement/requirements.js";
 import { nameText } from "../../base/words.js";
 import { marginRows } from "../margin-text.js";
 import { assumedSentences, stepTexts } from "../summary/closing-text.js";
+import { hasFurtherReasons } from "../summary/details.js";
 import { unstated, verdictOf } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
 import type { Summary } from "../summary/types.js";
 import { loadSentences } from "../survivor-text.js";
 import { uncoveredNotes } from "../uncovered-text.js";
-import { courseSection, wayBackLines } from "./course.js";
+import { allCourseLines, courseSection, wayBackLines } from "./course.js";
+import { allAssumptionLines, detailParagraphs } from "./details.js";
 import { improvementLines } from "./improvements.js";
 import { marginSection } from "./margins.js";
-import { objectiveSection } from "./objectives.js";
+import { objectiveSection, spareLines } from "./objectives.js";
 import { recoverySection } from "./recovery.js";
 import { replayLines } from "./risks.js";
 import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
 import { solutionSections } from "./solution.js";
-import { type Line, labelledLines, styledLines } from "./styles.js";
+import { joinedSections, type Line, labelledLines, styledLines } from "./styles.js";
 import { verdictLines } from "./summary.js";
 import { keyNumberLines, serviceLines } from "./summary-tables.js";
 import { proseLines, proseWidth, wrapped } from "./wrap.js";
@@ -32,6 +36,8 @@ export interface ScreenLayout {
   /** The results folder. */
   readonly folder: string;
   readonly hasTryFixes?: boolean | undefined;
+  /** Set by `--details`. */
+  readonly showAll?: boolean | undefined;
 }
 
 /** The parts that do not come from the summary. */
@@ -52,12 +58,13 @@ const SOLUTION_RANK = 0.45;
 export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: ScreenFrame): Line[] {
   const width = proseWidth(layout.width);
   const { verdict, opening, unchallenged, recovery, terms } = summary;
+  const { showAll = false } = layout;
   const shown = { ...verdict, ...verdictOf(verdict.status, opening.sentences) };
-  const solution = summary.improvements ? solutionSections(summary.improvements, layout, false) : [];
+  const solution = summary.improvements ? solutionSections(summary.improvements, layout, showAll) : [];
   // A solution takes the room of all but the first table, and of the notes.
   const yielding = (section: Section): Section =>
     solution.length === 0 ? section : section.map((form) => ({ ...form, rank: form.rank + SOLUTION_RANK }));
-  const tables = tableSections(summary, layout.width, frame.isolation).map((table, index) =>
+  const tables = tableSections(summary, layout, frame.isolation).map((table, index) =>
     index > 0 ? yielding(table) : table,
   );
   const notes = [
@@ -67,48 +74,63 @@ export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: 
     ),
     whole(0, wrapped(summary.margins && marginRows(summary).length === 0 ? NO_MARGINS : "", width)),
     whole(1, proseLines(loadSentences(summary), width)),
+    whole(0, showAll ? spareLines(summary, width) : []),
   ];
-  return fittedLines(
+  const answer: Paragraph[] = [
     [
-      [
-        whole(0, [
-          ...verdictLines(shown, layout.width),
-          ...proseLines([unchallenged ?? ""], width),
-          ...frame.incomplete,
-        ]),
-      ],
-      ...tables.slice(0, -1).map((table) => [table]),
-      [tables.at(-1) ?? [], ...notes.map(yielding)],
-      explanationSections(summary, layout),
-      solution,
-      [assumptionSection(summary, width), whole(0, frame.files)],
+      whole(0, [
+        ...verdictLines(shown, layout.width),
+        ...proseLines([unchallenged ?? ""], width),
+        ...frame.incomplete,
+      ]),
     ],
-    FIRST_SCREEN_LINES,
-  );
+    ...tables.slice(0, -1).map((table) => [table]),
+    [tables.at(-1) ?? [], ...notes.map(yielding)],
+    ...(showAll ? allCourseLines(recovery?.failures ?? [], width).map((lines) => [whole(0, lines)]) : []),
+    explanationSections(summary, layout),
+    solution,
+  ];
+  const closing = [assumptionSection(summary, width, showAll), whole(0, frame.files)];
+  if (!showAll) return fittedLines([...answer, closing], FIRST_SCREEN_LINES);
+  const uncut = fittedLines(answer, Infinity);
+  return joinedSections([
+    uncut,
+    ...detailParagraphs(summary, layout, uncut),
+    fittedLines([closing], Infinity),
+  ]);
 }
 
-function tableSections(summary: Summary, width: number, isolation: readonly Line[]): Section[] {
-  const { objectives, keyNumbers, services } = summary;
+function tableSections(
+  summary: Summary,
+  { width, showAll = false }: ScreenLayout,
+  isolation: readonly Line[],
+): Section[] {
+  const { objectives, facts, keyNumbers, services } = summary;
   const line = proseWidth(width);
   const margins = marginRows(summary);
-  const bounds =
-    margins.length > 0
-      ? marginSection(margins, line, false)
-      : objectiveSection(objectives, "study", line, false, summary.improvements?.solution?.reached);
+  const withoutMargins = objectives.filter(
+    (objective) => objective.status === "warn" || margins.every(({ result }) => result !== objective),
+  );
+  const reached = summary.improvements?.solution?.reached;
+  const objectiveTable = objectiveSection(withoutMargins, "study", line, showAll, reached);
+  const bounds = margins.length > 0 ? marginSection(margins, line, showAll) : objectiveTable;
   const rules = isolation.length === 0 ? [] : whole(1, isolation);
   const table = summary.recovery;
-  const recovery = recoverySection(table, summary, width, false);
+  const recovery = recoverySection(table, summary, width, showAll);
   const course = courseSection(table?.failures ?? [], line);
   // With one failure, the objectives have its figures. Only its own table shows harm that they do not bound.
   const isRepeated = isShown(bounds) && isShown(course) && table?.failures[0]?.result !== "warn";
+  const numbers = showAll ? facts.flatMap(({ metric }) => metric ?? []) : keyNumbers;
   const plain = services.some(isHarmed)
-    ? serviceLines(summary, width, false)
+    ? serviceLines(summary, width, showAll)
     : keyNumberLines(
-        keyNumbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
+        numbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
         summary.runs,
       );
   const incident = styledLines(wrapped(unstated(summary).incident, line), "dim");
   const others = isShown(recovery) || plain.length === 0 ? [] : whole(1, [...plain, ...incident]);
+  if (showAll)
+    return [margins.length > 0 ? objectiveTable : [], bounds, rules, others, recovery].filter(isShown);
   const shown = [bounds, isRepeated ? [] : recovery, course, rules, others]
     .filter(isShown)
     .slice(0, TABLES_MAX);
@@ -124,7 +146,7 @@ function isShown(section: Section): boolean {
 
 function explanationSections(
   summary: Summary,
-  { width, program, folder, hasTryFixes }: ScreenLayout,
+  { width, program, folder, hasTryFixes, showAll = false }: ScreenLayout,
 ): Paragraph {
   const { explanation, improvements } = summary;
   const { cause, witness } = explanation;
@@ -135,19 +157,25 @@ function explanationSections(
   const steps = stepTexts(summary, hasTryFixes === true);
   // Several reasons about one subject are one problem.
   const subjects = new Set(summary.judgement.reasons.map(({ of }) => nameText(of)));
-  const further = summary.verdict.status === "warn" && !solution ? subjects.size - 1 : 0;
+  const isCut = summary.verdict.status === "warn" && !solution && !showAll && subjects.size > 1;
   return [
-    growing(CAUSE_RANKS, cause.length, false, (count) => labelled("Cause", cause.slice(0, count).join(" "))),
+    growing(CAUSE_RANKS, cause.length, showAll, (count) =>
+      labelled("Cause", cause.slice(0, count).join(" ")),
+    ),
     whole(0, [
       ...steps.flatMap(({ label, text }) => labelled(label, text)),
       ...(witness && !solution ? replayLines(witness, { folder, program, width: line }) : []),
-      ...(improvements && !solution ? improvementLines(improvements, width, false) : []),
-      ...styledLines(further > 0 ? ["--details has more reasons for the WARN."] : [], "dim"),
+      ...(improvements && !solution ? improvementLines(improvements, width, showAll) : []),
+      ...styledLines(
+        isCut && hasFurtherReasons(summary) ? ["--details has more reasons for the WARN."] : [],
+        "dim",
+      ),
     ]),
   ];
 }
 
-export function assumptionSection(summary: Summary, width: number): Section {
+function assumptionSection(summary: Summary, width: number, showAll: boolean): Section {
+  if (showAll) return whole(0, allAssumptionLines(summary, width));
   const forms = growing(ASSUMPTION_RANKS, Math.max(1, summary.assumptions.length), false, (count) =>
     wrapped(assumedSentences(summary, count).join(" "), width, "  "),
   );

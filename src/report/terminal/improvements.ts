@@ -62,6 +62,8 @@ function briefLines(one: Improvement, index: number, all: Improvements, width: n
 
 function detailLines(one: Improvement, index: number, all: Improvements, width: number): Line[] {
   const { title, cost, edits } = improvementText(one, all);
+  // The first is the solution, if there is one. That is printed with its cost, its questions and its manual steps.
+  const isSolution = index === 0 && all.solution !== undefined;
   const labelled = (label: string, texts: readonly string[]): Line[] =>
     texts.flatMap((text, nth) =>
       labelledLines({ text: `     ${(nth === 0 ? label : "").padEnd(8)}` }, { text }, width),
@@ -74,8 +76,11 @@ function detailLines(one: Improvement, index: number, all: Improvements, width: 
     ...labelled("Edit", edits),
     ...labelled("Better", one.better.map(effectText)),
     ...labelled("Worse", one.worse.map(effectText)),
-    ...labelled("Cost", [cost]),
-    ...labelled("Risk", one.caveats.length > 0 ? [`Not simulated: ${one.caveats.join(" ")}`] : []),
+    ...labelled("Cost", isSolution ? [] : [cost]),
+    ...labelled(
+      "Risk",
+      !isSolution && one.caveats.length > 0 ? [`Not simulated: ${one.caveats.join(" ")}`] : [],
+    ),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** The tables of `--details`: the metrics by policy, and each policy's difference from the first. */
+/** The tables of a comparison's `--details`: the metrics by policy, and each policy's difference from the first. */
 
 import { fittedTableLines, type TextTable } from "../../base/text-table.js";
 import { type MetricLine, metricLine, shownMetrics } from "../shown-metrics.js";

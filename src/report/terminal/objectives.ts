@@ -24,7 +24,7 @@ export function objectiveSection(
   showAll: boolean,
   fixed: Solution["reached"] = [],
 ): Section {
-  if (!showAll && fixed.length === 0 && objectives.length === 1 && objectives[0]?.isStated) return [];
+  if (fixed.length === 0 && objectives.length === 1 && objectives[0]?.isStated) return [];
   return growing(RANKS[kind], objectives.length, showAll, (count) => {
     const [shown, hidden] = [objectives.slice(0, count), objectives.slice(count)];
     const full = tableLines(shown, fixed, width, ({ measured }) => measured);

@@ -3,14 +3,14 @@
 import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { CompactResult } from "../../experiments/runner/experiment.js";
-import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { summarise } from "../../experiments/statistics/summary.js";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { clusterText, policyComparison } from "../comparison/policies.js";
 import type { Summary } from "../summary/types.js";
 import { type ComparisonLayout, comparisonLines } from "./comparison.js";
+import { baselineParagraphs } from "./details.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";
-import { ResultView } from "./result-view.js";
+import { ResultView, underFailure } from "./result-view.js";
 import { type Line, styledLines } from "./styles.js";
 
 const ISOLATION_RANK = 4;
@@ -42,20 +42,8 @@ export function policyScreenLines(
     lines.length === 0 ? [] : [...styledLines(scope === "" ? [] : [`${scope}:`], "dim"), ...lines];
   return comparisonLines(view, layout, [
     { rank: isPlanned ? undefined : ISOLATION_RANK, lines: titled(isolationLines(tables, width, showAll)) },
+    ...(showAll && !isPlanned ? baselineParagraphs(summary, layout) : []).map((lines) => ({ lines })),
     { lines: showAll ? titled(metricTableLines(tables, width)) : [] },
     { lines: showAll ? differenceLines(tables, width) : [] },
   ]);
-}
-
-/** A mean over failures that take turns would describe none of them. */
-function underFailure(
-  result: CompactResult,
-  separateFailures: readonly string[],
-  failure: string,
-): CompactResult {
-  const replications = result.replications.filter(
-    ({ replication }) => failureOfRun(replication, separateFailures) === failure,
-  );
-  const { rows, comparison } = summarise(result.header.policies, replications);
-  return { ...result, replications, summary: rows, comparison };
 }

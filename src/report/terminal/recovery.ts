@@ -1,6 +1,5 @@
 /** Prints the recovery table. */
 
-import { tableBlocks } from "../../base/text-table.js";
 import { inClustersText, listText, nameText, rangeText } from "../../base/words.js";
 import { moreLossFirst } from "../../outages/failure-effects.js";
 import {
@@ -9,7 +8,7 @@ import {
   type RecoveryRow,
   type RecoveryTable,
 } from "../../outages/types.js";
-import { type FailureGroup, failureGroups, worstStores } from "../failure-groups.js";
+import { type FailureGroup, failureGroups, shownOutcome, worstStores } from "../failure-groups.js";
 import {
   failingCell,
   hasNoValues,
@@ -34,9 +33,9 @@ import { triedStatesText } from "../state-text.js";
 import { whenText } from "../summary/objective-text.js";
 import type { Summary } from "../summary/types.js";
 import { growing, type Section, whole } from "./screen.js";
-import { joinedSections, type Line, styledLines } from "./styles.js";
+import { type Line, styledLines } from "./styles.js";
 import { NAME_WIDTH_MIN, shortened } from "./summary-tables.js";
-import { headedLines, wrapped } from "./wrap.js";
+import { headedBlocks, headedLines, wrapped } from "./wrap.js";
 
 /** The rank of each row, for {@link growing}. */
 const SERVICE_RANKS = [0, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
@@ -78,8 +77,8 @@ const OWN_RPO: Column = {
 };
 
 /**
- * Has a line for each group of failures, or for each Service if there is only one failure or `showAll` is set. It is
- * empty if the scenario has neither traffic nor data, and etcd kept its quorum.
+ * Has a line for each group of failures, or for each Service if there is only one failure. With `showAll`, no failures are
+ * grouped or left out. It is empty if the scenario has neither traffic nor data, and etcd kept its quorum.
  */
 export function recoverySection(
   recovery: RecoveryTable | null,
@@ -98,40 +97,23 @@ export function recoverySection(
   const result = hasObjectives || hasRequirements || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
   const runs = failures.map((one) => one.runs);
   const scope = [
-    showAll || explanation.decides === undefined ? horizonText(failures) : "",
-    showAll || failures.length > 1 ? "" : incident || `This is${whenText(first)}.`,
+    explanation.decides === undefined ? horizonText(failures) : "",
+    failures.length > 1 ? "" : incident || `This is${whenText(first)}.`,
     stepsText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
     recovery.sharedFailures ? sharedText(recovery.sharedFailures) : "",
     triedStatesText(placements?.states),
-    ...(showAll
-      ? [
-          Math.max(...runs) > 1
-            ? `Worst of ${rangeText(runs, "run")}${failures.length > 1 ? " each" : ""}.`
-            : "",
-          sampledText(placements),
-        ]
-      : [...selectionSentences(recovery), ...yearlySentences(recovery).slice(0, 1)]),
+    ...selectionSentences(recovery),
+    ...yearlySentences(recovery).slice(0, showAll ? undefined : 1),
   ];
-  if (failures.length > 1 && !showAll)
-    return groupSection(failureGroups(failures, terms), result, scope, width);
-  const entries = failures.flatMap((outcome) =>
-    outcome.rows.map((row) => ({
-      label: failures.length > 1 ? outcome.failure : nameText(row.of),
-      outcome,
-      row,
-    })),
-  );
-  const title = failures.length > 1 ? "FAILURE" : showAll ? `UNDER ${first.failure}` : "SERVICE";
   if (showAll) {
-    const service = failures.length > 1 ? [SERVICE] : [];
-    const all = measured([...service, FAILING, RTO, OWN_RPO, LOST_WRITES, QUORUM, MANUAL, YEAR], entries);
-    const blocks = tableBlocks(tableOf(title, [...all, ...result], entries), width);
-    const lines = joinedSections(
-      blocks.map(([header = "", ...rows]) => [...styledLines([header], "dim"), ...rows]),
-    );
-    return whole(0, [...lines, ...styledLines(wrapped(scope.join(" "), width), "dim")]);
+    const each = failures.length > 1 ? " of each failure" : "";
+    const worstOf =
+      Math.max(...runs) > 1 ? `The values are the worst of ${rangeText(runs, "run")}${each}.` : "";
+    return whole(0, uncutTable(failures, result, [...scope, worstOf, sampledText(placements)], width));
   }
+  if (failures.length > 1) return groupSection(failureGroups(failures, terms), result, scope, width);
+  const entries = first.rows.map((row) => ({ label: nameText(row.of), outcome: first, row }));
   const columns = [...measured([FAILING, RTO, OWN_RPO], entries), ...troubleColumns(failures), ...result];
   // The row of an objective on the whole cluster has no figures.
   const rows = first.rows.filter(({ rto, store, wasDown }) => rto !== null || store !== null || wasDown);
@@ -139,7 +121,7 @@ export function recoverySection(
   return growing(SERVICE_RANKS, ranked.length, false, (count) => {
     const hidden = ranked.slice(count);
     const shown = entries.filter(({ row }) => ranked.includes(row) && !hidden.includes(row));
-    return fittedTable(title, columns, shown, [hiddenText(hidden, "Service"), ...scope], width);
+    return fittedTable("SERVICE", columns, shown, [hiddenText(hidden, "Service"), ...scope], width);
   });
 }
 
@@ -158,13 +140,8 @@ function groupSection(
 ): Section {
   const entryOf = ({ label, outcome }: FailureGroup): Entry => ({ label, outcome, row: outcome });
   const failures = groups.flatMap(({ members }) => members);
-  const services = new Set(
-    groups.flatMap(({ outcome }) => (outcome.rto === null ? [] : nameText(outcome.of))),
-  );
-  const [only] = services.size === 1 ? services : [];
   const columns = [
-    ...(services.size > 1 ? [SERVICE] : []),
-    ...measured([FAILING, only ? { ...RTO, title: `RTO of ${only}` } : RTO], groups.map(entryOf)),
+    ...outageColumns(groups.map(entryOf)),
     ...storeColumns(failures),
     ...troubleColumns(failures),
     ...result,
@@ -179,6 +156,71 @@ function groupSection(
     );
     return fittedTable("FAILURE", columns, entries, [more, ...scope], width);
   });
+}
+
+/** If all lines are about one Service, the title of the RTO names it. */
+function outageColumns(entries: readonly Entry[]): Column[] {
+  const services = new Set(entries.flatMap(({ row }) => (row.rto === null ? [] : nameText(row.of))));
+  const [only] = services.size === 1 ? services : [];
+  return [
+    ...(services.size > 1 ? [SERVICE] : []),
+    ...measured([FAILING, only ? { ...RTO, title: `RTO of ${only}` } : RTO], entries),
+  ];
+}
+
+/**
+ * Has the columns of the first screen, and further ones if they tell of trouble. Columns that do not fit continue in a second
+ * table. Of several failures, each has the line of the first screen, and one more for each other Service that it harms.
+ */
+function uncutTable(
+  failures: readonly FailureOutcome[],
+  result: readonly Column[],
+  notes: readonly string[],
+  width: number,
+): Line[] {
+  const isSingle = failures.length === 1;
+  const entries = failures.flatMap((outcome): Entry[] => {
+    if (isSingle) return outcome.rows.map((row) => ({ label: nameText(row.of), outcome, row }));
+    const shown = shownOutcome(outcome);
+    const others = outcome.rows.filter((row) => row.of !== shown.of && hasOutage(row));
+    return [shown, ...others].map((row) => ({ label: outcome.failure, outcome, row }));
+  });
+  const columns = isSingle
+    ? measured([FAILING, RTO, OWN_RPO], entries)
+    : [...outageColumns(entries), ...storeColumns(failures)];
+  // A store without a copy has lost all its writes, which its RPO says already.
+  const losesWrites = entries.some(({ row: { lostWrites } }) => lostWrites?.value && !lostWrites.censored);
+  const further = [
+    ...(losesWrites ? [LOST_WRITES] : []),
+    ...troubleColumns(failures),
+    ...measured([YEAR], entries),
+  ];
+  const linesOf = (shown: readonly Column[], rows: readonly Entry[]): string[] =>
+    headedBlocks(tableOf(isSingle ? "SERVICE" : "FAILURE", shown, rows), width);
+  const inOneTable = linesOf([...columns, ...further, ...result], entries);
+  const withTrouble = entries.filter(
+    ({ outcome, row }) =>
+      row.lostWrites?.value || row.downtimePerYear || row.manualAction !== "no" || outcome.noQuorum?.value,
+  );
+  const lines =
+    inOneTable.includes("") && further.length > 0
+      ? [
+          ...linesOf([...columns, ...result], entries),
+          "",
+          ...linesOf([...columns.filter((column) => column === SERVICE), ...further], withTrouble),
+        ]
+      : inOneTable;
+  const quorums = [...new Set(failures.map(quorumCell))].filter((cell) => cell !== NOT_MEASURED);
+  const keepsQuorum = quorums.length > 0 && !failures.some(({ noQuorum }) => noQuorum?.value);
+  const quorumNote = keepsQuorum ? `The quorum of etcd was ${quorums.join(" or ")}.` : "";
+  return [...lines, ...styledLines(wrapped([...notes, quorumNote].join(" "), width), "dim")];
+}
+
+/** A store without users of its own has its column, and needs a line only for a missed RTO. */
+function hasOutage({ rto, failing, wasDown, missed }: RecoveryRow): boolean {
+  return (
+    missed.includes("rto") || wasDown || (failing !== null && Boolean(failing || rto?.value || rto?.censored))
+  );
 }
 
 /** The most important store always has a column. A cache never has one, unless it has an objective. */
@@ -232,7 +274,7 @@ function tableOf(title: string, columns: readonly Column[], entries: readonly En
       return [[label, ...cells], ...rest.map((text) => [text, ...cells.map(() => "")])];
     }),
     labelColumns: columns.includes(SERVICE) ? 2 : 1,
-    endsWithText: columns.includes(RESULT),
+    endsWithText: columns.at(-1) === RESULT,
     gap: GAP,
   };
 }

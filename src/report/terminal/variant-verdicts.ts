@@ -32,7 +32,7 @@ export function variantVerdictLines(
 }
 
 /** `owner` is the policy or variant that the verdict is about, or "". */
-export function verdictDetailLines(
+function verdictDetailLines(
   { met, judged, untested, detail }: VariantVerdict,
   owner: string,
   width: number,

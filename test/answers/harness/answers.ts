@@ -1,8 +1,9 @@
 /** Declares a test for each folder of answers. README.md in the folder above describes them. */
-import { cpSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ROOT, Workspace } from "../../app/cli/harness.js";
+import { detailsProblems } from "./details.js";
 import { type Command, PARTS } from "./parts.js";
 import { mismatches, readRightAnswer } from "./right-answer.js";
 import { transcript } from "./transcript.js";
@@ -43,6 +44,10 @@ export function testAnswers(command: Command, names: readonly string[] = answers
         mismatches(right, outcome),
         `${right.calculation}\n\n${outcome.stderr}${outcome.stdout}`,
       ).toEqual([]);
+
+      if (command === "run") expect(detailsProblems(result), result.details).toEqual([]);
+      const details = join(original, "details.txt");
+      if (existsSync(details)) await expect(result.details).toMatchFileSnapshot(details);
 
       const output = join(original, "output.txt");
       await expect(transcript(args, outcome, PARTS[command])).toMatchFileSnapshot(output);

@@ -97,14 +97,21 @@ export class Workspace {
     return runMainIn(this.folder, args, { status: onStatus });
   }
 
-  /** Like `inFolder`, in a folder of the workspace. It also returns what `--json` would have printed. */
-  async withJson(args: readonly string[], folder = "."): Promise<CommandResult & { readonly json: unknown }> {
+  /** Like `inFolder`, in a folder of the workspace. It also returns what `--json` and `--details` would have printed. */
+  async withJson(
+    args: readonly string[],
+    folder = ".",
+  ): Promise<CommandResult & { readonly json: unknown; readonly details: string }> {
     let json: unknown;
+    let details = "";
+    const onDetails = (lines: readonly Line[]) => {
+      details = lines.map((line) => `${plainText(line)}\n`).join("");
+    };
     const onJson = (text: string) => {
       json = JSON.parse(text);
     };
-    const result = await runMainIn(join(this.folder, folder), args, { onJson });
-    return { ...result, json };
+    const result = await runMainIn(join(this.folder, folder), args, { onJson, onDetails });
+    return { ...result, json, details };
   }
 
   /**
@@ -157,7 +164,7 @@ function withCommand(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: [join(ROOT, "test/app/cli/bin"), process.env.PATH].join(delimiter) };
 }
 
-type Observers = Partial<Pick<Terminal, "status" | "onJson">>;
+type Observers = Partial<Pick<Terminal, "status" | "onJson" | "onDetails">>;
 
 async function runMainIn(
   folder: string,

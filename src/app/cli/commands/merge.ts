@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { mergeShards } from "../../experiments/merge.js";
 import { show } from "../experiment.js";
-import { failOnRiskOption, type OutputOptions, openOption } from "../options.js";
+import { DETAILS_HELP, failOnRiskOption, type OutputOptions, openOption } from "../options.js";
 import type { Run } from "../program.js";
 
 const EXAMPLES = `
@@ -24,7 +24,7 @@ export function addMergeCommand(program: Command, run: Run): void {
     .option("--out <dir>", "folder for the results (default: results/NAME)")
     .addOption(failOnRiskOption())
     .addOption(openOption())
-    .option("--details", "print all tables instead of one screen")
+    .option("--details", DETAILS_HELP)
     .option("--json", "print the results as JSON instead of a table")
     .option("--quiet", "print only errors")
     .addHelpText("after", EXAMPLES)

@@ -40,7 +40,7 @@ function placementSentence(created: readonly number[], pending: readonly number[
 export function capacityFacts({ results, services }: FactSources): Fact[] {
   const table = (title: string, which: string, rows: readonly HighlightRow[]): Fact[] =>
     rowsFact(services.length === 0 ? "result" : "detail", titleFor(results, title, which), rows);
-  const pending = pendingGroups(results.runs).groups.map(({ reason, pods }) => ({
+  const pending = pendingGroups(results.runs).map(({ reason, pods }) => ({
     label: reason,
     value: amountText(pods, "pods"),
   }));
@@ -55,7 +55,7 @@ export function capacityFacts({ results, services }: FactSources): Fact[] {
 
 /** The bars are scaled to the longest wait. */
 function queueRows(results: PolicyResults): HighlightRow[] {
-  const waits = queueResults(results)
+  const waits = meanWaits(results)
     .flatMap(({ queue, meanWait }) => (meanWait ? { queue, ...meanWait.worst } : []))
     .sort((a, b) => b.value - a.value);
   const longest = waits[0]?.value || 1;
@@ -107,24 +107,15 @@ function allocationRows(results: PolicyResults): HighlightRow[] {
 export interface PendingGroup {
   readonly reason: string;
   readonly pods: number;
-  readonly workloads: readonly string[];
-  /** The scheduler's most frequent message for the largest of the workloads. */
-  readonly message: string;
 }
 
 /** Groups the pods that were Pending at the end by their reason, in the run that had the most of them. */
-export function pendingGroups(runs: ScenarioResults["runs"]): {
-  replication: number;
-  groups: PendingGroup[];
-} {
+export function pendingGroups(runs: ScenarioResults["runs"]): PendingGroup[] {
   const total = (rows: readonly { readonly amount: number }[]): number =>
     rows.reduce((sum, { amount }) => sum + amount, 0);
-  const [{ replication, rows } = { replication: 0, rows: [] }] = runs
-    .map((run) => ({
-      replication: run.replication,
-      rows: (run.conditions ?? []).filter(({ condition }) => condition === "unscheduled"),
-    }))
-    .sort((a, b) => total(b.rows) - total(a.rows));
+  const [rows = []] = runs
+    .map((run) => (run.conditions ?? []).filter(({ condition }) => condition === "unscheduled"))
+    .sort((a, b) => total(b) - total(a));
   const byReason = groupedBy(
     rows.toSorted((a, b) => b.amount - a.amount),
     (row) => `${row.cluster} ${pendingReasonSet(reasonsOfCondition(row))}`,
@@ -135,26 +126,16 @@ export function pendingGroups(runs: ScenarioResults["runs"]): {
       same[0]?.cluster,
     ),
     pods: total(same),
-    workloads: [...new Set(same.map(({ of }) => nameText(of)))],
-    message: same[0]?.facts?.filterMessage ?? same[0]?.detail ?? "",
   }));
-  return { replication, groups: groups.sort((a, b) => b.pods - a.pods) };
+  return groups.sort((a, b) => b.pods - a.pods);
 }
 
 function withCluster(label: string, cluster: string | undefined): string {
   return cluster === undefined ? label : `${label} (cluster ${cluster})`;
 }
 
-export interface QueueResult {
-  readonly queue: string;
-  /** In seconds. They are null if the queue had no Workload. */
-  readonly meanWait: Spread | null;
-  readonly longestWait: Spread | null;
-  readonly waitingAtEnd: Spread | null;
-  readonly preemptions: Spread | null;
-}
-
-export function queueResults(results: PolicyResults): QueueResult[] {
+/** In seconds. It is null if the queue had no Workload. */
+function meanWaits(results: PolicyResults): { queue: string; meanWait: Spread | null }[] {
   const nameOf = ({ clusterQueue, cluster }: QueueRow): string => withCluster(clusterQueue, cluster);
   // A run has one row for each flavor and resource of a queue, and they all have the same counts and waits.
   const rows = results.runs.flatMap(({ replication, queues = [] }) =>
@@ -163,26 +144,16 @@ export function queueResults(results: PolicyResults): QueueResult[] {
       replication,
     })),
   );
-  return [...groupedBy(rows, nameOf)].map(([queue, own]) => {
-    const spread = (field: "waitMeanUs" | "waitMaxUs" | "waitingAtEnd" | "preemptions", scale = 1) =>
-      results.spreadOf(
-        own.flatMap(({ replication, [field]: value }) =>
-          value === null ? [] : { replication, value: value / scale, censored: false },
-        ),
-        "lower",
-      );
-    return {
-      queue,
-      meanWait: spread("waitMeanUs", SECOND),
-      longestWait: spread("waitMaxUs", SECOND),
-      waitingAtEnd: spread("waitingAtEnd"),
-      preemptions: spread("preemptions"),
-    };
+  return Array.from(groupedBy(rows, nameOf), ([queue, ofQueue]) => {
+    const waits = ofQueue.flatMap(({ replication, waitMeanUs }) =>
+      waitMeanUs === null ? [] : { replication, value: waitMeanUs / SECOND, censored: false },
+    );
+    return { queue, meanWait: results.spreadOf(waits, "lower") };
   });
 }
 
 /** The resources that any pod requested. */
-export function requestedResources(results: PolicyResults): string[] {
+function requestedResources(results: PolicyResults): string[] {
   return results
     .subjects("utilisationMax")
     .filter((of) => (results.spread({ metric: "utilisationMax", of })?.worst.value ?? 0) > 0);

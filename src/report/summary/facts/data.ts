@@ -29,7 +29,8 @@ export function dataFacts(sources: FactSources): Fact[] {
     const fact = { severity: "problem", of, isEssential: true, ...lossCause(sources, of) } as const;
     if (of === missed) return [{ ...fact, severity: "answer", sentences: [sentence] }];
     // A loss within its objective needs no remedy.
-    if (isBounded(of)) return [{ severity: "result", of, isEssential: true, sentences: [sentence] }];
+    if (isBounded(of))
+      return [{ severity: "result", of, isEssential: true, sentences: [sentence], beyondTable: [] }];
     const sentences = [sentence, "No RPO objective covers that."];
     const number = of === "etcd" ? undefined : lossNumber(results, of);
     return [{ ...fact, sentences, number, reason: "dataLoss" }];

@@ -36,6 +36,8 @@ export interface Fact {
    * other first word is put in lower case after "With POLICY, ". The released formats do not have this key.
    */
   readonly startsWithName?: boolean;
+  /** Set if the table of failures has a part of the sentences. These are the others. The released formats do not have this key. */
+  readonly beyondTable?: readonly string[];
   /** The sentences already say which failure they are about. */
   readonly namesFailure?: boolean;
   /** The verdict states it even if that makes the verdict long. It states every `answer` anyway. */
@@ -152,7 +154,10 @@ export function rowsFact(
   const shown = rows.length > max + 1 ? rows.slice(0, max) : rows;
   const more = rows.length - shown.length;
   return [
-    { severity, highlight: { title, rows: shown, sentences: more === 0 ? [] : [`${more} more below`] } },
+    {
+      severity,
+      highlight: { title, rows: shown, sentences: more === 0 ? [] : [`${more} more in the CSV files`] },
+    },
   ];
 }
 

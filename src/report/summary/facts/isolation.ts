@@ -1,7 +1,11 @@
 /** Which isolation rules held. */
 
 import { keptMinimum, ruleRows } from "../../../assessment/judgement/isolation.js";
+import { present } from "../../../base/assert.js";
 import { qualifiedName } from "../../../base/metrics/subject.js";
+import { counted } from "../../../base/text-table.js";
+import { durationText } from "../../../base/units/duration-text.js";
+import { groupedBy } from "../../../base/units/lists.js";
 import { listText, nameText } from "../../../base/words.js";
 import type { Health } from "../../data/report.js";
 import { type PolicyResults, runValueText } from "../spread.js";
@@ -44,6 +48,29 @@ export function isolationFacts({ results }: FactSources): Fact[] {
       number,
     };
   });
+}
+
+/** Says which workload broke a required rule of the scenario or of the manifests, in the run in which it did so the longest. */
+export function brokenRuleFacts({ results }: FactSources): Fact[] {
+  const rows = results.runs
+    .flatMap(({ isolation }) => isolation?.rules ?? [])
+    .filter(({ level, violatedUs, facts }) => level === "required" && violatedUs > 0 && !facts?.keptMinimum)
+    .sort((a, b) => b.violatedUs - a.violatedUs);
+  return Array.from(
+    groupedBy(rows, ({ rule }) => rule),
+    ([rule, ofRule]): Fact => {
+      const { source, violatedUs, fromUs, untilUs, worstPods } = present(ofRule[0], "a group has a row");
+      const workloads = [
+        ...new Set(ofRule.flatMap(({ workload }) => (workload === "" ? [] : nameText(workload)))),
+      ];
+      const name = source === "manifest" ? `constraint ${rule}` : `isolation rule ${rule}`;
+      const whose = workloads.length === 0 ? "" : ` of ${listText(workloads)}`;
+      const from = fromUs === null ? "" : ` from ${durationText(fromUs)}`;
+      const length = untilUs === null ? " to the end of the run" : `, for ${durationText(violatedUs)}`;
+      const sentence = `${worstPods > 1 ? "Up to " : ""}${counted(worstPods, "pod")}${whose} violated the required ${name}${from}${length}.`;
+      return { severity: "detail", of: `isolation/${rule}`, sentences: [sentence], isFinding: true };
+    },
+  );
 }
 
 /** Returns the required isolation rules, and those that were violated in any run. */

@@ -17,19 +17,16 @@ export function replicaFacts(sources: FactSources): Fact[] {
   const { results } = sources;
   const { unrecovered, slowest } = replicaRecovery(results);
   const missing = unrecovered.map(({ of, runs }) => `${subjectText(of)}${results.inRuns(runs)}`);
-  const sentences = [
-    ...(missing.length === 0 ? [] : [`${listText(missing)} did not return to full capacity`]),
-    ...(slowest === undefined ? [] : [slowestClause(results, slowest.of, slowest.spread)]),
-  ].map(sentenceFrom);
+  const findings = [
+    ...(missing.length === 0 ? [] : [{ clause: `${listText(missing)} did not return to full capacity` }]),
+    ...(slowest ? [{ clause: slowestClause(results, slowest.of, slowest.spread), of: slowest.of }] : []),
+  ];
   return [
-    ...sentences.map(
-      ({ text, startsWithName }, index): Fact => ({
-        severity: index === 0 ? "result" : "detail",
-        sentences: [text],
-        startsWithName,
-        isFinding: true,
-      }),
-    ),
+    ...findings.map(({ clause, ...subject }, index): Fact => {
+      const { text, startsWithName } = sentenceFrom(clause);
+      const severity = index === 0 ? "result" : "detail";
+      return { severity, ...subject, sentences: [text], startsWithName, isFinding: true };
+    }),
     ...rowsFact(severityOf(sources), titleFor(results, "Replicas", "median run"), replicaRows(results)),
   ];
 }

@@ -31,15 +31,12 @@ export function requestFacts(sources: FactSources): Fact[] {
     if (!services.some(({ successRate }) => successRate)) return [];
     return [{ severity: "result", sentences: [noHarmHeadline(results)], isEssential: true }];
   }
-  const { sentences, startsWithName, namesFailure } = harmSentences(results, service, services);
   const number = asksForSuccessRate(sources, service) ? undefined : lowestSuccessNumber(results, service);
   return [
     {
       severity: "answer",
       of: service.of,
-      sentences,
-      startsWithName,
-      namesFailure,
+      ...harmSentences(results, service, services),
       number,
       reason: services.some(isUnrecovered) ? unrecoveredReason(sources) : undefined,
     },

@@ -9,7 +9,7 @@ import { expiryFacts } from "./expiry.js";
 import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
 import { alreadyDownFacts, manualActionFacts, pendingRunbookFacts } from "./failures.js";
 import { allUnhealthyFacts } from "./health-checks.js";
-import { isolationFacts } from "./isolation.js";
+import { brokenRuleFacts, isolationFacts } from "./isolation.js";
 import { interruptedJobFacts, jobFacts, jobLogFacts } from "./jobs.js";
 import {
   askedMetricFacts,
@@ -52,6 +52,7 @@ const FACT_KINDS = {
   controlPlane: underEachFailure(controlPlaneFacts),
   condition: underEachFailure(conditionFacts),
   state: underEachFailure(stateFacts),
+  brokenRule: underEachFailure(brokenRuleFacts),
   preemption: underEachFailure(preemptionFacts),
   replicas: underEachFailure(replicaFacts),
   recoveryStages: underEachFailure(recoveryStageFacts),

@@ -20,7 +20,7 @@ interface BriefProps extends Pick<ComponentProps<typeof RecoveryCard>, "replayOf
 
 export function RunBrief({ data, brief, replayOf }: BriefProps) {
   const { verdict, recovery, advice, sections } = data;
-  const { objectives, hiddenObjectives, course, inputs } = brief;
+  const { objectives, course, inputs } = brief;
   // Together, the two tables have the large numbers.
   const numbers = recovery && objectives.length > 0 ? [] : verdict.numbers;
   return (
@@ -31,6 +31,7 @@ export function RunBrief({ data, brief, replayOf }: BriefProps) {
           <DataTable
             label="Objectives"
             rows={objectives}
+            limit={12}
             columns={[
               {
                 title: "Objective",
@@ -52,7 +53,6 @@ export function RunBrief({ data, brief, replayOf }: BriefProps) {
               },
             ]}
           />
-          {hiddenObjectives && <p class="recovery-notes muted">{hiddenObjectives}</p>}
         </section>
       )}
       {brief.margins && <MarginChart data={brief.margins} />}

@@ -5,15 +5,12 @@ import { percentText } from "../../../base/metrics/metric-text.js";
 import { countText } from "../../../base/words.js";
 import type { Provenance, RunDetails, RunSectionsData } from "../../data/run.js";
 import type { Cause } from "../../data/run-causes.js";
-import type { Cell, ResultTable } from "../../data/run-tables.js";
 import { JobCharts } from "../charts/chart-grid.js";
-import { Badge } from "../common/badge.js";
 import { CodeBlock } from "../common/code.js";
 import { Details, Select } from "../common/controls.js";
-import { Card, Columns, IsEmbedded } from "../common/page.js";
+import { Card, IsEmbedded } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { DataTable } from "../common/table.js";
-import { BreakdownCard } from "./run-breakdown.js";
 
 export function detailsUnder(
   { details }: RunSectionsData,
@@ -29,7 +26,7 @@ interface RunSectionsProps {
 }
 
 export function RunSections({ data, details }: RunSectionsProps) {
-  const { policy, jobCharts, tried, findings, tables, warnings, provenance } = data;
+  const { policy, jobCharts, tried, findings, warnings, provenance } = data;
   return (
     <>
       {policy && <h2 class="run-policy">Details of policy {policy}</h2>}
@@ -43,11 +40,8 @@ export function RunSections({ data, details }: RunSectionsProps) {
           ))}
         </Card>
       )}
-      {tables.map((table) => (
-        <TableCard key={table.title} {...table} />
-      ))}
       <ListCard title="Findings" items={findings} />
-      {details && <FailureSections key={details.failure} all={data.details} first={details} />}
+      {details && <FailureCauses key={details.failure} all={data.details} first={details} />}
       <ListCard title="Warnings and what is not modelled" items={warnings} />
       <ProvenanceCard {...provenance} />
     </>
@@ -55,64 +49,20 @@ export function RunSections({ data, details }: RunSectionsProps) {
 }
 
 /** The menu also offers the failures for whose replay the report has no room. */
-function FailureSections({
-  all,
-  first,
-}: {
-  readonly all: readonly RunDetails[];
-  readonly first: RunDetails;
-}) {
-  const [details, setDetails] = useState(first);
-  const { causes, breakdowns, tables } = details;
-  const cards = (place: ResultTable["place"]) =>
-    tables
-      .filter((table) => table.place === place)
-      .map((table) => <TableCard key={table.title} {...table} />);
-  const options = all.map((value) => ({ value, label: value.failure ?? "" }));
+function FailureCauses({ all, first }: { readonly all: readonly RunDetails[]; readonly first: RunDetails }) {
+  const withCauses = all.filter(({ causes }) => causes.length > 0);
+  const [details, setDetails] = useState(withCauses.includes(first) ? first : withCauses[0]);
+  if (details === undefined) return null;
+  const options = withCauses.map((value) => ({ value, label: value.failure ?? "" }));
   return (
     <>
       {details.failure !== undefined && (
         <h2 class="run-policy">
-          Details under{" "}
+          Causes under{" "}
           <Select label="Failure" hideLabel value={details} options={options} onChange={setDetails} />
         </h2>
       )}
-      <Columns>
-        {cards("outcome")}
-        {causes.length > 0 && <CausesCard causes={causes} />}
-      </Columns>
-      <Columns>
-        {breakdowns.map((breakdown) => (
-          <BreakdownCard key={breakdown.kind} {...breakdown} />
-        ))}
-      </Columns>
-      <div class="run-capacity">{cards("capacity")}</div>
-    </>
-  );
-}
-
-function TableCard({ title, note, columns, rows }: ResultTable) {
-  return (
-    <Card title={title} note={note}>
-      <DataTable
-        label={title}
-        limit={12}
-        rows={rows}
-        columns={columns.map((column, index) => ({
-          ...column,
-          cell: (row: readonly Cell[]) => <TableCell cell={row[index] ?? ""} />,
-        }))}
-      />
-    </Card>
-  );
-}
-
-function TableCell({ cell }: { readonly cell: Cell }) {
-  if (typeof cell === "string") return <>{cell}</>;
-  return (
-    <>
-      {cell.health ? <Badge health={cell.health}>{cell.text}</Badge> : cell.text}
-      {cell.note && <small class="run-cell-note">{cell.note}</small>}
+      <CausesCard causes={details.causes} />
     </>
   );
 }

@@ -70,7 +70,7 @@ export function RunPage({ data, controls }: RunPageProps) {
             {course && <CourseCard {...course} />}
           </Fold>
           <Fold
-            title="Details: findings, causes, metrics and warnings"
+            title="Details: findings, causes and warnings"
             isOpen={showsDetails}
             onToggle={setShowsDetails}
           >

@@ -1,0 +1,105 @@
+/** Tests what `--details` adds to the first screen of a run. The answers check the whole output. */
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import type { IsolationRow } from "../../src/base/metrics/isolation.js";
+import { SECOND } from "../../src/base/units/time.js";
+import type { RankedCause } from "../../src/report/causes.js";
+import { furtherDetails } from "../../src/report/summary/details.js";
+import { summaryOf } from "../../src/report/summary/summary.js";
+import { detailsProblems } from "../answers/harness/details.js";
+import { partly } from "../hand-made.js";
+import { inputOf, type Run, runOf } from "./hand-made-runs.js";
+
+function read(path: string): string {
+  return readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+}
+
+describe("the details of the tutorial", () => {
+  it("are recorded for the tutorial's own input", () => {
+    for (const file of ["zone-outage.yaml", "webshop/cart.yaml", "webshop/frontend.yaml"])
+      expect(read(`test/answers/run/tutorial/${file}`)).toBe(read(`docs/examples/${file}`));
+  });
+
+  it("state the miss once, beside its row in the table, and have no mean", () => {
+    const details = read("test/answers/run/tutorial/details.txt");
+    const [, rto = ""] = /^outage\/a +100 % +(\d+m \d+s)/m.exec(details) ?? [];
+    const lines = details.split("\n").filter((line) => line.includes(rto));
+    expect(lines.map((line) => line.split(" ")[0])).toEqual(["FAIL", "outage/a"]);
+    expect(details).not.toContain("±");
+  });
+});
+
+describe("the causes", () => {
+  const cause = (failure: string, kind: RankedCause["kind"], share: number): RankedCause =>
+    partly<RankedCause>({
+      failure,
+      kind,
+      share,
+      roots: [],
+      objects: ["deployment/web"],
+      matters: share >= 0.1,
+      worst: { failedRequests: 1000 * share },
+      clause: `${kind} in ${failure}`,
+      sentence: `${kind} in ${failure}.`,
+      note: "",
+      alsoAffected: "",
+      when: "at 5m",
+      setting: "",
+      location: "",
+      remedy: `Remedy of ${kind}.`,
+    });
+  const causes = [
+    cause("a", "allReplicasLost", 0.9),
+    cause("a", "nodeFailure", 0.0945),
+    cause("a", "starting", 0.005),
+    cause("a", "entryPoint", 0.0005),
+    cause("b", "nodeFailure", 1),
+  ];
+  const summary = { ...summaryOf(inputOf([runOf(0, [])])), causes };
+
+  it("have one item for all failures, and only a name below 1 %, and nothing below one request", () => {
+    const [, shared, minor, ...others] = furtherDetails(summary, "", false).causes;
+    expect(shared).toEqual({
+      text: "nodeFailure in a.",
+      notes: ["9 % under a, at 5m", "likewise 100 % under b, at 5m", "Try: Remedy of nodeFailure."],
+    });
+    expect(minor?.notes).toEqual(["Starting in a."]);
+    expect(others).toEqual([]);
+  });
+
+  it("repeat neither the sentence nor the remedy that the screen has", () => {
+    const [first] = furtherDetails(summary, "allReplicasLost in a. Remedy of allReplicasLost.", false).causes;
+    expect(first?.text).not.toContain("allReplicasLost");
+    expect(first?.notes).toEqual(["90 % under a, at 5m"]);
+  });
+});
+
+it("names the workload that violated a required constraint, in the run with the longest violation", () => {
+  const runWith = (replication: number, seconds: number, level: IsolationRow["level"]): Run => {
+    const row = {
+      rule: level,
+      source: "manifest",
+      level,
+      workload: "deployment/shop/web",
+      worstPods: 2,
+    } as const;
+    const times = { violatedUs: seconds * SECOND, fromUs: 60 * SECOND, untilUs: (60 + seconds) * SECOND };
+    return runOf(replication, [], partly<Partial<Run>>({ isolation: { rules: [{ ...row, ...times }] } }));
+  };
+  const runs = [runWith(0, 20, "required"), runWith(1, 45, "required"), runWith(2, 90, "preferred")];
+  expect(summaryOf(inputOf(runs)).findings).toEqual([
+    expect.stringMatching(/2 pods of shop\/web .* 1m, for 45s/),
+  ]);
+});
+
+it("is checked for what is missing, repeated or cut", () => {
+  const sentence = "Seven words are enough for a sentence.";
+  const json = { answer: { opening: { sentences: ["Opening."] } } };
+  const details = `${sentence}\n- ${sentence}\n\n2 more (--details)`;
+  expect(detailsProblems({ stdout: "6m 11s", details, json })).toEqual([
+    "missing: Opening.",
+    "missing: 6m 11s",
+    `twice: ${sentence}`,
+    "cut: --details",
+  ]);
+});
