@@ -8,6 +8,7 @@ import type { FixName } from "../../src/remedies/list/remedy.js";
 import { type Company, PG, scenarioOfCompany } from "../capacity/designs/support.js";
 import type { Partly } from "../hand-made.js";
 import * as entry from "./entry-designs.js";
+import { ONE_POD_CASES } from "./one-pod-cases.js";
 import { zonesOf } from "./operated-clusters.js";
 import { REQUEST_FIX_CASES } from "./request-designs.js";
 import type { Asked } from "./situations.js";
@@ -434,6 +435,8 @@ export const FIX_CASES: Readonly<Record<FixName, Cases>> = {
       store.statefulSet(1, [store.container("postgres:17")], { volumes: [{ name: "data", emptyDir: {} }] }),
     ),
   },
+
+  ...ONE_POD_CASES,
 
   // Runbooks
   runbookStep: {

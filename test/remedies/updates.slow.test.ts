@@ -85,11 +85,13 @@ async function allUpdates(): Promise<Update[]> {
   const workspace = new Workspace();
   const all: Update[] = [];
   try {
+    // The edits of work by hand are never applied to a cluster.
     for (const fix of FIX_NAMES)
       for (const [title, { scenario, ...asked }] of Object.entries(FIX_CASES[fix]))
         for (const { candidate, index } of (await candidatesIn(workspace, scenario, { fix, ...asked }))
           .candidates)
-          all.push(...updatesOf(`${fix} ${index} for ${title}`, candidate.files, candidate.shown()));
+          if (!candidate.hasWorkByHand())
+            all.push(...updatesOf(`${fix} ${index} for ${title}`, candidate.files, candidate.shown()));
   } finally {
     workspace.remove();
   }

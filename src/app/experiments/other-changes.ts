@@ -32,7 +32,11 @@ export function otherChanges(
     );
     const { candidate, scope, evidence } = present(whole ?? ofCandidate.at(-1), "a group has a trial");
     const failures = whole ? undefined : scope.failures;
-    const { better, worse } = effectsBetween(before, present(evidence.results, "it was simulated"));
+    const { better, worse } = effectsBetween(
+      before,
+      present(evidence.results, "it was simulated"),
+      candidate.files.renames,
+    );
     const isTried = ({ failure }: Improvement["better"][number]): boolean =>
       failures?.includes(failure ?? "") ?? true;
     const [blocks] = ofCandidate.flatMap(blockedIn);

@@ -8,17 +8,20 @@ import type { FixTrial } from "../../assessment/fixes/trials.js";
 import type { MeasuredWorkByHand } from "../../assessment/fixes/work-by-hand.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails } from "../../assessment/label.js";
-import type { ScenarioResults } from "../../assessment/scenario-results.js";
+import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.js";
 import type { VersionResults } from "../../assessment/version-results.js";
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
 import type { EditedFiles } from "../../remedies/fixes/files.js";
+import { renamed } from "../../remedies/fixes/renames.js";
 import { monthlyRise } from "../../remedies/improvements/cost.js";
 import { describedChanges } from "../../remedies/improvements/described-changes.js";
 import type { Improvements, Solution, UnsafeAlternative } from "../../remedies/improvements/types.js";
 import { type FixFiles, patchFields } from "../../remedies/patch/fix-files.js";
 import { mayWrite } from "../../remedies/safety.js";
 import { summaryOf } from "../../report/summary/summary.js";
+
+const ASSUMED_OBJECTIVES = "For a PASS, confirm the objectives: delete their entry in assumptions.";
 
 /** `trials` are all those of the search. `isExplained` says that the result tells why the advice for what is left was not taken. */
 export function solutionOf(
@@ -46,12 +49,12 @@ export function solutionOf(
 }
 
 function workByHandFields(
-  { changes, patchAlone }: MeasuredWorkByHand,
+  { changes, patched, patchAlone }: MeasuredWorkByHand,
   files: EditedFiles,
   fixes: FixFiles,
 ): Pick<Solution, "changes" | "byHand" | "patchAlone"> {
   const described = changes.flatMap(({ change, without, gain }) =>
-    describedChanges([change], files).map((text) => ({
+    describedChanges([change], change.isWorkByHand ? files : patched.files).map((text) => ({
       ...text,
       ...(without && { without: { label: outcomeOf(without, []).label, ...(gain && { gain }) } }),
     })),
@@ -93,15 +96,26 @@ function outcomeOf(
     judgement,
     trials,
   );
+  const asWritten = trial.candidate.files.renames.map(({ from, to }) => ({ from: to, to: from }));
   // A WARN needs both its sentences, because the first can have the condition of the second.
   const said = fails(judgement) ? [opening.sentences[0], explanation.cause[0]] : opening.sentences;
-  const left = [...said, explanation.decides].filter((text) => text !== undefined);
+  const isOnlyAssumed = judgement.result === "none" && areObjectivesAssumed(after.whole);
+  const left = isOnlyAssumed
+    ? [ASSUMED_OBJECTIVES]
+    : [...said, explanation.decides].filter((text) => text !== undefined);
   return {
     label,
     meetsObjectives,
     isConfirmed,
-    reached: objectives.map(({ objective, label, reached }) => ({ objective, label, value: reached })),
-    advice: passesWithOwnSeed || explanation.decides !== undefined ? undefined : explanation.remedy,
+    reached: objectives.map(({ objective, label, reached }) => ({
+      objective: renamed(objective, asWritten),
+      label,
+      value: reached,
+    })),
+    advice:
+      passesWithOwnSeed || isOnlyAssumed || explanation.decides !== undefined
+        ? undefined
+        : explanation.remedy,
     remaining: [
       ...(reasonWithOtherSeed ? [otherSeedText(reasonWithOtherSeed)] : []),
       ...(passesWithOwnSeed ? [] : left),

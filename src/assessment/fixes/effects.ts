@@ -12,6 +12,7 @@ import { groupedBy, sumOf } from "../../base/units/lists.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import { type Criterion, chooseByCriteria } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
+import type { Rename } from "../../remedies/fixes/renames.js";
 import type { Effect, Improvement, Measure } from "../../remedies/improvements/types.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { VersionResults } from "../version-results.js";
@@ -33,8 +34,9 @@ const DIFFERENCES_MIN: Readonly<Record<Measure, number>> = {
 export function effectsBetween(
   before: VersionResults,
   after: VersionResults,
+  renames: readonly Rename[] = [],
 ): Pick<Improvement, "better" | "worse"> {
-  const bySubject = groupedBy(comparisonsOf(before, after), ({ subject }) => subject);
+  const bySubject = groupedBy(comparisonsOf(before, after, renames), ({ subject }) => subject);
   const missedMetrics = new Set(
     before.verdicts.filter(({ met }) => !met).map(({ objective }) => objective.metric),
   );
@@ -57,8 +59,12 @@ interface Comparison {
 }
 
 /** A value that only one version has is not compared, unless it is a missed objective. */
-function comparisonsOf(before: VersionResults, after: VersionResults): Comparison[] {
-  const [valuesBefore, valuesAfter] = [measuredValuesOf(before), measuredValuesOf(after)];
+function comparisonsOf(
+  before: VersionResults,
+  after: VersionResults,
+  renames: readonly Rename[],
+): Comparison[] {
+  const [valuesBefore, valuesAfter] = [measuredValuesOf(before, renames), measuredValuesOf(after)];
   const verdictsByValue = groupedBy(
     [...before.verdicts, ...after.verdicts],
     ({ objective, of }) => `${objective.metric} ${of}`,

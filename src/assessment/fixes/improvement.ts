@@ -22,7 +22,7 @@ export function improvementOf(
     changes: shown.map(changeText),
     edits: markedEdits(shown, candidate.files),
     missed: missedIn(after),
-    ...effectsBetween(before, after),
+    ...effectsBetween(before, after, candidate.files.renames),
     cost: costOf(candidate, before.model, after.model),
     caveats: caveatsOf(shown),
     recovery: after.table,

@@ -2,6 +2,7 @@
 
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { RecoveryRow } from "../../outages/types.js";
+import { type Rename, renamed } from "../../remedies/fixes/renames.js";
 import type { Effect, Level, Measure } from "../../remedies/improvements/types.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { VersionResults } from "../version-results.js";
@@ -17,9 +18,12 @@ export interface MeasuredValue extends Omit<Effect, "before" | "after"> {
 const UNBOUNDED_SECONDS = 1e6;
 
 /** The key identifies a value in every version. Of the failures that are compared under one name, the worst value is kept. */
-export function measuredValuesOf(results: VersionResults): Map<string, MeasuredValue> {
+export function measuredValuesOf(
+  results: VersionResults,
+  renames: readonly Rename[] = [],
+): Map<string, MeasuredValue> {
   const worstByKey = new Map<string, MeasuredValue>();
-  for (const { measure, failure: name, of, level, objective } of valuesIn(results)) {
+  for (const { measure, failure: name, of, level, objective } of renamed([...valuesIn(results)], renames)) {
     const failure = name === null ? null : comparedAs(name, results);
     const key = JSON.stringify([measure, failure, of, objective]);
     const worst = worstByKey.get(key);

@@ -135,8 +135,7 @@ export class FixChooser {
       rankedNeeds(diagnosed, workloadsLackingNodes.size).filter(
         ({ fix }) => onlyFix === undefined || fix === onlyFix,
       );
-    // The object of a related flaw gets only the fix that would be tried first for it.
-    const relatedNeeds = related.flatMap((relatedFlaw) => allowedNeedsOf(relatedFlaw).slice(0, 1));
+    const relatedNeeds = related.map(allowedNeedsOf);
     const onObstacle: OnObstacle = (obstacle) => untried.push({ flawKey: this.#target.key, obstacle });
     return possibleChanges(base, allowedNeedsOf(flaw), relatedNeeds, onObstacle);
   }
@@ -159,11 +158,10 @@ export function rankedNeeds(flaw: Flaw, workloadsLackingNodesCount = 0): Diagnos
 function* possibleChanges(
   base: ChangeSet,
   needs: readonly DiagnosedNeed[],
-  relatedNeeds: readonly DiagnosedNeed[],
+  relatedNeeds: readonly (readonly DiagnosedNeed[])[],
   onObstacle: OnObstacle,
 ): Generator<PossibleChange> {
   for (const need of needs) {
-    const otherObjects = needsOfOtherObjects(need, [...needs, ...relatedNeeds]);
     for (const [index, alternative] of FIXES[need.fix].alternatives.entries()) {
       const toOneObject = base.with(need, alternative, onObstacle);
       if (toOneObject === undefined) continue;
@@ -172,6 +170,9 @@ function* possibleChanges(
       // A safe change must not become unsafe through another object, nor a patch become work by hand.
       const mayKeep = (candidate: ChangeSet): boolean =>
         (isUnsafe || candidate.isPatchable(base)) && (isWorkByHand || !candidate.hasWorkByHand(base));
+      // The object of a related flaw gets only the fix that would be tried first for it, which work by hand never is.
+      const related = relatedNeeds.flatMap((ranked) => (isWorkByHand ? ranked : ranked.slice(0, 1)));
+      const otherObjects = needsOfOtherObjects(need, [...needs, ...related]);
       const toAllObjects = withEach(toOneObject, otherObjects, alternative, mayKeep);
       const name = `${need.fix} ${index} ${need.subject}`;
       yield { need, name, isUnsafe, isWorkByHand, toAllObjects, toOneObject };

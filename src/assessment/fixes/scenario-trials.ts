@@ -8,6 +8,7 @@
  */
 
 import type { CompactRun } from "../../base/metrics/replication.js";
+import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
@@ -219,6 +220,7 @@ export class ScenarioTrials {
     const opened =
       seed === OWN_SEED ? edited : { ...edited, options: { ...edited.options, seed: otherSeed } };
     const version = await compileWithFailures(opened, opened.options.nodes);
+    if (candidate.hasWorkByHand()) checkSameRequests(this.#original.compiled.model, version.compiled.model);
     // As in `seatrial run`, a control run without the failure shows which Pending pods only wait for the repair.
     const compiled = { ...version.compiled, options: { ...version.compiled.options, controlRun: true } };
     const created: CompiledCandidate = {
@@ -251,6 +253,22 @@ export class ScenarioTrials {
       progressOf: (step) => progressOf(`fixes, attempt ${number}${step && ` on ${step}`}`),
     };
   }
+}
+
+/**
+ * Work by hand can rebuild a workload, and the default traffic and the inferred calls depend on the manifests. Throws `BadInput`
+ * if a Service has lost either, because the candidate could then pass without a use of it.
+ */
+function checkSameRequests(before: Model, after: Model): void {
+  const targetsIn = ({ traffic, discovery }: Model): string[][] =>
+    [traffic, discovery?.calls ?? []].map((list) =>
+      list.map(({ namespace, service }) => `${namespace}/${service}`),
+    );
+  const kept = targetsIn(after);
+  const [lost] = targetsIn(before).flatMap((names, index) =>
+    names.filter((name) => !kept[index]?.includes(name)),
+  );
+  if (lost !== undefined) throw new BadInput([`Service ${lost} would no longer get its requests`]);
 }
 
 function keyOf({ key }: Pick<ChangeSet, "key">, seed: number): string {

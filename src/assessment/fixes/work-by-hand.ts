@@ -94,7 +94,7 @@ async function measured(
   if (without.evidence.results === undefined) return { change };
   const { evidence } = await log.test(solution, [FULL_ASSESSMENT], () => []);
   const after = present(evidence.results, "a solution was simulated");
-  const { better } = effectsBetween(without.evidence.results, after);
+  const { better } = effectsBetween(without.evidence.results, after, solution.files.renames);
   return { change, without, gain: better.find(({ measure }) => measure !== "objective") ?? better[0] };
 }
 

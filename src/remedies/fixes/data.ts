@@ -139,7 +139,7 @@ function backupInterval(skipped: number): Proposal {
   };
 }
 
-function itemOf(files: EditedFiles, subject: string): YamlPath | undefined {
+export function itemOf(files: EditedFiles, subject: string): YamlPath | undefined {
   const index =
     files.opened.parsed.scenario.spec.data?.findIndex(({ of }) => fullReference(of) === subject) ?? -1;
   return index < 0 ? undefined : ["data", index];

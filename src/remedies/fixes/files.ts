@@ -29,6 +29,7 @@ import {
 } from "../manifests/edits.js";
 import { Manifests } from "../manifests/targets.js";
 import { setMembers } from "../workloads/remedy.js";
+import { type Rename, renamesIn } from "./renames.js";
 
 type Opened = OpenedScenario<ExperimentInputOptions>;
 
@@ -50,7 +51,12 @@ export class EditedFiles {
   }
 
   with(edits: readonly Edit[]): EditedFiles {
-    return new EditedFiles(this.opened, this.#documents, [...this.#edits, ...edits]);
+    return new EditedFiles(this.opened, this.#documents, [...this.#edits, ...this.#ofWrittenObjects(edits)]);
+  }
+
+  /** The workloads to which the edits give another kind. */
+  get renames(): Rename[] {
+    return renamesIn(this.#edits);
   }
 
   /** The same files without any edit. */
@@ -149,19 +155,34 @@ export class EditedFiles {
       new WrittenObjects(documents),
       new WrittenObjects(applyEdits(documents, this.#edits)),
     ];
-    const fields = edits.map((edit): FieldEdit => {
+    const { renames } = this;
+    const fields = this.#ofWrittenObjects(edits).map((edit): FieldEdit => {
       const old = before.get(edit.object)?.manifest;
-      const { manifest } = present(after.get(edit.object), "an edited object is written");
+      const key = renames.find(({ writtenKey }) => writtenKey === edit.object)?.key ?? edit.object;
+      const { manifest } = present(after.get(key), "an edited object is written");
       const path = edit.op === "create" || old === undefined ? [] : edit.path;
       const isScenario = old === documents[0]?.data;
       // A new field holds only what a fix has written.
       const isPublic = isScenario || valueAt(old, path) === undefined;
       const shown = (one: Mapping | undefined): unknown =>
         (isPublic ? valueAt(one, path) : one && shownValue(one, path)) ?? null;
-      const object = isScenario ? null : `${manifest.kind} ${valueAt(manifest, ["metadata", "name"])}`;
+      const object = isScenario
+        ? null
+        : `${(old ?? manifest).kind} ${valueAt(manifest, ["metadata", "name"])}`;
       return { ...this.#locate(edit), object, path, from: shown(old), to: shown(manifest) };
     });
     return fields.filter((one, index) => fields.findIndex((other) => isDeepEqual(one, other)) === index);
+  }
+
+  /** An edit applies to the object as the user wrote it, also after an earlier one has changed its kind. */
+  #ofWrittenObjects(edits: readonly Edit[]): Edit[] {
+    const { renames } = this;
+    const written = (key: string): string => renames.find((rename) => rename.key === key)?.writtenKey ?? key;
+    return edits.map((edit) =>
+      edit.op === "create"
+        ? { ...edit, beside: written(edit.beside) }
+        : { ...edit, object: written(edit.object) },
+    );
   }
 
   /** Returns the place of an edit in the user's files. That of a new object is the object that it follows. */

@@ -17,7 +17,7 @@ const LIFETIME_MIN = "30s";
 const DNS_TTL_MIN = "5s";
 
 /** An entry as it is written, with its path. One of `spec.storage` has only some of these fields. */
-type Entry = Partial<ExternalInput> & { readonly path: YamlPath };
+export type PlacedEntry = Partial<ExternalInput> & { readonly path: YamlPath };
 
 export const PLACED_REPLICAS = fixOf(ofEntry(witness), ofEntry(replicas));
 
@@ -118,7 +118,7 @@ export function placedMode(from: string, to: string, cost: string): Proposal {
 
 /** Two replicas that need a quorum get a third vote in another centre. */
 function witness(
-  { path, centres = [], witness: old, preset }: Entry,
+  { path, centres = [], witness: old, preset }: PlacedEntry,
   situation: Situation,
 ): Change | undefined {
   const { files, model, subject, cause } = situation;
@@ -140,7 +140,7 @@ function witness(
 
 /** Gives each replica a centre of its own, and a single instance its product's standbys. The primary stays where it is. */
 function replicas(
-  { path, centres = [], witness: voter, preset, price, election }: Entry,
+  { path, centres = [], witness: voter, preset, price, election }: PlacedEntry,
   situation: Situation,
 ): Change | undefined {
   const { files, model, subject } = situation;
@@ -178,7 +178,9 @@ function pricedFor(price: number | undefined, before: number, after: number): { 
   return price ? { price: Number(((price * after) / before).toPrecision(6)) } : {};
 }
 
-function ofEntry(changeFor: (entry: Entry, situation: Situation) => ReturnType<Proposal>): Proposal {
+export function ofEntry(
+  changeFor: (entry: PlacedEntry, situation: Situation) => ReturnType<Proposal>,
+): Proposal {
   return (situation) => {
     const { kind, name } = parseSubject(situation.subject);
     if (kind !== "external" && kind !== "storageclass") return undefined;
@@ -189,6 +191,6 @@ function ofEntry(changeFor: (entry: Entry, situation: Situation) => ReturnType<P
     // The scenario may call them zones.
     const path = [list, index];
     const centres = situation.files.field([...path, "centres"]);
-    return changeFor({ ...(entries[index] as object), centres, path } as Entry, situation);
+    return changeFor({ ...(entries[index] as object), centres, path } as PlacedEntry, situation);
   };
 }

@@ -6,6 +6,7 @@ import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { Edit } from "../manifests/edits.js";
 import { itemsAt } from "../workloads/remedy.js";
 import type { EditedFiles } from "./files.js";
+import { renamed, renamesIn } from "./renames.js";
 
 /** Below the scenario's `spec`. `*` stands for each item of a list. */
 const QUESTION: readonly (readonly string[])[] = [
@@ -56,7 +57,7 @@ export function changedQuestion(before: EditedFiles, edits: readonly Edit[]): st
     (edit) => edit.op !== "create" && edit.path.includes("resources") && edit.path.some(isContainers),
   );
   if (requests !== undefined) return `the resources of ${requests.object}`;
-  const [old, now] = [before.field([]), before.with(edits).field([])];
+  const [old, now] = [renamed(before.field([]), renamesIn(edits)), before.with(edits).field([])];
   const changed = QUESTION.flatMap((pattern) => pathsIn(old, pattern)).find(
     (path) => !isDeepEqual(questionAt(old, path), questionAt(now, path)),
   );

@@ -14,6 +14,12 @@ import {
 import { dropMinDomains, honorTaints, relaxAntiAffinity, requireSpread } from "../workloads/placement.js";
 import { readinessProbe } from "../workloads/pods.js";
 import { REPLACE_ARBITER } from "./arbiter.js";
+import { MORE_BANDWIDTH } from "./by-hand/bandwidth.js";
+import { OWNED_POD } from "./by-hand/bare-pod.js";
+import { NODE_FENCING } from "./by-hand/node-fencing.js";
+import { PLACED_FAILOVER, SHORTER_LAG } from "./by-hand/placed-times.js";
+import { REPLICATED_STORE } from "./by-hand/replicated-store.js";
+import { MORE_STORAGE_ZONES, SPANNING_STORAGE } from "./by-hand/spanning-storage.js";
 import { MORE_ADDRESSES } from "./containers/addresses.js";
 import { OUT_OF_SERVICE, SAME_NODE } from "./containers/attached-volumes.js";
 import { PARALLEL_IMAGE_PULLS, PRE_PULLED_IMAGES, REGISTRY_MIRROR } from "./containers/images.js";
@@ -81,6 +87,8 @@ import { RESTART_AFTER_REPAIR } from "./restart.js";
 import { RUNBOOK_STEP } from "./runbook-step.js";
 import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.js";
 import { KEEP_AWAY, SPREAD } from "./spread.js";
+import { ANY_SERVER_NODE, NEAR_STORAGE } from "./storage-places.js";
+import { STRICT_REPLICATION } from "./strict-replication.js";
 import { TENANT_POOL } from "./tenant-pool.js";
 import { SHORTER_GRACE_PERIOD, SHORTER_TOLERATIONS } from "./timers.js";
 import { CLAIM, LATE_BINDING, LONGHORN_FAILOVER, LONGHORN_RELEASE, LONGHORN_REPLICAS } from "./volumes.js";
@@ -181,6 +189,17 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   longhornFailover: LONGHORN_FAILOVER,
   lateBinding: LATE_BINDING,
   claim: CLAIM,
+  nearStorage: NEAR_STORAGE,
+  anyServerNode: ANY_SERVER_NODE,
+  strictReplication: STRICT_REPLICATION,
+  replicatedStore: REPLICATED_STORE,
+  nodeFencing: NODE_FENCING,
+  spanningStorage: SPANNING_STORAGE,
+  moreStorageZones: MORE_STORAGE_ZONES,
+  ownedPod: OWNED_POD,
+  placedFailover: PLACED_FAILOVER,
+  shorterLag: SHORTER_LAG,
+  moreBandwidth: MORE_BANDWIDTH,
 
   // Runbooks
   runbookStep: RUNBOOK_STEP,

@@ -196,7 +196,7 @@ function longhornClassOf({ model: { objects }, subject }: Situation): StorageCla
     );
 }
 
-function writtenClass({ files }: Pick<Situation, "files">, name: string): WrittenObject | undefined {
+export function writtenClass({ files }: Pick<Situation, "files">, name: string): WrittenObject | undefined {
   return files.canEditManifests
     ? files.manifests().written.get(manifestKey("storage.k8s.io", "StorageClass", "", name))
     : undefined;

@@ -8,7 +8,7 @@ import { addedResources } from "../manifests/added-resources.js";
 import type { Improvement } from "./types.js";
 
 export function costOf({ moves, files }: ChangeSet, before: Model, after: Model): Improvement["cost"] {
-  const subjects = moves.map(({ wanted }) => wanted.subject);
+  const subjects = [...moves.map(({ wanted }) => wanted.subject), ...files.renames.map(({ to }) => to)];
   return {
     ...addedResources(subjects, files.original, files),
     nodes: nodesIn(after) - nodesIn(before),

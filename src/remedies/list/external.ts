@@ -6,7 +6,10 @@ import { fix, type Remedies, worded } from "./remedy.js";
 export function externalAdvice({ outage, storeTrait }: CauseFacts, store: string): Remedies | undefined {
   switch (outage) {
     case "failover":
-      return `choose a product for ${store} that fails over sooner (preset or failover in spec.external)`;
+      return fix(
+        "placedFailover",
+        `choose a product for ${store} that fails over sooner (preset or failover in spec.external)`,
+      );
     case "noFailover":
       return fix(
         "placedReplicas",

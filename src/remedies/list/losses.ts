@@ -7,7 +7,7 @@ import type { DataStorage } from "../../cluster/applications/rules/model.js";
 import type { DiagnosedRun } from "../../outages/diagnosis/types.js";
 import type { StoreTraits, SyncStore } from "../../outages/store-traits.js";
 import { quorumAdvice } from "./quorum.js";
-import { fix, type Remedies, worded } from "./remedy.js";
+import { fix, notSimulated, type Remedies, worded } from "./remedy.js";
 
 type Loss = [sentence: string, remedies: Remedies];
 
@@ -16,11 +16,18 @@ const STANDBY_REMEDIES = {
     "syncStandby",
     "Set `acrossClusters.mode: sync`, if the product can wait for another cluster. Writes then stop while no standby is reached.",
   ),
-  on: "Only the nearest standby cluster confirms a write, and none does once it is fenced or the replication is relaxed. Keep it outside this failure.",
-  placed:
+  on: notSimulated(
+    "Only the nearest standby cluster confirms a write, and none does once it is fenced or the replication is relaxed. Keep it outside this failure.",
+    "a scenario cannot choose which standby cluster confirms a write",
+  ),
+  placed: fix(
+    "shorterLag",
     "Lower `standby.lag`. To lose no writes, choose a product that replicates synchronously to that location.",
-  impossible:
+  ),
+  impossible: fix(
+    "shorterLag",
     "It cannot wait for a standby cluster. Reduce the lag between the clusters (`acrossClusters.lag`).",
+  ),
 };
 
 /** Why a store with one pod has lost its data. */
@@ -60,6 +67,8 @@ export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: 
         [
           storage === "volume" ? fix("longhornReplicas") : fix("claim"),
           fix("replicas"),
+          fix("replicatedStore"),
+          fix("spanningStorage"),
           isTotal ? fix("backupPlace") : backup,
         ],
       ),
@@ -155,7 +164,7 @@ function missingWrites(
   if (rows.some(({ cause, detail }) => cause === "writesOutrunLink" && detail === row?.detail))
     return [
       `The copy of ${name} in ${row?.detail} kept falling behind, because the writes need more bandwidth than its path has.`,
-      "Add bandwidth, or write less.",
+      fix("moreBandwidth", "Add bandwidth, or write less."),
     ];
   const copy = row?.cause === null && row.detail !== "" ? `its copy in ${row.detail}` : "its copies";
   const sentence = `The primary of ${name} acknowledged writes that ${copy} did not have yet.`;
@@ -175,7 +184,10 @@ function missingWrites(
   if (stores.asyncOnlyStores?.includes(of) && sync === undefined)
     return [
       sentence,
-      "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true.",
+      notSimulated(
+        "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true.",
+        "what an application writes, and whether it may lose that, is part of the question",
+      ),
     ];
   if (stores.quorumStores?.includes(of))
     return [`${sentence} Only a quorum confirms each write.`, keepQuorum];
@@ -192,9 +204,16 @@ function missingWrites(
 
 /** For a store that lost writes although it replicates synchronously. */
 function syncRemedy({ mode, waitsForAll, isFixed }: SyncStore): Remedies {
-  if (isFixed) return "Keep a copy in one more zone, because this storage continues without a lost replica.";
+  if (isFixed)
+    return fix(
+      "moreStorageZones",
+      "Keep a copy in one more zone, because this storage continues without a lost replica.",
+    );
   if (mode === "sync" && waitsForAll)
-    return "Do not relax the replication, and promote only a copy that has caught up.";
+    return fix(
+      "strictReplication",
+      "Do not relax the replication, and promote only a copy that has caught up.",
+    );
   const more =
     "Raise replication.replicas until a copy that survives confirms each write; the nearest replicas confirm first.";
   const strict = "Use mode sync, which stops writes while too few replicas are left.";

@@ -6,6 +6,9 @@ import { longhornAdvice } from "./storage.js";
 
 export const SPREAD = "topologySpreadConstraints";
 
+/** A store that cannot be replicated can restart elsewhere, if its volume is there and the lost node releases it. */
+const ONE_POD_STORE = [fix("replicatedStore"), fix("spanningStorage"), fix("nodeFencing")];
+
 export function lostPods(words: Words): Remedies {
   const { effect, facts } = words;
   const grace = fix("gracePeriod");
@@ -35,28 +38,28 @@ export function thenReplicate(first: Remedy, words: Words): Remedies {
 }
 
 export function secondReplica(words: Words): Remedies {
-  if (words.kind === "daemonset") return `let ${words.object} run on more nodes`;
-  if (words.kind === "pod") return `replace ${words.object} with a Deployment of at least 2 replicas`;
+  if (words.kind === "daemonset")
+    return [fix("unpin", `let ${words.object} run on more nodes`), fix("nodes")];
+  if (words.kind === "pod")
+    return fix("ownedPod", `replace ${words.object} with a Deployment of at least 2 replicas`);
   const release = longhornAdvice(words.facts.storeTrait, words.object);
-  if (release && (words.facts.holdsData || words.kind === "statefulset")) return release;
+  if (release && (words.facts.holdsData || words.kind === "statefulset"))
+    return [release, fix("replicatedStore")];
   if (words.facts.holdsData)
-    return fix("replicas", replicate(words, `spread the copies over zones with ${SPREAD}`));
+    return [replicate(words, `spread the copies over zones with ${SPREAD}`), ONE_POD_STORE];
   // A second pod of a database has its own volume, so it does not help by itself.
   const caveat =
     words.kind === "statefulset"
       ? "; if it holds data, the application must also replicate it and fail over"
       : "";
-  return fix(
-    "replicas",
-    `run at least 2 replicas of ${words.object}, and spread them over nodes and zones with ${SPREAD}${caveat}`,
-  );
+  const text = `run at least 2 replicas of ${words.object}, and spread them over nodes and zones with ${SPREAD}${caveat}`;
+  return [fix("replicas", text), words.kind === "statefulset" ? ONE_POD_STORE : []];
 }
 
 /** The advice against evictions. */
 export function protect(words: Words): Remedies {
   const { object, effect, facts } = words;
-  if (facts.holdsData)
-    return fix("replicas", replicate(words, "protect the copies with a PodDisruptionBudget"));
+  if (facts.holdsData) return replicate(words, "protect the copies with a PodDisruptionBudget");
   const [budget] = (facts.eviction && "budgets" in facts.eviction && facts.eviction.budgets) || [];
   const keeps = `keeps ${effect === "overload" ? "enough pods" : "one pod"} Ready`;
   const limit = budget
@@ -68,6 +71,8 @@ export function protect(words: Words): Remedies {
 }
 
 /** The usual advice to run a second replica would split the data, or leave that pod without its volume. */
-export function replicate({ object }: Words, then: string): string {
-  return `replicate the data of ${object} with failover and ${then}, or use a managed service; more replicas alone would not share the data`;
+export function replicate({ object }: Words, then: string): Remedies {
+  const text = `replicate the data of ${object} with failover and ${then}, or use a managed service; more replicas alone would not share the data`;
+  // An operator replicates its store if it gets more replicas. For any other store, that fix says why it does not apply.
+  return [fix("replicas", text), fix("replicatedStore")];
 }

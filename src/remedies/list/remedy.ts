@@ -108,6 +108,17 @@ export const FIX_RANKS = {
   // A misplaced volume also explains why its pod stays Pending later, when other reasons are reported.
   lateBinding: -1,
   claim: 0,
+  nearStorage: 0,
+  anyServerNode: 0,
+  strictReplication: 0,
+  replicatedStore: 0,
+  nodeFencing: 0,
+  spanningStorage: 0,
+  moreStorageZones: 0,
+  ownedPod: 0,
+  placedFailover: 0,
+  shorterLag: 0,
+  moreBandwidth: 0,
 
   // Runbooks
   runbookStep: 0,

@@ -3,12 +3,12 @@ import type { StoreTrait } from "../../base/metrics/cause-facts.js";
 import type { StorageFault } from "../../base/metrics/storage-faults.js";
 import { nameText } from "../../base/words.js";
 import type { Binding } from "../../outages/diagnosis/binding.js";
-import { fix, type Remedies } from "./remedy.js";
+import { fix, notSimulated, type Remedies } from "./remedy.js";
 
 export function storageAdvice({ of, reason, witnessIn }: StorageFault, workload: string): Remedies {
   const storage = nameText(of);
   const advice: Readonly<Record<typeof reason, Remedies>> = {
-    failover: `measure and shorten the failover of ${storage} (spec.storage)`,
+    failover: fix("placedFailover", `measure and shorten the failover of ${storage} (spec.storage)`, of),
     blockedMirror: fix(
       "semiSync",
       `let ${storage} continue without a lost replica (replication.mode: semiSync)`,
@@ -21,8 +21,11 @@ export function storageAdvice({ of, reason, witnessIn }: StorageFault, workload:
         : `spread the voters of ${storage} so that a majority survives, or let a runbook run forceQuorum on ${of} early`,
       of,
     ),
-    notPromoted: `let a runbook run promoteReplica on ${of} early`,
-    crashed: `keep a copy of the data of ${workload} on other storage; no replica of ${storage} helps with that`,
+    notPromoted: fix("runbookStep", `let a runbook run promoteReplica on ${of} early`, of),
+    crashed: notSimulated(
+      `keep a copy of the data of ${workload} on other storage; no replica of ${storage} helps with that`,
+      "no step of a runbook moves a workload to another StorageClass",
+    ),
     noReplica: [
       fix(
         "standby",
@@ -31,15 +34,28 @@ export function storageAdvice({ of, reason, witnessIn }: StorageFault, workload:
       ),
       fix("placedReplicas", "", of),
     ],
-    noAccess: `run ${workload} where ${storage} has a usable replica, by node affinity or a runbook; Kubernetes moves no pod for its storage`,
+    noAccess: fix(
+      "nearStorage",
+      `run ${workload} where ${storage} has a usable replica, by node affinity or a runbook; Kubernetes moves no pod for its storage`,
+    ),
     serverFailover: fix(
       "longhornFailover",
       "set Longhorn's rwx-volume-fast-failover to true, and restart the volume's pods",
       of,
     ),
-    fastServerFailover: `keep the shared files of ${workload} in an object store, or on a file system with several servers`,
-    serverCutOff: `keep the shared files of ${workload} in an object store, or send no requests to pods that are cut off; Kubernetes moves no pod for its storage`,
-    noServerNode: `let the shareManagerNodeSelector and allowedTopologies of ${storage} allow nodes that this failure spares`,
+    fastServerFailover: fix(
+      "spanningStorage",
+      `keep the shared files of ${workload} in an object store, or on a file system with several servers`,
+    ),
+    serverCutOff: fix(
+      "spanningStorage",
+      `keep the shared files of ${workload} in an object store, or send no requests to pods that are cut off; Kubernetes moves no pod for its storage`,
+    ),
+    noServerNode: fix(
+      "anyServerNode",
+      `let the shareManagerNodeSelector and allowedTopologies of ${storage} allow nodes that this failure spares`,
+      of,
+    ),
   };
   return advice[reason];
 }
@@ -52,10 +68,13 @@ export function longhornAdvice(trait: StoreTrait | undefined, workload: string):
       `give the volume of ${workload} at least 2 replicas (numberOfReplicas, without dataLocality: strict-local)`,
     );
   if (trait === "longhornVolume")
-    return fix(
-      "longhornRelease",
-      `release the volume of ${workload} from a lost node, with Longhorn's node-down-pod-deletion-policy: delete-both-statefulset-and-deployment-pod or the step outOfService`,
-    );
+    return [
+      fix(
+        "longhornRelease",
+        `release the volume of ${workload} from a lost node, with Longhorn's node-down-pod-deletion-policy: delete-both-statefulset-and-deployment-pod or the step outOfService`,
+      ),
+      fix("nodeFencing"),
+    ];
   return trait === "releasedVolume"
     ? fix(
         "tolerations",

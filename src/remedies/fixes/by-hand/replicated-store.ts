@@ -1,0 +1,219 @@
+/**
+ * Replicates a database that has one pod. That is work by hand, because more replicas alone would not share the data.
+ *
+ * The edits describe the result with what the simulator knows already: a StatefulSet of three members, each with a claim of its
+ * own, spread over zones, and a rule with the product's usual profile. The pods keep their name, labels and requests, so the
+ * same Services, callers and failures apply to them.
+ *
+ * For example, the Deployment `db` runs the image postgres on one claim. It becomes a StatefulSet with the profile `patroni` and a
+ * synchronous standby, and its Service selects the label that Patroni puts on the primary.
+ */
+import { present } from "../../../base/assert.js";
+import { valueAt } from "../../../base/units/plain-data.js";
+import { nameText } from "../../../base/words.js";
+import { cachesOf } from "../../../cluster/model/data.js";
+import type { Volume } from "../../../kube/api/pods.js";
+import { defaultClassOf } from "../../../kube/api/storage.js";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.js";
+import { type Mapping, spread } from "../../../kube/read/operators/manifest.js";
+import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.js";
+import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.js";
+import { PATRONI } from "../../../scenario/applications/profiles/patroni.js";
+import type { Edit, WrittenObject } from "../../manifests/edits.js";
+import { applicationOf } from "../../manifests/replication.js";
+import { type FixTarget, servicesOf } from "../../manifests/targets.js";
+import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.js";
+import { failuresBehind, fixOf, type Situation } from "../fix.js";
+import { domainCount } from "../spread.js";
+import { withKind } from "./other-kind.js";
+import { claimOf, dataVolumesIn, newClass, onlyPodOf, POD_PATH, sizeOfVolume } from "./single-pod.js";
+
+interface Product {
+  /** It matches a word in the name of the image. */
+  readonly image: RegExp;
+  readonly port: number;
+  readonly profile: string;
+  /** How it is replicated, after "3 members". */
+  readonly text: string;
+  /** What else must hold for the simulated failover, as a clause. */
+  readonly assumes: string;
+  readonly cost: string;
+}
+
+interface MemberClaim {
+  readonly name: string;
+  readonly storage: string;
+  readonly storageClassName: string;
+}
+
+const MEMBERS = 3;
+/** For a cluster whose manifests show no class that creates volumes. Each volume is in the zone of its member. */
+const MEMBER_CLASS = "member-disks";
+const NO_PROVISIONER = "kubernetes.io/no-provisioner";
+
+/** Each has the usual way to replicate it with an automatic failover. MySQL's own replication has none. */
+const PRODUCTS: readonly Product[] = [
+  {
+    image: /^(postgres(ql)?|postgis|pgvector|timescaledb)\d*$/,
+    port: 5432,
+    profile: PATRONI.name,
+    text: "Patroni members with a synchronous standby",
+    assumes: "its Service follows the primary",
+    cost: "Writes wait for a standby.",
+  },
+  {
+    image: /^(mysql|mariadb)\d*$/,
+    port: 3306,
+    profile: "galera",
+    text: "members of a Galera cluster",
+    assumes: "its tables use InnoDB",
+    cost: "Writes wait for all members.",
+  },
+  {
+    image: /^mongo(db)?\d*$/,
+    port: 27_017,
+    profile: "mongodb",
+    text: "members of a MongoDB replica set",
+    assumes: "its clients find the primary",
+    cost: "Writes wait for a majority.",
+  },
+  {
+    image: /^(redis|valkey)\d*$/,
+    port: 6379,
+    profile: "redis-sentinel",
+    text: "members with Sentinel",
+    assumes: "its clients ask Sentinel",
+    cost: "A failover of Redis loses the last writes.",
+  },
+  {
+    image: /^rabbitmq\d*$/,
+    port: 5672,
+    profile: "rabbitmq",
+    text: "members of a RabbitMQ cluster",
+    assumes: "it uses quorum queues",
+    cost: "Messages wait for a majority.",
+  },
+];
+
+export const REPLICATED_STORE = fixOf((situation) => {
+  const { files, model, subject } = situation;
+  const { target, source } = onlyPodOf(situation) ?? {};
+  const product = target && productOf(target);
+  if (target === undefined || source === undefined || product === undefined) return undefined;
+  if (applicationOf(target) !== undefined || model.data?.some((item) => item.of === subject && item.source))
+    return undefined;
+  const kindEdits = withKind(files, source, "StatefulSet");
+  if ("obstacle" in kindEdits) return kindEdits;
+
+  const zones = domainCount(situation, LABEL_ZONE);
+  const isPostgres = product.profile === PATRONI.name;
+  const rule = {
+    of: `statefulset/${target.name}`,
+    profile: product.profile,
+    // With two zones, the loss of one can take both standbys, and writes must then go on without them.
+    ...(isPostgres && { replication: { mode: zones === 2 ? "semiSync" : "sync" } }),
+    ...(cachesOf(model).includes(subject) && { cache: true }),
+  };
+  const rules = itemsAt(files.with(kindEdits).field(["applications", "rules"]), []);
+  const of = nameText(subject);
+  return {
+    of,
+    summary: `replicate it as ${MEMBERS} ${product.text}`,
+    edits: [
+      ...kindEdits,
+      ...statefulSetEdits(situation, target, source),
+      ...(isPostgres ? primaryServiceEdits(target) : []),
+      ...files.set(["applications"], { rules: [...rules, rule] }),
+    ],
+    isWorkByHand: true,
+    assumes: product.assumes,
+    caveats: [`Each member needs a volume of its own. ${product.cost}`],
+    manualSteps: [
+      `Set up the ${MEMBERS} members beside ${of}, for example with an operator, and spread them over ${zones > 1 ? "zones" : "nodes"}. A managed service with a failover can take their place.`,
+      `Stop the writes to ${of}, copy its data, and point its clients to the new members.`,
+    ],
+  };
+});
+
+/** A database in a sidecar cannot be replicated with its pod. */
+function productOf({ workload }: FixTarget): Product | undefined {
+  const containers = workload.template.spec.containers.slice(0, 1);
+  if (dataStoreKind({ containers }) === undefined) return undefined;
+  const words = containers.flatMap(({ image }) => imageName(image).split(/[-_]/));
+  const ports = containers.flatMap((container) => container.ports.map(({ containerPort }) => containerPort));
+  return (
+    PRODUCTS.find(({ image }) => words.some((word) => image.test(word))) ??
+    PRODUCTS.find(({ port }) => ports.includes(port))
+  );
+}
+
+function statefulSetEdits(situation: Situation, target: FixTarget, source: WrittenObject): Edit[] {
+  const { name } = target.workload.metadata;
+  const data = dataVolumesIn(target);
+  const volumes = itemsAt(source.manifest, [...POD_PATH, "volumes"]).filter((written) =>
+    data.every((volume) => volume.name !== written.name),
+  );
+  const others = itemsAt(source.manifest, ["spec", "volumeClaimTemplates"]).filter((template) =>
+    data.every((volume) => volume.name !== valueAt(template, ["metadata", "name"])),
+  );
+  const claims = (data.length > 0 ? data : [{ name: "member-data" }]).map((volume) => ({
+    name: volume.name,
+    storage: sizeOfVolume(volume, target),
+    storageClassName: dynamicClassOf(volume, target, situation) ?? MEMBER_CLASS,
+  }));
+  const needsClass = claims.some(({ storageClassName }) => storageClassName === MEMBER_CLASS);
+  return [
+    ...(needsClass ? newClass(target, MEMBER_CLASS, ASSUMED_PROVISIONER, source) : []),
+    ...setMembers(source, ["spec"], {
+      replicas: MEMBERS,
+      serviceName: valueAt(source.manifest, ["spec", "serviceName"]) ?? `${name}-members`,
+      podManagementPolicy: "Parallel",
+      strategy: undefined,
+      progressDeadlineSeconds: undefined,
+      volumeClaimTemplates: [...others, ...claims.map(claimTemplate)],
+    }),
+    ...setMembers(source, POD_PATH, {
+      volumes: volumes.length > 0 ? volumes : undefined,
+      topologySpreadConstraints: constraintsFor(situation, target),
+    }),
+  ];
+}
+
+function claimTemplate({ name, storage, storageClassName }: MemberClaim): Mapping {
+  return {
+    metadata: { name },
+    spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage } } },
+  };
+}
+
+/** Returns the class of the old claim or else the default one, if it can create volumes. */
+function dynamicClassOf(volume: Volume, target: FixTarget, { model }: Situation): string | undefined {
+  const name = (claimOf(volume, target) ?? volume.volumeClaimTemplate)?.spec.storageClassName;
+  const classes = model.objects
+    .filter((object) => object.kind === "StorageClass")
+    .filter(({ provisioner }) => provisioner !== NO_PROVISIONER);
+  return (classes.find(({ metadata }) => metadata.name === name) ?? defaultClassOf(classes))?.metadata.name;
+}
+
+/** No two members share a node, and each zone gets one before any gets two. Tainted nodes do not count. */
+function constraintsFor(situation: Situation, target: FixTarget): Mapping[] {
+  const losesSite = failuresBehind(situation).some(({ targets }) =>
+    targets.some(({ kind }) => kind === "site"),
+  );
+  return [...(losesSite ? [LABEL_REGION] : []), LABEL_ZONE, LABEL_HOSTNAME]
+    .filter((key) => domainCount(situation, key) > 1)
+    .map((key) => ({
+      ...spread({}, key, "DoNotSchedule"),
+      labelSelector: selectorOf(target),
+      nodeTaintsPolicy: "Honor",
+    }));
+}
+
+/** The clients of PostgreSQL do not look for the primary, so each Service selects its label. */
+function primaryServiceEdits({ workload, neighbours, manifests }: FixTarget): Edit[] {
+  const [key, value] = present(PATRONI.rule.primaryLabel?.[0], "Patroni labels its primary").split("=");
+  return servicesOf(workload, neighbours).flatMap((service) => {
+    const source = manifests.editable("", service);
+    return source ? setMembers(source, ["spec", "selector"], { [String(key)]: value }) : [];
+  });
+}

@@ -1,0 +1,24 @@
+/** Removes the runbook steps that let a synchronous store write without its replicas. */
+import { present } from "../../base/assert.js";
+import { nameText } from "../../base/words.js";
+import { itemsAt } from "../workloads/remedy.js";
+import { fixOf } from "./fix.js";
+import { storeIn } from "./runbook-edits.js";
+import { changeTo } from "./store.js";
+
+export const STRICT_REPLICATION = fixOf(({ files, subject }) => {
+  const { actors = [] } = files.edited().parsed.scenario.spec;
+  const edits = actors.flatMap((actor, index) => {
+    const written = itemsAt(files.field(["actors", index, "do"]), []);
+    const kept = written.filter((_, position) => {
+      const step = present(actor.do[position], "validation keeps the steps");
+      return storeIn(step) !== subject || !(step.relaxReplication ?? step.restoreReplication);
+    });
+    // A runbook needs a step, and its trigger is part of the question.
+    return kept.length < written.length
+      ? files.set(["actors", index], { do: kept.length > 0 ? kept : [{ wait: "1s" }] })
+      : [];
+  });
+  const cost = `The writes to ${nameText(subject)} then stop until a replica is back.`;
+  return changeTo(subject, "no relaxReplication in the runbooks", edits, cost);
+});
