@@ -39,8 +39,13 @@ export const PLAN_FILES = {
   planned: "planned.yaml",
   improved: "improved.yaml",
   designs: "designs.csv",
+  trials: "trials.csv",
+  alternatives: "alternatives.csv",
   replay: "replay.html",
 } as const;
+const DESIGN_FILES = (["designs", "trials", "alternatives", "replay", "improved"] as const).map(
+  (file) => PLAN_FILES[file],
+);
 /** The sub-folder for the scenario and the manifests that are made from a running cluster. */
 export const CONVERTED_FOLDER = "snapshot";
 
@@ -145,7 +150,7 @@ export class PlanFolder {
         PLAN_FILES.json,
         PLAN_FILES.report,
         PLAN_FILES.planned,
-        ...(isOfDesigns ? [PLAN_FILES.designs, PLAN_FILES.replay, PLAN_FILES.improved] : []),
+        ...(isOfDesigns ? DESIGN_FILES : []),
         ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months, PLAN_FILES.orders]),
         ...(usage.length === 0 ? [] : [PLAN_FILES.usage]),
         // Which counter-examples the search writes is not known yet, so it claims every existing one.

@@ -67,5 +67,7 @@ export function decidingCell(
     if (merit === "objectives" && isMissedIn(cell) && !(bestCell && isMissedIn(bestCell))) return true;
     return bestCell !== undefined && severityOf(cell) > severityOf(bestCell);
   });
-  return behind.sort((a, b) => severityOf(b) - severityOf(a))[0];
+  // A layout that lost by its objectives is to be avoided for a miss, even if another failure does more harm.
+  const missRank = (cell: LayoutCell): number => Number(merit === "objectives" && isMissedIn(cell));
+  return behind.sort((a, b) => missRank(b) - missRank(a) || severityOf(b) - severityOf(a))[0];
 }

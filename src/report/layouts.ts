@@ -14,11 +14,11 @@ import {
 } from "../assessment/choice/layouts/layout-outcomes.js";
 import type { SketchCentre } from "../assessment/choice/layouts/layout-sketch.js";
 import type { LayoutsView, LayoutView } from "../assessment/choice/layouts/layouts-view.js";
-import type { RatedLayout } from "../assessment/choice/layouts/rated-layout.js";
 import type { ScenarioResults } from "../assessment/scenario-results.js";
 import { amountText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
+import { sumOf } from "../base/units/lists.js";
 import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
 import { boundsText, countText, listText } from "../base/words.js";
 import type { CommitLatency } from "../cluster/etcd/commit-latency.js";
@@ -26,12 +26,9 @@ import { currencyPrefix } from "../kube/machines/currencies.js";
 import type { FailureOutcome, StoreOutcome } from "../outages/types.js";
 import { type AddedLatency, addedLatencyText, slowestService } from "./added-latency.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
-import { quorumCell, rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
+import { quorumCell, rpoCell, rtoCell } from "./recovery-text.js";
 import { STATE_PHRASES } from "./state-text.js";
 
-export const DOWNTIME_HEADER = "downtime per year";
-export const PRICE_HEADER = "price a month";
-export const REQUEST_HEADER = "request latency";
 export const LATENCY_HEADER = "etcd write latency";
 
 export function storeName({ store }: Pick<StoreOutcome, "store">): string {
@@ -81,26 +78,35 @@ export function hasStandIn({ cells }: LayoutView): boolean {
   return cells.some(({ hasStandby }) => hasStandby);
 }
 
-/** The price of a month, such as `€22,302`, or "" if it is unknown. */
-export function priceText(layout: LayoutView): string {
-  const { sketch } = layout;
-  if (sketch?.pricePerHour === undefined || hasStandIn(layout)) return "";
-  const amount = amountText(Math.round(sketch.pricePerHour * HOURS_PER_MONTH), "times");
-  return currencyPrefix(sketch.currency ?? "") + amount;
+/** It leaves out the nodes of `network.standby`, and is undefined for the shards of older versions. */
+export function nodeCountOf(layout: LayoutView): number | undefined {
+  return layout.sketch && sumOf(centresOf(layout), ({ nodes }) => nodes);
 }
 
-/** Returns the comparison table. A dash means that the layout does not define that failure. */
-export function layoutsTable(
-  view: LayoutsView,
-  latencyHeader = LATENCY_HEADER,
-): {
+export function monthlyPriceOf(layout: LayoutView): number | undefined {
+  const pricePerHour = layout.sketch?.pricePerHour;
+  return pricePerHour === undefined || hasStandIn(layout)
+    ? undefined
+    : Math.round(pricePerHour * HOURS_PER_MONTH);
+}
+
+/** The price of a month, such as `€22,302`, or "" if it is unknown. */
+export function priceText(layout: LayoutView): string {
+  const price = monthlyPriceOf(layout);
+  return price === undefined
+    ? ""
+    : currencyPrefix(layout.sketch?.currency ?? "") + amountText(price, "times");
+}
+
+/** The `header` and `rows` of the released JSON output, whose words must not change. A dash is a failure that the layout lacks. */
+export function releasedLayoutsTable(view: LayoutsView): {
   readonly header: readonly string[];
   readonly rows: readonly (readonly string[])[];
 } {
   const failures = failuresOf(view);
   const applications = applicationLatencies(view.layouts);
   return {
-    header: ["", latencyHeader, ...applications.map(({ header }) => header), ...failures],
+    header: ["", "a write takes", ...applications.map(({ header }) => header), ...failures],
     rows: view.layouts.map((layout, index) => [
       layout.name,
       latencyText(layout.latencies),
@@ -136,32 +142,8 @@ export function requestLatencyOf({ cells }: LayoutView): AddedLatency | undefine
   return slowestService(cells.map(({ result }) => result));
 }
 
-/** Returns the columns of the layouts' expected downtime, their cost and their latency, as far as any layout has a value. */
-export function valueColumns(
-  layouts: readonly RatedLayout[],
-  clustersLengthMax = CLUSTERS_LENGTH_MAX,
-): { header: string; texts: string[] }[] {
-  const columns: Record<string, (layout: RatedLayout) => string | number | undefined> = {
-    [DOWNTIME_HEADER]: ({ year }) => year && yearlyCell({ downtimePerYear: year.downtime }),
-    clusters: (layout) => (hasClusters(layouts) ? clustersText(layout, clustersLengthMax) : undefined),
-    nodes: (layout) => {
-      const count = centresOf(layout).reduce((sum, { nodes }) => sum + nodes, 0);
-      return layout.sketch && (hasStandIn(layout) ? `${count} + standby` : count);
-    },
-    [PRICE_HEADER]: (layout) =>
-      layout.sketch?.pricePerHour === undefined ? undefined : priceText(layout) || "unknown",
-    [REQUEST_HEADER]: (layout) => addedLatencyText(requestLatencyOf(layout)?.ms),
-  };
-  return Object.entries(columns)
-    .map(([header, valueFor]) => ({
-      header,
-      texts: layouts.map((layout) => String(valueFor(layout) ?? "–")),
-    }))
-    .filter(({ texts }) => texts.some((text) => text !== "–"));
-}
-
 /** The number of clusters and their centres, such as `2 (a+b, far)`. Long names would crowd out the results. */
-function clustersText(layout: LayoutView, lengthMax: number): string {
+export function clustersText(layout: LayoutView): string {
   const [standby, own] = [true, false].map((wanted) =>
     centresOf(layout).flatMap(({ name, isStandby }) => (isStandby === wanted ? name : [])),
   );
@@ -169,7 +151,7 @@ function clustersText(layout: LayoutView, lengthMax: number): string {
     ? (layout.sketch?.clusters ?? []).map(({ centres }) => centres)
     : [own, standby].flatMap((one) => (one?.length ? [one] : []));
   const text = `${clusters.length} (${clusters.map((centres) => centres.join("+")).join(", ")})`;
-  return text.length <= lengthMax ? text : String(clusters.length);
+  return text.length <= CLUSTERS_LENGTH_MAX ? text : String(clusters.length);
 }
 
 const CLUSTERS_LENGTH_MAX = 24;
@@ -211,12 +193,6 @@ export function waterfallsOf(result: ScenarioResults): Waterfall[] {
     ...(users === undefined ? [] : [{ csvName: "users served as before", breakdown: users }]),
     ...(capacity === undefined ? [] : [{ csvName: "all lost replicas back", breakdown: capacity }]),
   ];
-}
-
-/** Says which runs the figures cover, such as `the worst of 3 runs`. */
-export function worstRunsText({ replications, layouts }: LayoutsView): string {
-  const runs = replications === 1 ? "one run" : `the worst of ${replications} runs`;
-  return layouts.some(isSearched) ? `${runs}, including other placements` : runs;
 }
 
 /** Returns a sentence after a space if other states or placements were tried for only some of the layouts. */

@@ -133,7 +133,7 @@ it.each([
   const plan = { layouts: { only: ["stretched"], capacity } };
   const file = fileWith(requirements, { ...(!requirements && pinned), ...rto("15m"), failures: [], plan });
   const text = await outputOf("plan", file, "--layouts");
-  expect(/RESULT today .*?(met|too small)/.exec(text)?.[1], text).toBe(passes ? "met" : "too small");
+  expect(/Result .*?today .*?(met|too small)/.exec(text)?.[1], text).toBe(passes ? "met" : "too small");
 });
 
 it.each([

@@ -180,7 +180,8 @@ describe("a ranking by the worst case", () => {
     spec.network.betweenCentres.oneWay: [1ms, 2ms, 300ms]
 `.replace("replications: 3", "replications: 1"),
     );
-    expect(report.verdict.detail).toMatch(/short .* 2 of the 3 /);
-    expect(report.verdict.detail).toMatchSnapshot();
+    const rival = report.comparison.reasons.flat().find(({ text }) => /short .* 2 of the 3 /.test(text));
+    expect(rival?.rank).toBeLessThan(1);
+    expect(rival?.text).toMatchSnapshot();
   });
 });

@@ -7,12 +7,13 @@ import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js"
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { Certainty, FailureRow } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
+import { layoutsComparison } from "../../src/report/comparison/layouts.js";
 import { layoutsReport } from "../../src/report/data/layouts.js";
 import { layoutsAnswer } from "../../src/report/summary/variants.js";
-import { layoutTables } from "../../src/report/terminal/layouts.js";
+import { layoutLines } from "../../src/report/terminal/layouts.js";
 import { plainText } from "../../src/report/terminal/styles.js";
-import { variantOutputLines } from "../../src/report/terminal/variant-output.js";
 import type { Objective } from "../../src/scenario/objectives.js";
+import { cellOf } from "./comparison/cells.js";
 import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
 
 const recovers = (seconds = 60, replication = 0): Run => runOf(replication, [{ name: "web", seconds }]);
@@ -58,15 +59,17 @@ function layout(
 function compared(...layouts: LayoutView[]) {
   const view = { layouts, replications: 1 };
   const answer = layoutsAnswer(view, judgeVerdicts([]));
-  const output = { ...layoutTables(view, 80), verdict: answer.verdict, verdicts: [], report: "report.html" };
+  const details = { kind: "Layouts", answer, view } as const;
+  const screen = { width: 80, folder: "out", files: ["report.html"] };
   return {
     text: answer.verdict.text,
     chosen: rankLayouts(view)
       .chosen.map(({ name }) => name)
       .sort(),
-    report: () => layoutsReport({ kind: "Layouts", answer, view }),
-    rows: () => layoutsReport({ kind: "Layouts", answer, view }).matrix.rows,
-    lines: (showAll = false) => variantOutputLines(output, 80, showAll).map(plainText),
+    report: () => layoutsReport(details, []),
+    rows: () => layoutsReport(details, []).matrix.rows,
+    comparison: layoutsComparison(details, []),
+    lines: (showAll = false) => layoutLines(details, [], { ...screen, showAll }).map(plainText),
   };
 }
 
@@ -84,12 +87,13 @@ describe("a failure that a layout does not survive", () => {
     ["Pending pods", [pending(recovers(), 21)], "1m", "degraded"],
     ["missing traffic", [{ ...recovers(), backends: {} }], "no traffic", "unknown"],
   ])("is described with its reason: %s", (_, runs, cell, health) => {
-    const { text, rows, lines } = compared(layout("a", { link: runs }), layout("b", { link: runs }));
+    const { text, rows, comparison } = compared(layout("a", { link: runs }), layout("b", { link: runs }));
     expect(text).toMatch(/^No layout is/);
     expect(text).toMatch(/With a, .* under link\./);
     expect(text).toMatchSnapshot();
     expect(rows()[0]?.cells[0]).toMatchObject({ text: expect.stringContaining(cell), health });
-    expect(lines().find((line) => line.startsWith("link "))).toContain(cell);
+    const shown = cellOf(comparison, "a", "failure:Under link");
+    expect([shown.text, ...(shown.below ?? []).map((line) => `(${line.text})`)].join(" ")).toContain(cell);
   });
 
   it("is named beside met objectives, none of which covers it", () => {
@@ -149,9 +153,28 @@ describe("layouts with objectives", () => {
     );
   });
 
-  it("have the price among the columns that the page shows first", () => {
-    const { matrix, decidingColumns } = compared(dear, cheap).report();
-    expect(decidingColumns.map((column) => matrix.columns[column])).toEqual(["price a month"]);
+  it("have the same columns whichever of them passes", () => {
+    const titles = (...layouts: LayoutView[]) =>
+      compared(...layouts).comparison.table?.columns.flatMap(({ title, isDetail }) =>
+        isDetail ? [] : title,
+      );
+    expect(titles(dear, cheap)).toEqual(
+      expect.arrayContaining(["Nodes", "Price a month", "Under zone", "Objectives"]),
+    );
+    expect(titles(priced("dear", 3, NEVER), cheap)).toEqual(titles(dear, cheap));
+  });
+
+  it("are avoided for the failure that misses an objective, and not for a worse one without", () => {
+    const objectives = [{ ...RTO, metric: "rpo", of: "*", atMost: 1 }];
+    const lossy = layout("lossy", { zone: [losing(recovers(), 5)], node: [recovers()] }, 4, objectives);
+    const harmed = { ...lossy, cells: [...lossy.cells.slice(0, 1), ...layout("", { node: [NEVER] }).cells] };
+    const safe = layout(
+      "safe",
+      { zone: [losing(recovers(), 0)], node: [losing(recovers(), 0)] },
+      4,
+      objectives,
+    );
+    expect(compared(harmed, safe).text).toContain("Avoid lossy: under zone,");
   });
 
   it("name the nearest if none meets them, whatever its price", () => {
@@ -184,12 +207,16 @@ describe("layouts with objectives", () => {
 
   it("mark the figure that misses one", () => {
     const rpo = { metric: "rpo", of: "*", atMost: 0 };
-    const { text, lines } = compared(
+    const { text, comparison } = compared(
       priced("a", 1, losing(recovers(), 5), rpo),
       priced("b", 2, losing(recovers(), 0), rpo),
     );
     expect(text).toContain("Avoid a: under zone, it misses its RPO objective.");
-    expect(lines().join("\n")).toMatch(/^zone +1m +1m\n {2}db RPO +0s +! 5s$/m);
+    expect(cellOf(comparison, "a", "failure:Under zone")).toEqual({
+      text: "1m",
+      isMiss: false,
+      below: [{ text: "db RPO 5s", isMiss: true }],
+    });
   });
 
   it.each([
@@ -253,11 +280,14 @@ describe("layouts whose failures have rates", () => {
   const shaky = layout("shaky", { ...rated("node", recovers(), 60), ...rated("zone", recovers(), 1) });
 
   it("are ranked by their expected availability, even against the number of survived failures", () => {
-    const { text, lines } = compared(shaky, steady);
+    const { text, comparison } = compared(shaky, steady);
     expect(text).toMatch(
       /^Choose steady: .* with the best expected availability, 99\.9971 % \(15m a year\)\./,
     );
-    expect(lines().join("\n")).toMatch(/^downtime per year +15m +1h 01m$/m);
+    expect(["steady", "shaky"].map((name) => cellOf(comparison, name, "downtime").text)).toEqual([
+      "15m",
+      "1h 01m",
+    ]);
   });
 
   it("do not win by omitting the rates of a failure that they do not survive", () => {
@@ -287,14 +317,14 @@ describe("layouts whose failures have rates", () => {
   });
 });
 
-describe("the matrix of layouts in the terminal", () => {
+describe("the table of layouts", () => {
   it("shows the worst run, with the RPO as a duration", () => {
     const runs = [losing(recovers(30), 2), losing(recovers(90, 1), 1)];
     const { lines } = compared(layout("a", { zone: runs }), layout("b", { zone: [NEVER] }));
-    expect(lines().join("\n")).toMatch(/^zone +1m 30s .*\n {2}db RPO +2s +–$/m);
+    expect(lines().join("\n")).toMatch(/^a ✓ +1m 30s .*\n +db RPO 2s$/m);
   });
 
-  it("begins with the failure that the verdict names, and counts only recoveries without help", () => {
+  it("has the failure that the verdict names, and counts only recoveries without help", () => {
     const shifted = changed(recovers(480), { users: [{ stage: "shifted", fromUs: 0, toUs: 480 * SECOND }] });
     const helped = { ...shifted, facts: { interventionsUs: [5 * MINUTE] } } as Run;
     const repaired = changed(recovers(360), {
@@ -306,7 +336,7 @@ describe("the matrix of layouts in the terminal", () => {
       layout("in-one", { site: [repaired], centre: [repaired] }),
     );
     expect(text).toContain("Avoid in-town: under site,");
-    expect(lines().join("\n")).toMatch(/^site .*^centre /ms);
+    expect(lines().join("\n")).toMatch(/^in-town +until repair +1m /m);
     expect(JSON.stringify(rows()[1])).toContain("recovers by itself from 1 of 2");
   });
 
@@ -319,50 +349,38 @@ describe("the matrix of layouts in the terminal", () => {
     const { lines } = compared(...layouts);
     expect(lines()).toHaveLength(30);
     expect(lines().filter((line) => line.length > 80)).toEqual([]);
-    expect(lines().join("\n")).toMatch(/^layout-44 .*^… and \d+ more layouts and \d+ more columns$/ms);
-    expect(lines(true).join("\n")).toMatch(/failure-11.*^layout-28 /ms);
+    expect(lines().join("\n")).toMatch(/^layout-44 .*^… and \d+ more layouts /ms);
+    expect(lines(true).join("\n")).toMatch(/^layout-28 .*^failure-11 /ms);
   });
 });
 
-it("shows a failure beside the prices, even if the cells are too wide for a row of each layout", () => {
-  const wide = (name: string, seconds: number): LayoutView => {
-    const stores = ["orders", "documents", "messages", "sessions"].map(
-      (store) => `statefulset/shop/${store}`,
-    );
-    const run = recovers(seconds);
-    const lossy = {
-      ...run,
-      metrics: [...run.metrics, ...stores.map((store) => measurement("rpo", store, 65))],
-    };
-    const machines = Object.fromEntries(
-      Array.from({ length: 40 }, (_, index) => [
-        `node ${index} ${"of a long name ".repeat(4)}lost`,
-        [recovers()],
-      ]),
-    );
-    return { ...layout(name, { "city-lost": [lossy], ...machines }), sketch: { sites: [], pricePerHour: 1 } };
-  };
-  expect(compared(wide("one", 60), wide("two", 600)).lines().join("\n")).toMatch(/^city-lost +1m +10m$/m);
+it("gives each layout its own worst of the failures that share a column", () => {
+  const withTimes = (name: string, ...seconds: number[]) =>
+    layout(name, Object.fromEntries(seconds.map((time, index) => [`f${index}`, [recovers(time)]])));
+  const { comparison, lines } = compared(
+    withTimes("a", 10, 20, 90, 30, 40),
+    withTimes("b", 10, 20, 30, 40, 50),
+  );
+  expect(["a", "b"].map((name) => cellOf(comparison, name, "failure:Other failures").text)).toEqual([
+    "1m 30s",
+    "50s",
+  ]);
+  const failureRows = lines(true).flatMap((line) => /^f\d/.exec(line) ?? []);
+  expect(failureRows.sort()).toEqual(["f2", "f3", "f4"]);
 });
 
-it("shows the deciding failure without its details, if neither the cells nor the layouts fit side by side", () => {
-  const stores = ["orders", "documents", "messages", "sessions"].map((store) => `statefulset/shop/${store}`);
-  const lossy = (run: Run): Run => ({
-    ...run,
-    metrics: [...run.metrics, ...stores.map((store) => measurement("rpo", store, 65))],
-  });
-  const repaired = changed(recovers(360), { users: [{ stage: "repaired", fromUs: 0, toUs: 360 * SECOND }] });
-  const machines = Object.fromEntries([...Array(40).keys()].map((n) => [`node-${n}-lost`, [recovers()]]));
-  const layouts = [recovers(), recovers(), recovers(), repaired].map((run, n) => ({
-    ...layout(`a-layout-with-a-long-name-${n}`, { ...machines, "city-lost": [lossy(run)] }),
-    sketch: { sites: [], pricePerHour: 1 },
-  }));
-  const screen = compared(...layouts)
-    .lines()
-    .join("\n");
-  expect(screen).toMatch(/^a-layout-with-a-long-name-3 .* until repair/m);
-  expect(screen).not.toContain("RPO");
-  expect(screen.match(/.*quorums.*/)?.[0]).toMatchSnapshot();
+it("names the two largest losses of data in a cell, and all of them with --details", () => {
+  const run = recovers();
+  const losses = ["orders", "documents", "sessions"].map((store, index) =>
+    measurement("rpo", `statefulset/shop/${store}`, 10 * (index + 1)),
+  );
+  const lossy = (name: string) => layout(name, { city: [{ ...run, metrics: [...run.metrics, ...losses] }] });
+  const { comparison, lines } = compared(lossy("a"), lossy("b"));
+  expect(cellOf(comparison, "a", "failure:Under city").below?.map(({ text }) => text)).toEqual([
+    "sessions RPO 30s",
+    "documents RPO 20s",
+  ]);
+  expect(lines(true).join()).toContain("orders RPO 10s");
 });
 
 it("names a called Service that fails for long in the best layout", () => {

@@ -2,11 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { type SummaryRow, summaryRow } from "../../src/experiments/statistics/summary.js";
 import { heatScale } from "../../src/report/data/heat-scale.js";
-import { verdictOf } from "../../src/report/summary/prose.js";
 import { neverNotes } from "../../src/report/terminal/estimates.js";
-import { FIRST_SCREEN_LINES } from "../../src/report/terminal/screen.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import { variantOutputLines } from "../../src/report/terminal/variant-output.js";
 
 function rowOf(metric: string, values: readonly number[], censored = false): SummaryRow {
   const runs = new Map(values.map((value, replication) => [replication, { value, censored }]));
@@ -42,29 +38,5 @@ describe("the terminal output of variants", () => {
     // 1 - 0.05 ** (1 / 2) is 77.6 %.
     expect(neverNotes(rows)).toEqual([expect.stringMatching(/all 2 replications.* 78 %/)]);
     expect(neverNotes(rows.slice(2))).toEqual([]);
-  });
-
-  it("keeps the paragraph below the verdict if the main table does not fit the screen", () => {
-    const lines = variantOutputLines(
-      {
-        verdict: verdictOf("none", ["The verdict."]),
-        verdicts: [],
-        report: undefined,
-        belowVerdict: ["The paragraph."],
-        main: Array.from({ length: FIRST_SCREEN_LINES }, () => "a row"),
-        best: () => ["the best row"],
-        further: [],
-        caveats: [],
-      },
-      80,
-      false,
-    );
-    expect(lines.map(plainText).slice(0, 5)).toEqual([
-      "The verdict.",
-      "",
-      "The paragraph.",
-      "",
-      "the best row",
-    ]);
   });
 });

@@ -106,6 +106,11 @@ export function nightlySteps(seed) {
       "laws/steps-act",
       "cluster/load/steady-load",
     ]),
+    ...laws(
+      1,
+      ["layout", "etcd", "design"].map((kind) => `report/comparison/${kind}-figures`),
+      60,
+    ),
     // A seed of these takes 4 to 8 s, so each law has two steps.
     ...laws(2, [
       "laws/any-time",

@@ -11,20 +11,14 @@ import type { Execution } from "../../experiments/execution/execute.js";
 import { folderOfAllShards } from "../../experiments/execution/shard-folders.js";
 import { withoutRuns } from "../../experiments/statistics/summary.js";
 import { variantComparison } from "../../report/comparison/variants.js";
-import { layoutsTable, requestLatencyOf } from "../../report/layouts.js";
-import { REPORT_FILE } from "../../report/report-file-name.js";
-import { decidingSentence } from "../../report/summary/deciding-step.js";
+import { releasedLayoutsTable, requestLatencyOf } from "../../report/layouts.js";
 import { SCENARIO_ANSWER } from "../../report/summary/released-summary.js";
-import type { Answer } from "../../report/summary/types.js";
 import { comparisonLines } from "../../report/terminal/comparison.js";
-import { etcdTables } from "../../report/terminal/etcd-report.js";
-import { layoutTables } from "../../report/terminal/layouts.js";
+import { etcdLines } from "../../report/terminal/etcd.js";
+import { layoutLines } from "../../report/terminal/layouts.js";
 import { reportLines } from "../../report/terminal/report.js";
-import { doubtLines, riskLines } from "../../report/terminal/risks.js";
 import type { Line } from "../../report/terminal/styles.js";
 import { tornadoExtras } from "../../report/terminal/tornado.js";
-import { type VariantTables, variantOutputLines } from "../../report/terminal/variant-output.js";
-import { proseWidth, wrapped } from "../../report/terminal/wrap.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 import type { Terminal } from "./terminal.js";
 
@@ -34,18 +28,7 @@ export function resultLines(
   { width, program }: Pick<Terminal, "width" | "program">,
 ): Line[] {
   const { head, details, verdicts, folder, files } = execution;
-  const report = files.includes(REPORT_FILE) ? `${folder}/${REPORT_FILE}` : undefined;
-  const afterVerdict = ({ verdict, placements, judgement }: Answer, tables: VariantTables): Line[] => {
-    const layout = { folder, program, width: proseWidth(width), showAll: showDetails };
-    const [reason] = verdict.status === "warn" ? judgement.reasons : [];
-    const step = wrapped((reason && decidingSentence(reason)) ?? "", layout.width, "  ");
-    const risks = [
-      ...step,
-      ...doubtLines(judgement, layout),
-      ...riskLines(placements?.risks ?? [], verdict.detail, layout),
-    ];
-    return variantOutputLines({ ...tables, verdict, verdicts, risks, report }, width, showDetails);
-  };
+  const layout = { width, program, folder, files, showAll: showDetails };
   switch (details?.kind) {
     case undefined:
       return shardLines(execution, program);
@@ -55,16 +38,12 @@ export function resultLines(
       return [
         // The summary of a shard covers only its own runs, and would otherwise look like that of the whole study.
         ...(head.shard === undefined ? [] : [...shardLines(execution, program), ""]),
-        ...comparisonLines(
-          variantComparison(details, { folder }),
-          { width, program, folder, files, showAll: showDetails },
-          tornadoExtras(details, width),
-        ),
+        ...comparisonLines(variantComparison(details, { folder }), layout, tornadoExtras(details, width)),
       ];
     case "EtcdStudy":
-      return afterVerdict(details.answer, etcdTables(details, folder, files, width, showDetails));
+      return etcdLines(details, verdicts, layout);
     case "Layouts":
-      return afterVerdict(details.answer, layoutTables(details.view, width));
+      return layoutLines(details, verdicts, layout);
   }
 }
 
@@ -165,10 +144,8 @@ export function jsonDocument({
         const slowest = requestLatencyOf(layout);
         return slowest ? { layout: layout.name, ...slowest } : [];
       });
-      // The JSON output keeps the header "a write takes" for the write latency column, because users' scripts
-      // may depend on it.
       return {
-        ...layoutsTable(details.view, "a write takes"),
+        ...releasedLayoutsTable(details.view),
         answer: withFormerNames(details.answer, WITH_JUDGEMENT),
         ...variantVerdicts,
         ...(yearly.length > 0 && { yearly }),

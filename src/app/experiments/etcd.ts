@@ -18,11 +18,17 @@ import {
   DIFFERENCES_FILE,
   differencesCsv,
   rankedDifferences,
+  tiedDifferences,
 } from "../../experiments/results/differences.js";
 import type { EtcdExperimentResult, EtcdJob } from "../../experiments/results/etcd-result.js";
 import { ETCD_TABLES, writeEtcdResult } from "../../experiments/results/etcd-tables.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import { etcdRankings, etcdRival, unmeasuredWarnings } from "../../experiments/results/rankings.js";
+import {
+  etcdRankedName,
+  etcdRankings,
+  etcdRival,
+  unmeasuredWarnings,
+} from "../../experiments/results/rankings.js";
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
@@ -67,11 +73,18 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
     );
     const rankings = etcdRankings(result);
     const causes = etcdCauses(result);
-    const badStates = causes.flatMap(({ diagnosis }) => (diagnosis?.warns ? diagnosis : []));
+    const choice = etcdChoice(result, verdicts);
+    const badStates = causes.flatMap(({ diagnosis, variants }) => {
+      // Without a name, the verdict would seem to warn of the choice, even if only another variant has the trouble.
+      const affected = variants.map((name) => etcdRankedName(study, names.indexOf(name)));
+      const candidate = affected.find((name) => choice.chosen.includes(name)) ?? affected[0];
+      const isNamed = candidate !== undefined && variants.length < names.length;
+      return diagnosis?.warns ? { ...diagnosis, ...(isNamed && { candidate }) } : [];
+    });
     const answer = studyAnswer(
       study,
       rankings,
-      etcdChoice(result, verdicts),
+      choice,
       judgeEtcdStudy(verdicts, badStates),
       etcdRival(result, rankings[0]),
     );
@@ -92,7 +105,7 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
           inputs,
           verdicts,
           [reportFile(etcdReport(details, verdicts, inputs.command))],
-          [diagnosesOf(result), differencesCsv(rankedDifferences(rankings))],
+          [diagnosesOf(result), differencesCsv(rankedDifferences(rankings), tiedDifferences(rankings))],
         ),
     };
   },

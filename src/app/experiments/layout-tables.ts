@@ -4,16 +4,18 @@
  */
 
 import { isChosen } from "../../assessment/challenge/chosen-runs.js";
-import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
+import { missedIn } from "../../assessment/choice/layouts/layout-judgement.js";
+import { outcomeOf, shortfallOf } from "../../assessment/choice/layouts/layout-outcomes.js";
+import type { LayoutCell, LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
-import type { Table } from "../../experiments/results/columns.js";
+import type { Table, TableCell } from "../../experiments/results/columns.js";
 import { writeTables } from "../../experiments/results/csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "../../experiments/results/objective-table.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../outages/recovery-csv.js";
-import { latencyText, waterfallsOf } from "../../report/layouts.js";
+import { latencyText, monthlyPriceOf, nodeCountOf, waterfallsOf } from "../../report/layouts.js";
 
 /** The tables that every result has. */
 export const LAYOUT_TABLES = ["layouts.csv", RECOVERY_FILE, "waterfalls.csv", "latencies.csv"];
@@ -35,15 +37,23 @@ export function writeLayoutResults(
   );
 }
 
-function tablesOf({ layouts }: LayoutsView): Table[] {
-  const variants = layouts.flatMap(({ name, cells }) =>
-    cells.map((variant) => ({ layout: name, ...variant })),
-  );
+function tablesOf({ layouts, replications }: LayoutsView): Table[] {
+  const variants = layouts.flatMap((layout) => {
+    const size = [nodeCountOf(layout), monthlyPriceOf(layout), layout.sketch?.currency];
+    return layout.cells.map((cell) => ({
+      layout: layout.name,
+      size: size.map((value) => value ?? null),
+      ...cell,
+    }));
+  });
   return [
     {
       file: "layouts.csv",
-      header: ["layout", "failure", "metric", "of", "unit", "n", "censored", "mean", "ci95Low", "ci95High"],
-      rows: variants.flatMap(({ layout, failure, result }) =>
+      header: [
+        ...["layout", "failure", "metric", "of", "unit", "n", "censored", "mean", "ci95Low", "ci95High"],
+        ...["nodes", "pricePerMonth", "currency", "replications"],
+      ],
+      rows: variants.flatMap(({ layout, failure, result, size }) =>
         result.summary.map(({ metric, of, unit, n, censored, mean, ci95Low, ci95High }) => [
           layout,
           failure,
@@ -55,15 +65,23 @@ function tablesOf({ layouts }: LayoutsView): Table[] {
           mean,
           ci95Low,
           ci95High,
+          ...size,
+          replications,
         ]),
       ),
     },
     {
       file: RECOVERY_FILE,
-      header: ["layout", ...RECOVERY_COLUMNS],
-      rows: variants.flatMap(({ layout, result: { recovery = [] } }) =>
-        recovery.flatMap(recoveryCsvRows).map((row) => [layout, ...row]),
-      ),
+      header: [
+        "layout",
+        ...RECOVERY_COLUMNS,
+        "class",
+        "rtoCourse",
+        "shortfall",
+        "pendingPods",
+        "missedObjectives",
+      ],
+      rows: variants.flatMap((variant) => recoveryRows(variant).map((row) => [variant.layout, ...row])),
     },
     {
       file: "waterfalls.csv",
@@ -89,6 +107,26 @@ function tablesOf({ layouts }: LayoutsView): Table[] {
       ),
     },
   ];
+}
+
+/** Without `--objectives`, the released column `missed` is empty, although the objectives decide the choice. */
+function recoveryRows(cell: LayoutCell): TableCell[][] {
+  const { recovery = [] } = cell.result;
+  const outcome = outcomeOf(cell);
+  const courses = recovery
+    .flatMap(({ failures }) => failures)
+    .flatMap(({ rows }) => rows.map(({ rto }) => rto?.course ?? null));
+  const missed = [...new Set(missedIn(cell).map(({ objective }) => objective.metric))].join(" ");
+  return recovery
+    .flatMap(recoveryCsvRows)
+    .map((row, index) => [
+      ...row,
+      outcome?.class ?? null,
+      courses[index] ?? null,
+      shortfallOf(outcome),
+      outcome?.capacity.pendingPods ?? null,
+      missed,
+    ]);
 }
 
 function manifestOf(view: LayoutsView, complete: boolean, files: readonly string[]): object {

@@ -118,7 +118,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       warnings: [],
       write: (folder, isStopped) =>
         writeLayoutResults(folder, all, complete && !isStopped, verdicts, [
-          reportFile(layoutsReport(details)),
+          reportFile(layoutsReport(details, verdicts)),
           ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
         ]),
     };

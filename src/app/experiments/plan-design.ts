@@ -1,4 +1,4 @@
-/** Finds the cheapest design, and writes `planned.yaml`, `designs.csv`, `plan.json`, the report and the replay of a failure. */
+/** Finds the cheapest design, and writes `planned.yaml`, the CSV files, `plan.json`, the report and the replay of a failure. */
 
 import { join, resolve } from "node:path";
 import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
@@ -18,8 +18,8 @@ import { designReport } from "../../report/data/designs.js";
 import type { ReportData } from "../../report/data/report.js";
 import { claimText, designAnswer } from "../../report/designs/answer.js";
 import { designChangeText } from "../../report/designs/changes.js";
+import { alternativesCsv, designRow, designsCsv, trialsCsv } from "../../report/designs/csv-files.js";
 import { stricterOf } from "../../report/designs/improvement.js";
-import { designRow, designsCsv } from "../../report/designs/table.js";
 import { monthly, objectiveText } from "../../report/designs/words.js";
 import { libraryVerdict } from "../../report/plan/opening.js";
 import { placementsJson } from "../../report/plan/risks.js";
@@ -50,6 +50,8 @@ async function prepareFiles(
     [PLAN_FILES.improved]: plan.improved && plannedComment(plan) + plan.improved.text,
     [PLAN_FILES.json]: `${designJson(plan)}\n`,
     [PLAN_FILES.designs]: designsCsv(plan),
+    [PLAN_FILES.trials]: trialsCsv(plan),
+    [PLAN_FILES.alternatives]: alternativesCsv(plan),
     [PLAN_FILES.report]: page(designReport(plan, link)),
     [PLAN_FILES.replay]: replay && page(replay.report),
   };

@@ -99,7 +99,7 @@ function reportOf({ details, verdicts }: Evaluated): ReportData {
     case "EtcdStudy":
       return etcdReport(details, verdicts);
     case "Layouts":
-      return layoutsReport(details);
+      return layoutsReport(details, verdicts);
   }
 }
 

@@ -22,10 +22,38 @@ const DIFFERENCE_COLUMNS = [
   "comparisons",
   "clear",
   UNTIL_REPAIR,
+  "replicationsToSeparate",
 ] as const;
 
 export function differencesCsv(...parts: readonly (readonly TableCell[][])[]): Table {
-  return { file: DIFFERENCES_FILE, header: DIFFERENCE_COLUMNS, rows: parts.flat() };
+  const rows = parts.flat().map((row) => DIFFERENCE_COLUMNS.map((_, column) => row[column] ?? null));
+  return { file: DIFFERENCES_FILE, header: DIFFERENCE_COLUMNS, rows };
+}
+
+/** Has a row for each candidate that more runs might separate from another. */
+export function tiedDifferences(rankings: readonly Ranking[]): TableCell[][] {
+  return rankings.flatMap(({ metric, of, unit, comparisons, rows }) =>
+    rows.flatMap(({ name, tie }) =>
+      tie?.replications == null
+        ? []
+        : [
+            [
+              "ties",
+              metric,
+              of,
+              unit,
+              tie.with,
+              name,
+              null,
+              null,
+              comparisons,
+              false,
+              false,
+              tie.replications,
+            ],
+          ],
+    ),
+  );
 }
 
 export function rankedDifferences(rankings: readonly Ranking[], table = "ranking"): TableCell[][] {

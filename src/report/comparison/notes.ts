@@ -16,6 +16,8 @@ import type { ComparisonNote, ComparisonView } from "./types.js";
 export interface ComparisonReader {
   /** The results folder, as the terminal names it. A report lies in that folder, and leaves it out. */
   readonly folder?: string | undefined;
+  /** Set if the reader has chosen no policy, so that a risk need not name it. */
+  readonly hasOnePolicy?: boolean;
 }
 
 /** The ranks of the successive sentences of a paragraph. Further ones are left to `--details`. */
@@ -60,10 +62,10 @@ export function riskNotesOf(
   reader: ComparisonReader,
   isUrgent: (risk: ReportedRisk) => boolean = () => true,
 ): ComparisonNote[] {
-  const urgent = riskGroups(risks.filter(isUrgent), true);
+  const urgent = riskGroups(risks.filter(isUrgent), !reader.hasOnePolicy);
   const others = riskGroups(
     risks.filter((risk) => !isUrgent(risk)),
-    true,
+    !reader.hasOnePolicy,
   );
   return [...urgent, ...others].flatMap((group, index): ComparisonNote[] => {
     const rank = index === 0 && urgent.length > 0 ? 0 : undefined;
@@ -80,7 +82,10 @@ export function riskNotesOf(
 }
 
 /** The first screen has the scenario of the doubt that decides the label, which the verdict describes. */
-export function doubtNotesOf({ judgement, placements }: Answer, reader: ComparisonReader): ComparisonNote[] {
+export function doubtNotesOf(
+  { judgement, placements }: Pick<Answer, "judgement" | "placements">,
+  reader: ComparisonReader,
+): ComparisonNote[] {
   const [reason] = judgement.reasons;
   const deciding = reason?.kind === "doubt" ? reason.witness : undefined;
   const others = (placements?.doubts ?? []).filter(({ witness }) => witness.file !== deciding?.file);

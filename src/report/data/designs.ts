@@ -11,17 +11,17 @@ import type { Model } from "../../cluster/model/model.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import { caveatsOf } from "../../remedies/fixes/change-set.js";
 import { addedLatencyText, slowestService } from "../added-latency.js";
+import { designsComparison } from "../comparison/designs.js";
+import { comparisonTexts } from "../comparison/notes.js";
 import { designAnswer } from "../designs/answer.js";
 import { designChangeSentence } from "../designs/changes.js";
-import { failureColumns, recoveryIn, resultText, shownDesigns, writeLatencyOf } from "../designs/table.js";
+import { failureColumns, recoveryIn, resultText, shownDesigns, writeLatencyOf } from "../designs/figures.js";
 import { designName, differenceText, moneyText, monthly } from "../designs/words.js";
 import { sketchOf } from "../layout-sketch.js";
-import { openingNotes } from "../plan/opening.js";
 import type { AnyChart } from "./chart-types.js";
 import { exactEstimate } from "./estimate.js";
 import type { PlanReport } from "./plan.js";
 import type { LargeNumber, Note } from "./report.js";
-import { riskNotes } from "./risks.js";
 
 /** A longer list of files ends with their number. */
 const FILES_MAX = 12;
@@ -29,18 +29,15 @@ const FILES_MAX = 12;
 export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): PlanReport {
   const { basis, best, planned, improvement, improved } = plan;
   const answer = designAnswer(plan);
-  const { verdict, table, reasons, tradeOffs, alternatives, fixes, changes, method, assumptions } = answer;
+  const { verdict, tradeOffs, alternatives, fixes, changes, assumptions } = answer;
+  const comparison = designsComparison(plan, answer);
   const notes = (texts: readonly string[]): Note[] => texts.map((text) => ({ text }));
-  const checks: Note[] = [
-    ...openingNotes(answer),
-    // The folder is left out, so that the report is the same wherever it is written.
-    ...(planned
-      ? [{ text: `${method} To confirm it, in the report's folder:`, command: planned.commandInFolder }]
-      : [{ text: method }]),
-  ];
+  // The folder is left out, so that the report is the same wherever it is written.
+  const checks: Note[] = planned
+    ? [{ text: "To confirm it, in the report's folder:", command: planned.commandInFolder }]
+    : [];
   const caveats = caveatsOf(improvement?.changes ?? []);
   const blocks = [
-    { title: "Today's design, and the best of each layout", notes: [{ text: "", table }] },
     {
       title: "What each objective costs",
       notes: tradeOffs ? [{ text: "", table: tradeOffs }, ...notes(alternatives)] : [],
@@ -56,7 +53,6 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
       title: "Changes from today",
       notes: notes(changes.map(designChangeSentence)),
     },
-    { title: "Why the others fail", notes: notes(reasons.map(({ text }) => text)) },
   ].filter((block) => block.notes.length > 0);
   const files = [...new Set([...basis.opened.read].map((path) => path.split(/[\\/]/).at(-1) ?? path))];
   return {
@@ -68,9 +64,13 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
       numbers: best ? numbersOf(best, plan) : [],
       assumptions,
     },
-    text: [...checks, ...blocks.flatMap((block) => block.notes)].flatMap(({ text }) => text || []),
+    text: [
+      ...comparisonTexts(comparison),
+      ...blocks.flatMap((block) => block.notes).flatMap(({ text }) => text || []),
+    ],
+    comparison,
     checks,
-    risks: riskNotes(plan),
+    risks: [],
     charts: chartsOf(plan),
     blocks,
     drawings: shownDesigns(plan).flatMap(({ assessment, model }) => {

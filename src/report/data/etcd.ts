@@ -3,11 +3,12 @@
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
-import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { countText } from "../../base/words.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
+import { etcdComparison, etcdVariantTable } from "../comparison/etcd.js";
+import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
+import type { ComparisonTable, ComparisonView } from "../comparison/types.js";
 import type { EtcdDetails } from "../experiment-details.js";
 import { lowerCased, runValueText } from "../summary/spread.js";
 import { meanText, spreadNote } from "./chart-text.js";
@@ -20,28 +21,26 @@ import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.j
 import { meanNotes, rankingChart } from "./ranking-chart.js";
 import type { LargeNumber, Note, ReportBase } from "./report.js";
 import type { TimelineData } from "./timeline-types.js";
-import { verdictOf } from "./verdict.js";
 
 export interface EtcdReport extends ReportBase {
   readonly kind: "etcd";
   /** The metric that decides comes first. */
   readonly rankings: readonly AnyChart[];
   readonly matrix: EtcdMatrix | undefined;
-  /** The titles of each variant's `values`. */
-  readonly columns: readonly string[];
+  readonly comparison: ComparisonView;
+  /** Set if a row of the comparison stands for several variants. */
+  readonly allVariants: ComparisonTable | undefined;
   /** The titles of each client's `values`. */
   readonly clientColumns: readonly string[];
   readonly variants: readonly EtcdVariantData[];
   /** The variant whose timeline is shown at first: the worst case of the best choice. */
   readonly firstVariant: number;
-  readonly causes: readonly Note[];
   readonly method: readonly Note[];
   readonly objectives: readonly AnyChart[];
 }
 
 export interface EtcdVariantData {
   readonly name: string;
-  readonly values: readonly TableValue[];
   /** It is empty for a variant without a timeline. */
   readonly clients: readonly { readonly name: string; readonly values: readonly TableValue[] }[];
   /** Says which run the timeline shows, or why there is none. */
@@ -74,10 +73,11 @@ const TIMELINE_ITEMS_MAX = 25_000;
 
 /** `command` repeats the study in its folder. */
 export function etcdReport(
-  { answer, result }: EtcdDetails,
+  etcdDetails: EtcdDetails,
   verdicts: readonly VariantVerdict[],
   command?: string,
 ): EtcdReport {
+  const { answer, result } = etcdDetails;
   const results = new EtcdResults(result);
   const { study } = result;
   const [ranking] = answer.rankings;
@@ -96,46 +96,32 @@ export function etcdReport(
     .slice(0, LARGE_NUMBERS_MAX);
   const details = variantDetails(results, result.runs, primary, firstVariant);
   const candidates = groupedBy(verdicts, ({ variant = "" }) => variant);
-  const verdict = verdictOf(answer, [...numbers, ...objectiveNumber(candidates, "Variants")]);
-  const incomplete = result.complete
-    ? ""
-    : `Incomplete: ${result.runs.length} of ${result.jobs.length} runs finished. `;
-  const columns = metrics.map(etcdMetricTitle);
+  const comparison = etcdComparison(etcdDetails, verdicts);
   const variants = study.cells.map(({ name }, variant) => ({
     name,
-    values: metrics.map((metric) => tableValue(results, variant, metric)),
     ...(details.get(variant) ?? { clients: [], note: "" }),
   }));
   return {
     kind: "etcd",
     name: study.name,
-    verdict: { ...verdict, detail: `${incomplete}${verdict.detail}` },
-    text: variants.map(
-      ({ name, values }) =>
-        `${name}: ${values.map(({ text }, index) => `${lowerCased(columns[index] ?? "")} ${text}`).join(", ")}.`,
-    ),
+    verdict: pageVerdictOf(comparison, [...numbers, ...objectiveNumber(candidates, "Variants")]),
+    text: comparisonTexts(comparison),
+    comparison,
+    allVariants: etcdVariantTable(etcdDetails, verdicts),
     rankings: answer.rankings.map((one) => {
       const rowOf = (name: string) => results.row(results.ratedVariant(name, one) ?? -1, one);
       return rankingChart({ ranking: one, rowOf, limit: limitFor(one, verdicts) }, study.rankBy ?? "variant");
     }),
     matrix: etcdMatrix(results, primary, secondary, verdicts),
-    columns,
     clientColumns: CLIENT_METRICS.map((metric) => etcdMetricTitle({ metric, of: "client" })),
     variants,
     firstVariant,
-    causes: answer.causes.map(({ text, advice }) => ({ text: [text, ...advice].join(" ") })),
     method: [
-      { text: setupText(results) },
+      { text: `The seed is "${study.seed}".` },
       ...(command === undefined ? [] : [{ text: "Repeat the study in its folder:", command }]),
     ],
     objectives: objectiveMatrix(candidates, "variant", METRICS.EtcdStudy),
   };
-}
-
-function setupText({ study: { cells, replications, seed } }: EtcdResults): string {
-  const lengths = [...new Set(cells.map(({ horizonUs, warmUpUs }) => durationText(horizonUs - warmUpUs)))];
-  const runs = `${countText(replications, "replication")} of ${lengths.join(" or ")} after the warm-up`;
-  return `${countText(cells.length, "variant")}, ${runs}, seed "${seed}".`;
 }
 
 function shownMetrics(results: EtcdResults, rankings: readonly Ranking[]): MetricRef[] {

@@ -22,50 +22,27 @@ import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.j
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
 import { countText, listText, nameText } from "../../base/words.js";
+import type { VariantVerdict } from "../../experiments/execution/kind.js";
+import { layoutsComparison } from "../comparison/layouts.js";
+import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
+import type { ComparisonView } from "../comparison/types.js";
 import type { LayoutsDetails } from "../experiment-details.js";
 import { failuresByInterest } from "../layout-failures.js";
-import {
-  applicationLatencies,
-  DOWNTIME_HEADER,
-  hasStandIn,
-  LATENCY_HEADER,
-  latencyText,
-  layoutsTable,
-  lossTexts,
-  PRICE_HEADER,
-  priceText,
-  quorumText,
-  REQUEST_HEADER,
-  searchedText,
-  storeName,
-  timeParts,
-  timeText,
-  valueColumns,
-  worstRunsText,
-} from "../layouts.js";
+import { hasStandIn, lossTexts, priceText, quorumText, storeName, timeParts, timeText } from "../layouts.js";
 import { rpoCell, yearlyCell } from "../recovery-text.js";
-import { openingOf } from "../summary/choice-text.js";
 import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
 import { NO_VALUE } from "./chart-text.js";
 import type { HeatCell, HeatMapData } from "./chart-types.js";
-import type { Health, LargeNumber, Note, ReportBase } from "./report.js";
-import { riskNotes } from "./risks.js";
+import type { Health, LargeNumber, ReportBase } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
-import { verdictOf } from "./verdict.js";
 
 export interface LayoutsReport extends ReportBase {
   readonly kind: "layouts";
-  /** The sentences for which the verdict has no room. */
-  readonly findings: readonly string[];
-  readonly risks: readonly Note[];
-  /** Its first columns are the failures. */
+  readonly comparison: ComparisonView;
+  /** It has a column for each failure. */
   readonly matrix: HeatMapData;
-  /** The matrix's columns with the figures that can decide the choice. */
-  readonly decidingColumns: readonly number[];
   /** In the order of the matrix's rows. */
   readonly layouts: readonly LayoutDetails[];
 }
@@ -82,29 +59,17 @@ export interface FailureDetails {
   readonly breakdowns: readonly Breakdown[];
 }
 
-export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
-  const ranking = rankLayouts(view);
-  const { header, rows } = layoutsTable(view);
-  const { verdict, rest } = openingOf(answer);
+export function layoutsReport(details: LayoutsDetails, verdicts: readonly VariantVerdict[]): LayoutsReport {
+  const ranking = rankLayouts(details.view);
+  const comparison = { ...layoutsComparison(details, verdicts), question: "Which layout should I choose?" };
   const failures = failuresByInterest(ranking);
-  const matrix = matrixOf(ranking, failures, `${worstRunsText(view)}.${searchedText(view)}`);
   return {
     kind: "layouts",
     name: "layouts",
-    verdict: verdictOf({ ...answer, verdict, question: "Which layout should I choose?" }, numbersOf(ranking)),
-    findings: rest.filter((text) => text !== answer.unchallenged),
-    risks: riskNotes(answer),
-    text: [
-      ...rest,
-      ...rows.map(
-        ([name, ...cells]) =>
-          `${name}: ${cells.map((text, index) => `${header[index + 1]} ${text}`).join(", ")}.`,
-      ),
-    ],
-    matrix,
-    decidingColumns: [DOWNTIME_HEADER, PRICE_HEADER, REQUEST_HEADER]
-      .map((header) => matrix.columns.indexOf(header, failures.length))
-      .filter((column) => column >= 0),
+    verdict: pageVerdictOf(comparison, numbersOf(ranking)),
+    text: comparisonTexts(comparison),
+    comparison,
+    matrix: matrixOf(ranking, failures),
     layouts: ranking.ranked.map((layout) => ({
       question: layout.question,
       sketch: layout.sketch,
@@ -116,12 +81,8 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   };
 }
 
-function matrixOf(ranking: LayoutRanking, failures: readonly string[], runs: string): HeatMapData {
+function matrixOf(ranking: LayoutRanking, failures: readonly string[]): HeatMapData {
   const { ranked: layouts, chosen, passes, steps, shared, rated } = ranking;
-  const figures = [...applicationLatencies(layouts), ...valueColumns(layouts)];
-  const replicated = [
-    ...new Set(layouts.flatMap(({ sketch }) => sketch?.replication ?? []).map(({ of }) => of)),
-  ];
   const noteOf = (layout: RatedLayout): string => {
     if (!layout.isFinished || chosen.length === 0) return "not ranked";
     if (chosen.includes(layout) && isRecommended(ranking)) return "recommended";
@@ -130,7 +91,7 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], runs: str
   };
   return {
     title: "Recovery from each failure",
-    note: `The recovery time (RTO) in ${runs} Select a result to see its causes. etcd's write latency is the median from the nearest and the farthest member. Request latency is what the network and commits normally add for the slowest Service.`,
+    note: "The longest recovery time (RTO). Select a result to see its causes.",
     rowTitle: "layout",
     states: {
       ok: "recovers by itself, and loses nothing",
@@ -138,39 +99,20 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], runs: str
       down: "does not recover, or misses an objective",
       unknown: "not known",
     },
-    columns: [
-      ...failures.map((one) => (shared.includes(one) || rated.includes(one) ? one : `${one} (not compared)`)),
-      LATENCY_HEADER,
-      ...figures.map(({ header }) => header),
-      ...replicated.map((of) => `${parseSubject(of).name} replication`),
-    ],
-    rows: layouts.map((layout, index) => ({
+    columns: failures.map((failure) =>
+      shared.includes(failure) || rated.includes(failure) ? failure : `${failure} (not compared)`,
+    ),
+    rows: layouts.map((layout) => ({
       name: layout.name,
-      // The last columns are in a later card if there are many failures.
       note: [noteOf(layout), ...(hasClusters(layouts) ? [clusterCountText(layout)] : [])].join(" · "),
       detail: layout.question,
-      cells: [
-        ...failures.map((failure) => heatCell(cellOf(layout, failure))),
-        {
-          text: latencyText(layout.latencies),
-          details: layout.latencies.map(
-            ({ centre, medianUs }) => `From ${centre}: ${durationText(medianUs)}`,
-          ),
-        },
-        ...figures.map(({ texts }) => ({ text: texts[index] ?? "" })),
-        ...replicated.map((of) => replicationCell(layout, of)),
-      ],
+      cells: failures.map((failure) => heatCell(cellOf(layout, failure))),
     })),
   };
 }
 
 function clusterCountText(layout: LayoutView): string {
   return countText((layout.sketch?.clusters?.length ?? 1) + Number(hasStandIn(layout)), "cluster");
-}
-
-function replicationCell({ sketch }: LayoutView, application: string): HeatCell | null {
-  const own = sketch?.replication?.find(({ of }) => of === application);
-  return own === undefined ? null : { text: countText(own.pods, "pod"), note: own.mode };
 }
 
 const HEALTH: Readonly<Record<LayoutShortfall, Health>> = {

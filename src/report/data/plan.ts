@@ -2,6 +2,7 @@
 
 import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import type { ComparisonView } from "../comparison/types.js";
 import { planAnswer } from "../plan/answer.js";
 import { inputNotes } from "../plan/inputs.js";
 import { openingNotes } from "../plan/opening.js";
@@ -24,7 +25,8 @@ export interface PlanReport extends ReportBase {
   readonly otherPoolCharts?: number;
   readonly blocks: readonly PlanBlock[];
   readonly inputs: readonly Note[];
-  /** For a plan of layouts: the designs that it compares. */
+  /** For a plan of layouts: the table of its designs, and a picture of each. */
+  readonly comparison?: ComparisonView;
   readonly drawings?: readonly {
     readonly name: string;
     readonly caption: string;

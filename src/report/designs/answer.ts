@@ -17,8 +17,8 @@ import { omissionSentence } from "../summary/omissions.js";
 import { assumptionsOf } from "./assumptions.js";
 import { designReasonSentence, notesOf, unsearchedTexts } from "./caveats.js";
 import { changesFromToday, type DesignChange, storeTexts } from "./changes.js";
+import { shownDesigns, writeLatencyOf } from "./figures.js";
 import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.js";
-import { designTable, shownDesigns, writeLatencyOf } from "./table.js";
 import {
   changedObjectiveText,
   designName,
@@ -33,7 +33,6 @@ import {
 } from "./words.js";
 
 export interface DesignAnswer extends PlanOpening {
-  readonly table: TextTable;
   /** Why the designs in the table fail. Those that are cheaper than the answer come first. */
   readonly reasons: readonly { readonly text: string; readonly isCheaper: boolean }[];
   /** What each objective costs, in short and in sentences. */
@@ -53,7 +52,6 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
   const sentences = best ? choiceTexts({ ...plan, best }) : conflictTexts(plan);
   return {
     ...openingOf(plan, sentences, notes),
-    table: designTable(plan),
     reasons: reasonsOf(plan),
     tradeOffs: best && plan.tradeOffs.length > 0 ? tradeOffTable(best, plan) : undefined,
     alternatives: best ? [...unsearchedTexts(plan), ...alternativesOf(best, plan)] : [],
@@ -201,5 +199,5 @@ function methodText({ designs, best, placements }: DesignPlan): string {
   const further = conditionText(placements)
     ? `but failed ${refutingCircumstance(placements)}`
     : "also on a new seed";
-  return `It passed ${countText(runs, "run")}, ${further}.${designs.length > 1 ? ` Of the others, ${others}` : ""}`;
+  return `The answer passed ${countText(runs, "run")}, ${further}.${designs.length > 1 ? ` Of the other designs, ${others}` : ""}`;
 }

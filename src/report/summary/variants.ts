@@ -32,6 +32,7 @@ import { reasonSentence } from "./reason-text.js";
 import { lessSafeSentence, tuningSentences } from "./tuning.js";
 import type { Answer } from "./types.js";
 
+export const LEAST_FAVOURABLE_SENTENCE = "Each figure is a mean under the least favourable circumstances.";
 export const WORST_FAILURE_SENTENCE = "Each figure is a mean under the variant's worst failure.";
 
 /**
@@ -60,7 +61,7 @@ export function studyAnswer(
 ): Answer {
   const sentences = rankingSentences(rankings, rankBy === undefined ? "variants" : `values of ${rankBy}`);
   const notes = [
-    ...(rankBy === undefined ? [] : ["Each figure is a mean under the least favourable circumstances."]),
+    ...(rankBy === undefined ? [] : [LEAST_FAVOURABLE_SENTENCE]),
     ...(separateFailures ? [WORST_FAILURE_SENTENCE] : []),
     ...(eachFailure?.some(({ objectives }) => objectives.some(({ under }) => under))
       ? ["For a metric with objectives, only the failures that they cover count."]

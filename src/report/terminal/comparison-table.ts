@@ -14,9 +14,14 @@ const FIRST_SCREEN_ROWS_MAX = 30;
 /** A title is wrapped down to this width before a second block is started. */
 const TITLE_WIDTH_MIN = 8;
 
-export function comparisonTableSection(table: ComparisonTable, width: number, showAll: boolean): Section {
+export function comparisonTableSection(
+  table: ComparisonTable,
+  width: number,
+  showAll: boolean,
+  restIn = "--details",
+): Section {
   const { rows } = table;
-  if (showAll) return whole(0, comparisonTableLines(table, table.columns, [...rows.keys()], width));
+  if (showAll) return whole(0, comparisonTableLines(table, table.columns, [...rows.keys()], width, restIn));
   const columns = table.columns.filter(({ isDetail }) => !isDetail);
   const forms = rows.slice(0, FIRST_SCREEN_ROWS_MAX).map((_, last) => ({
     rank: present(ROW_RANKS[Math.min(last, ROW_RANKS.length - 1)], "the index is in the list"),
@@ -24,7 +29,7 @@ export function comparisonTableSection(table: ComparisonTable, width: number, sh
   }));
   return forms.map(({ rank, shown }) => ({
     rank,
-    lines: comparisonTableLines(table, columns, shown, width),
+    lines: comparisonTableLines(table, columns, shown, width, restIn),
   }));
 }
 
@@ -34,13 +39,14 @@ function comparisonTableLines(
   columns: readonly ComparisonColumn[],
   shown: readonly number[],
   width: number,
+  restIn: string,
 ): Line[] {
   const [singular, plural] = table.noun;
   const { heading = singular.toUpperCase(), parameters = [heading] } = table;
   const header = [...parameters, ...columns.map(({ title }) => title)];
   const rows = shown.flatMap((index) => textRows(table, columns, index));
   const hidden = table.rows.length - shown.length;
-  const more = `… and ${counted(hidden, `more ${singular}`, `more ${plural}`)} (--details)`;
+  const more = `… and ${counted(hidden, `more ${singular}`, `more ${plural}`)} (${restIn})`;
   return [
     ...joinedSections(
       columnBlocks({ header, rows, labelColumns: parameters.length, gap: 2 }, width, TITLE_WIDTH_MIN).map(

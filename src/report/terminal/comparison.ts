@@ -24,12 +24,19 @@ export interface ComparisonLayout {
   readonly showAll: boolean;
   /** The height of the first screen, if it is not the usual one. */
   readonly linesMax?: number;
+  /** Says where to find what the screen leaves out, for a command that has no `--details`. */
+  readonly restIn?: string;
 }
 
 /** A table or a plot that only one kind of comparison has. Its rank has the meaning of a note's. */
 export interface ComparisonExtra {
   readonly rank?: number | undefined;
   readonly lines: readonly Line[];
+}
+
+/** A paragraph of one kind of comparison that shortens itself. */
+interface GrowingExtra {
+  readonly sections: readonly Section[];
 }
 
 const ASSUMPTION_RANKS = [0, 2.5, 2.5, 7];
@@ -39,7 +46,7 @@ const ASSUMPTION_LINES_MAX = 3;
 export function comparisonLines(
   view: ComparisonView,
   layout: ComparisonLayout,
-  extras: readonly ComparisonExtra[] = [],
+  extras: readonly (ComparisonExtra | GrowingExtra)[] = [],
 ): Line[] {
   const { verdict, caveats, question, simulated, table, reasons, assumptions } = view;
   const { width, showAll, linesMax = FIRST_SCREEN_LINES } = layout;
@@ -48,15 +55,17 @@ export function comparisonLines(
     [
       [whole(0, [...verdictLines(verdict, width), ...proseLines(caveats, proseWidth(width))])],
       [notesSection([...asked, ...simulated], layout)],
-      [table ? comparisonTableSection(table, width, showAll) : []],
+      [table ? comparisonTableSection(table, width, showAll, layout.restIn) : []],
       ...reasons.map((notes) => [notesSection(notes, layout)]),
-      ...extras.map(({ rank, lines }) => [
-        showAll ? whole(0, lines) : rank === undefined ? [] : whole(rank, lines),
-      ]),
+      ...extras.map((extra) => ("sections" in extra ? extra.sections : [extraSection(extra, showAll)])),
       [assumptionSection(assumptions, layout), whole(0, fileLines(view, layout))],
     ],
     linesMax,
   );
+}
+
+function extraSection({ rank, lines }: ComparisonExtra, showAll: boolean): Section {
+  return showAll ? whole(0, lines) : rank === undefined ? [] : whole(rank, lines);
 }
 
 /** The notes get space in the order of their ranks, so a sentence is never shown without the ones that it follows. */
@@ -84,7 +93,10 @@ function noteLines({ text, command, table }: ComparisonNote, { width, program }:
   return table === undefined && joined.length <= line ? [joined] : [...lines, ...commandLines(typed, width)];
 }
 
-function assumptionSection(assumptions: readonly string[], { width, showAll }: ComparisonLayout): Section {
+function assumptionSection(
+  assumptions: readonly string[],
+  { width, showAll, restIn = "--details" }: ComparisonLayout,
+): Section {
   const line = proseWidth(width);
   if (showAll && assumptions.length > 1)
     return whole(0, [
@@ -96,7 +108,7 @@ function assumptionSection(assumptions: readonly string[], { width, showAll }: C
       "",
     ]);
   const forms = growing(ASSUMPTION_RANKS, assumptions.length, showAll, (count) => {
-    const more = count < assumptions.length ? [`${assumptions.length - count} more (--details)`] : [];
+    const more = count < assumptions.length ? [`${assumptions.length - count} more (${restIn})`] : [];
     return wrapped(`Assumed: ${[...assumptions.slice(0, count), ...more].join("; ")}.`, line, "  ");
   });
   return forms.filter(({ lines }, index) => index === 0 || lines.length <= ASSUMPTION_LINES_MAX);

@@ -70,7 +70,9 @@ it("names the event that raised etcd's quorum, and the one that the strict check
     - { name: remove, kind: removeMember, scope: { member: m3 }, at: 12m }
   vary:
     spec.etcd.strictReconfigCheck: [false, true]`);
-  const paragraphs = paragraphsWith("event ", (await diagnose("etcd", study)).stdout);
+  const { stdout } = await diagnose("etcd", study, "--details");
+  expect(stdout.split("\n\n")[0]).toMatch(/With strictReconfigCheck=false,\s+etcd/);
+  const paragraphs = paragraphsWith("event ", stdout);
   expect(paragraphs.join("\n")).toMatch(
     /=false: .* 10m .*event add.*3 of 4.*event remove .* 12m .*=true: .*event add .* 2m/s,
   );

@@ -28,7 +28,7 @@ beforeAll(() => {
 afterAll(() => workspace.remove());
 
 describe("seatrial etcd", () => {
-  it("prints the question and a row for each variant, and writes its files", async () => {
+  it("prints a row for each variant, and writes its files", async () => {
     const { code, stdout, stderr } = await workspace.inProcess(
       "etcd",
       "study.yaml",
@@ -40,13 +40,11 @@ describe("seatrial etcd", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     const lines = stdout.split("\n");
     expect(stdout.split("\n\n")[0]).toMatchSnapshot();
-    expect(lines).toContain("Question: What does a crash of the leader cost, by timers?");
-    expect(lines).toContain('crash: 2 variants, 2 replications, 20s after 5s of warm-up, seed "cli"');
-    expect(stdout).toMatch(/^ +first write after\n +crash +elections +write outage$/m);
-    expect(stdout).toMatch(/^electionTimeout=500ms .*█+.?$/m);
-    // The longer timeout causes the longer outage, so its bar reaches the edge.
-    expect(lines.find((line) => line.startsWith("electionTimeout=2s"))).toMatch(/^.{79}█$/);
-    expect(stdout).toMatch(/\nLatency, median \/ p99 +writer\n {2}electionTimeout=500ms /);
+    expect(lines).toContain("Simulated: 2 variants, each in 2 runs of 20s after the warm-up.");
+    expect(lines.flatMap((line) => /^electionTimeout=\w+(?: ✓)?(?= {2})/.exec(line) ?? [])).toEqual([
+      expect.stringContaining("=500ms"),
+      "electionTimeout=2s",
+    ]);
     expect(workspace.list("out")).toEqual([
       "comparison.csv",
       "diagnoses.csv",
@@ -58,8 +56,13 @@ describe("seatrial etcd", () => {
       "report.html",
       "summary.csv",
     ]);
-    expect(stdout.replace(/\s+/g, " ")).toContain(
-      "manifest.json, replications.csv, summary.csv, comparison.csv, elections.csv, occurrences.csv",
+  });
+
+  it("adds the question and the clients with --details", async () => {
+    const { stdout } = await workspace.inProcess("etcd", "study.yaml", "--details", "--out", "details");
+    expect(stdout).toContain("Question: What does a crash of the leader cost, by timers?");
+    expect(stdout).toMatch(
+      /^VARIANT +CLIENT +Success rate +Median +p99.*\nelectionTimeout=500ms +writer +\d/m,
     );
   });
 

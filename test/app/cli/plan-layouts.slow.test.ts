@@ -139,7 +139,7 @@ it("shows the same part of the load as a run of its file, and names the rule tha
     capacity: { fraction: 0.2, other: { fraction: 1 } },
   });
   const paragraph = oneLine(
-    stdout.split("\n\n").find((text) => text.includes("plan.layouts.capacity")) ?? "",
+    stdout.split(/\n(?! )/).find((text) => text.includes("plan.layouts.capacity")) ?? "",
   );
   expect(paragraph).toMatch(/25 %.* 20 %.*capacity: 100%/);
   expect(paragraph.replace(/(?<=100%\)\.).*/, "")).toMatchSnapshot();

@@ -39,9 +39,9 @@ describe("a comparison of layouts", () => {
       /^WARN Choose placed.* With placed, after .* tried only for lucky and placed\./,
     );
     expect(code).toBe(0);
-    expect(workspace.read("whole/recovery.csv")).toMatch(/^placed,.*,true,$/m);
-    expect(workspace.read("whole/recovery.csv")).not.toMatch(/^lucky,.*,true,$/m);
-    expect(stdout).toMatch(/^ {2}placement +at risk/m);
+    expect(workspace.read("whole/recovery.csv")).toMatch(/^placed,.*,true,,anyCentre,/m);
+    expect(workspace.read("whole/recovery.csv")).not.toMatch(/^lucky,.*,true,,anyCentre,/m);
+    expect(stdout).toMatch(/^placed ✓ .* at risk$/m);
     const [witness = ""] = /whole\/risks\/placed\S+/.exec(stdout) ?? [];
     expect((await workspace.inProcess("run", witness)).code).toBe(1);
 

@@ -36,7 +36,8 @@ it("layouts with different selections of nodes are compared by their worst node,
   );
   expect(stdout).toMatch(/^Choose two/);
   expect(stdout).toMatch(/Tried \d\d of 200 nodes in two and \d\d of 200 nodes in one/);
-  expect(stdout).toMatch(/^a node lost +[45]\ds +5m \d\ds$/m);
   // Each of two nodes fails once a year, and takes half of the requests with it until it is NotReady.
-  expect(stdout).toMatch(/^downtime per year +[45]\ds +5m \d\ds$/m);
+  expect(stdout).toMatch(/^LAYOUT +Nodes +(?:Downtime per )?year .*Node lost/m);
+  expect(stdout).toMatch(/^two ✓ +200 +[45]\ds .* [45]\ds\b/m);
+  expect(stdout).toMatch(/^one +200 +5m \d\ds .* 5m \d\ds\b/m);
 });

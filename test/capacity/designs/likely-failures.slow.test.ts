@@ -4,7 +4,7 @@ import { afterAll, expect, it, vi } from "vitest";
 import { type DesignPlan, findDesign } from "../../../src/capacity/designs/plan-designs.js";
 import { DesignRejections } from "../../../src/capacity/designs/rejections.js";
 import { designAnswer } from "../../../src/report/designs/answer.js";
-import { designRow } from "../../../src/report/designs/table.js";
+import { designRow } from "../../../src/report/designs/csv-files.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { type Company, rpo, rto, scenarioOfCompany, TIMES } from "./support.js";
 

@@ -10,7 +10,7 @@ import type { RatedDesign } from "../../../src/capacity/designs/search.js";
 import { LAST_STAGE } from "../../../src/capacity/designs/trial-runner.js";
 import { pricePerHour } from "../../../src/cluster/model/prices.js";
 import { fileSource } from "../../../src/kube/read/files.js";
-import { writeLatencyOf } from "../../../src/report/designs/table.js";
+import { writeLatencyOf } from "../../../src/report/designs/figures.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { CITY, type Company, REMOTE_MS, rpo, rto, searchOf, TIMES } from "./support.js";

@@ -261,11 +261,11 @@ describe("the price of a layout", () => {
     const objectives = [{ metric: "rto", of: WEB, atMost: "5m" }];
     const small = write("small", { ...WARM, topology: priced(1), objectives });
     const grown = write("grown", { ...WARM, topology: priced(2), objectives, actors: SCALE_UP });
-    const text = await output("compare", small, grown, "--out", "layouts");
+    const text = await output("compare", small, grown, "--details", "--out", "layouts");
     expect(oneLine(text)).toMatch(/^WARN Choose grown: .*4,380 .* 25 % busy/);
     expect(sentenceWith(text, "Avoid small")).toMatchSnapshot();
-    expect(oneLine(text)).toContain("clusters 2 (a+b, far) 2 (a+b, far)");
-    expect(oneLine(text)).toContain("capacity 100 % 25 %");
+    expect(text).toMatch(/^grown .* 2 \(a\+b, far\)/m);
+    expect(text).toMatch(/^small .*\n(?: .*\n)*? +capacity 25 %/m);
     expect(sentenceWith(text, "prices")).toContain("control plane");
   });
 });
@@ -277,11 +277,11 @@ describe("a comparison under the standard failures", () => {
       { ...STANDBY, name: "two" },
     ];
     const files = [write("single", { clusters: undefined }), write("pair", { clusters })];
-    const text = oneLine(await output("compare", ...files, "--each-failure", "--out", "standard"));
-    expect(text).toMatch(/a cluster lost [\dms ]+ until repair/);
-    expect(text).toMatch(
-      /a cluster lost .* site city lost .* centre \w+ lost .* centre \w+ isolated .* link /,
+    const text = oneLine(
+      await output("compare", ...files, "--each-failure", "--details", "--out", "standard"),
     );
+    expect(text).toMatch(/a cluster lost [\dms ]+ until repair/);
+    expect(text).toMatch(/Centre lost .* a cluster lost .* centre \w+ isolated .* link /);
     expect(text).not.toContain("cluster one lost");
     expect(workspace.read("standard/recovery.csv")).toContain("cluster two lost");
   });
@@ -300,7 +300,7 @@ describe("a comparison with a standby database", () => {
     const files = [write("waits", spec), write("promotes", { ...spec, data })];
     const text = await output("compare", ...files, "--out", "promotion");
     expect(sentenceWith(text, "Avoid waits")).toMatchSnapshot();
-    expect(oneLine(text)).toContain("(no primary)");
+    expect(text).toMatch(/^waits .*\n +no primary/m);
     expect(oneLine(text)).not.toContain("no quorum");
   });
 
@@ -323,7 +323,7 @@ describe("a comparison with a standby database", () => {
       ],
     };
     const text = await output("compare", write("one", manual), write("two", manual), "--out", "manual");
-    expect(oneLine(text)).toMatch(/\(manual\) .* etcd quorum lost in main/);
+    expect(oneLine(text)).toMatch(/ manual .*etcd lost in main/);
     expect(sentenceWith(text, "manual action")).toContain("a-lost");
   });
 });

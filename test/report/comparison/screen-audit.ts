@@ -24,6 +24,15 @@ export const AMOUNT = String.raw`((?<![\w.])[-+−]?[€$£]?(?:${DURATION}(?!\w
  */
 export type Expected = number | string | { readonly template: string; readonly values: readonly number[] };
 
+export interface ScreenTable {
+  titles: string[];
+  /** In the order of the rows. */
+  names: string[];
+  chosen: string[];
+}
+
+const CHOSEN = " ✓";
+
 export class ScreenAudit {
   readonly #screen: string;
   /** What no check has accounted for yet. */
@@ -36,28 +45,31 @@ export class ScreenAudit {
   }
 
   /**
-   * Checks each cell of the first table whose rows start with one of `names`, and returns its titles and the names of its
-   * rows. `expectedOf` returns undefined for a cell that it does not know, which then may have no digit. Call this before
-   * the other checks. The titles stay unaccounted for.
+   * Checks each cell of the table whose rows start with one of `names`, in all of its blocks. `expectedOf` returns undefined
+   * for a cell that it does not know, which then may have no digit. The lines of a cell are joined by ` / `. Call this
+   * before the other checks. The titles stay unaccounted for.
    */
   table(
     names: readonly string[],
     expectedOf: (name: string, title: string) => Expected | undefined,
-  ): { titles: string[]; names: string[] } {
-    const lines = this.#rest.split("\n");
-    const table = readTable(lines, names);
-    if (table === undefined) {
-      this.#violations.push(`no table has a row for ${names.join(" or ")}`);
-      return { titles: [], names: [] };
+  ): ScreenTable {
+    const found: ScreenTable = { titles: [], names: [], chosen: [] };
+    let lines = this.#rest.split("\n");
+    for (let block = readTable(lines, names); block !== undefined; block = readTable(lines, names)) {
+      const { titles, rows, start, end } = block;
+      for (const [marked = "", ...cells] of rows)
+        for (const [column, text] of cells.entries()) {
+          const [name, title = ""] = [marked.replace(CHOSEN, ""), titles[column]];
+          this.#compare(text, expectedOf(name, title), `${name}, ${title}`);
+        }
+      found.titles.push(...titles);
+      found.names = rows.map(([name = ""]) => name.replace(CHOSEN, ""));
+      found.chosen = found.names.filter((_, row) => rows[row]?.[0]?.endsWith(CHOSEN));
+      lines = lines.toSpliced(start, end - start, "", `| ${titles.join(" | ")} |`, "");
     }
-    const { titles, rows, start, end } = table;
-    for (const [name = "", ...cells] of rows)
-      for (const [column, text] of cells.entries()) {
-        const title = titles[column] ?? "";
-        this.#compare(text, expectedOf(name, title), `${name}, ${title}`);
-      }
-    this.#rest = lines.toSpliced(start, end - start, "", titles.join(" | "), "").join("\n");
-    return { titles, names: rows.map(([name = ""]) => name) };
+    this.require(found.names.length > 0, `no table has a row for ${names.join(" or ")}`);
+    this.#rest = lines.join("\n");
+    return found;
   }
 
   /**
@@ -108,6 +120,21 @@ export function anyOf(texts: readonly string[]): string {
   return escaped.join("|") || "(?!)";
 }
 
+/** Joins the parts of a cell. */
+export function joined(parts: readonly Expected[], separator = ""): Expected {
+  const templates = parts.map((part) =>
+    typeof part === "object"
+      ? part
+      : typeof part === "number"
+        ? { template: "#", values: [part] }
+        : { template: part, values: [] },
+  );
+  return {
+    template: templates.map(({ template }) => template).join(separator),
+    values: templates.flatMap(({ values }) => values),
+  };
+}
+
 export function shows(text: string, expected: Expected): boolean {
   if (typeof expected === "string") return text === expected;
   const { template, values } =
@@ -142,12 +169,13 @@ export function amountOf(text: string): { value: number; step: number } {
 
 /** Columns are separated by two or more spaces in every line. A title can take several lines. */
 function readTable(lines: readonly string[], names: readonly string[]) {
-  const isRow = (line = ""): boolean => names.some((name) => line.startsWith(`${name}  `));
+  const isRow = (line = ""): boolean =>
+    names.some((name) => line.replace(CHOSEN, "").startsWith(`${name}  `));
   const firstRow = lines.findIndex((line) => isRow(line));
   if (firstRow < 1) return undefined;
   let [start, end] = [firstRow - 1, firstRow];
   while (lines[start - 1]?.startsWith("    ")) start--;
-  while (isRow(lines[end])) end++;
+  while (isRow(lines[end]) || lines[end]?.startsWith("    ")) end++;
   const block = lines.slice(start, end);
   const width = Math.max(...block.map(({ length }) => length));
   const mask = Array.from({ length: width }, (_, position) =>
@@ -159,7 +187,12 @@ function readTable(lines: readonly string[], names: readonly string[]) {
   );
   const header = cells.slice(0, firstRow - start);
   const titles = spans.map((_, column) => header.flatMap((line) => line[column] || []).join(" "));
-  return { titles: titles.slice(1), rows: cells.slice(header.length), start, end };
+  const rows: string[][] = [];
+  for (const line of cells.slice(header.length)) {
+    const above = line[0] === "" ? rows.pop() : undefined;
+    rows.push(above?.map((text, column) => [text, line[column]].filter(Boolean).join(" / ")) ?? line);
+  }
+  return { titles: titles.slice(1), rows, start, end };
 }
 
 export type CsvRow = Readonly<Record<string, string>>;

@@ -49,9 +49,20 @@ export function judgeStudy(
 /** A study of etcd has no pods, and so no challenge. `badStates` are the diagnosed states that deserve a warning. */
 export function judgeEtcdStudy(
   verdicts: readonly Verdict[],
-  badStates: readonly { readonly of: string; readonly state: Reason<"badState">["condition"] }[],
+  badStates: readonly {
+    readonly of: string;
+    readonly state: Reason<"badState">["condition"];
+    readonly candidate?: string;
+  }[],
 ): Judgement {
-  const reasons = badStates.map(({ of, state }): Reason => ({ kind: "badState", of, condition: state }));
+  const reasons = badStates.map(
+    ({ of, state, candidate }): Reason => ({
+      kind: "badState",
+      of,
+      condition: state,
+      ...(candidate !== undefined && { candidate }),
+    }),
+  );
   return withReasons(judgeVerdicts(verdicts), reasons);
 }
 

@@ -45,7 +45,7 @@ export function Comparison({
   );
 }
 
-function CandidateTable({ table }: { readonly table: ComparisonTable }) {
+export function CandidateTable({ table }: { readonly table: ComparisonTable }) {
   const { noun, heading = capitalised(noun[0]), parameters = [heading], rows, columns } = table;
   const names = parameters.map(
     (title, position): Column<number> => ({

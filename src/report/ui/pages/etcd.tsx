@@ -6,16 +6,16 @@ import { HeatMap } from "../charts/heat-map.js";
 import { Select } from "../common/controls.js";
 import { Card, Page } from "../common/page.js";
 import { type Column, DataTable } from "../common/table.js";
+import { CandidateTable, Comparison } from "../comparison/comparison.js";
 import { Timeline } from "../timeline/timeline.js";
-import { Verdict } from "../verdict/verdict.js";
 import { NotesCard, PrintButton } from "./notes.js";
 
 export function EtcdPage({ data }: { readonly data: EtcdReport }) {
-  const { verdict, rankings, matrix, variants, objectives } = data;
+  const { verdict, comparison, allVariants, rankings, matrix, variants, objectives } = data;
   const [chosen, setChosen] = useState(data.firstVariant);
   const variant = variants[chosen];
   const row = matrix?.variants.findIndex((indices) => indices.includes(chosen)) ?? -1;
-  // The first screen has room for two charts above the timeline. A single variant has nothing to rank.
+  // At most two charts precede the timeline. A single variant has nothing to rank.
   const chartsAbove = variants.length === 1 ? 0 : matrix ? 1 : 2;
   const choice = variants.length > 1 && (
     <Select
@@ -25,11 +25,9 @@ export function EtcdPage({ data }: { readonly data: EtcdReport }) {
       onChange={setChosen}
     />
   );
-  const causes = <NotesCard title="Causes" notes={data.causes} />;
   return (
     <Page name={data.name} actions={<PrintButton />}>
-      <Verdict {...verdict} />
-      {variants.length === 1 && causes}
+      <Comparison verdict={verdict} comparison={comparison} />
       <ChartGrid charts={rankings.slice(0, chartsAbove)}>
         {matrix && (
           <HeatMap
@@ -48,7 +46,6 @@ export function EtcdPage({ data }: { readonly data: EtcdReport }) {
           {variant.timeline && <Timeline key={chosen} data={variant.timeline} />}
         </Card>
       )}
-      {variants.length > 1 && causes}
       <ChartGrid charts={rankings.slice(chartsAbove)} />
       <ChartGrid charts={objectives} />
       {variant && variant.clients.length > 0 && (
@@ -57,16 +54,14 @@ export function EtcdPage({ data }: { readonly data: EtcdReport }) {
           note="Mean of the runs."
           actions={choice}
         >
-          <DataTable
-            label="Clients"
-            rows={variant.clients}
-            columns={columnsOf("Client", data.clientColumns)}
-          />
+          <DataTable label="Clients" rows={variant.clients} columns={columnsOf(data.clientColumns)} />
         </Card>
       )}
-      <Card title="All variants" note="Mean of the runs.">
-        <DataTable label="Variants" rows={variants} columns={columnsOf("Variant", data.columns)} />
-      </Card>
+      {allVariants && (
+        <Card title="All variants">
+          <CandidateTable table={allVariants} />
+        </Card>
+      )}
       <NotesCard title="Method" notes={data.method} />
     </Page>
   );
@@ -77,7 +72,7 @@ interface NamedValues {
   readonly values: readonly TableValue[];
 }
 
-function columnsOf(nameTitle: string, titles: readonly string[]): Column<NamedValues>[] {
+function columnsOf(titles: readonly string[]): Column<NamedValues>[] {
   const valueColumns = titles.map((title, index) => ({
     title,
     numeric: true,
@@ -92,5 +87,5 @@ function columnsOf(nameTitle: string, titles: readonly string[]): Column<NamedVa
       </>
     ),
   }));
-  return [{ title: nameTitle, cell: ({ name }) => name }, ...valueColumns];
+  return [{ title: "Client", cell: ({ name }) => name }, ...valueColumns];
 }

@@ -10,6 +10,7 @@ import { FixedChartWidth } from "../charts/frame.js";
 import { Button } from "../common/controls.js";
 import { Card, Page } from "../common/page.js";
 import { useIsPrinting } from "../common/use-printing.js";
+import { Comparison } from "../comparison/comparison.js";
 import { Verdict } from "../verdict/verdict.js";
 import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.js";
 import { Notes, NotesCard, PrintButton, RisksCard } from "./notes.js";
@@ -20,7 +21,7 @@ const PRINTED_CHART_WIDTH = 468;
 const [PRINTED_LINES, TABLE_FRAME_LINES, TABLE_ROWS_MIN] = [64, 3, 8];
 
 export function PlanPage({ data }: { readonly data: PlanReport }) {
-  const { name, verdict, checks, risks, charts, blocks, inputs, drawings = [], replay } = data;
+  const { name, verdict, checks, risks, charts, blocks, inputs, drawings = [], replay, comparison } = data;
   const isPrinting = useIsPrinting();
   const limit = rowLimit([...checks, ...risks, ...blocks.flatMap(({ notes }) => notes), ...inputs]);
   const card = ({ title, notes }: PlanReport["blocks"][number]) => (
@@ -35,6 +36,8 @@ export function PlanPage({ data }: { readonly data: PlanReport }) {
   const assumptions = isPrinting
     ? verdict.assumptions.map((text) => ({ text: `${capitalised(text)}.` }))
     : [];
+  const shownVerdict = isPrinting ? { ...verdict, assumptions: [] } : verdict;
+  const checkNotes = checks.length > 0 && <Notes notes={checks} />;
   return (
     <Page
       name={name}
@@ -46,9 +49,13 @@ export function PlanPage({ data }: { readonly data: PlanReport }) {
       }
     >
       <div class="plan">
-        <Verdict {...verdict} {...(isPrinting && { assumptions: [] })}>
-          {checks.length > 0 && <Notes notes={checks} />}
-        </Verdict>
+        {comparison ? (
+          <Comparison verdict={shownVerdict} comparison={comparison}>
+            {checkNotes}
+          </Comparison>
+        ) : (
+          <Verdict {...shownVerdict}>{checkNotes}</Verdict>
+        )}
         <RisksCard risks={risks} />
         <div class="plan-main">
           <FixedChartWidth.Provider value={isPrinting ? PRINTED_CHART_WIDTH : undefined}>

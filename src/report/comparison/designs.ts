@@ -1,0 +1,151 @@
+/** Describes the answer of `seatrial plan --layouts`, with a row for today's design and for the best of each layout. */
+
+import { isRefuted } from "../../assessment/plan/refutation.js";
+import { amountText } from "../../base/metrics/metric-text.js";
+import { sumOf } from "../../base/units/lists.js";
+import { capitalised } from "../../base/words.js";
+import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
+import type { RatedDesign } from "../../capacity/designs/search.js";
+import { PLAN_FILES } from "../../capacity/plan-folder.js";
+import { addedLatencyText, slowestService } from "../added-latency.js";
+import type { DesignAnswer } from "../designs/answer.js";
+import {
+  type FailureColumn,
+  failureColumns,
+  recoveryIn,
+  resultText,
+  shownDesigns,
+  writeLatencyOf,
+} from "../designs/figures.js";
+import { designName, moneyText, monthly } from "../designs/words.js";
+import { NONE } from "../terminal/estimates.js";
+import { type OfferedColumn, withinFirstScreen } from "./column-budget.js";
+import { REQUEST_LATENCY_NOTE } from "./layouts.js";
+import { REPAIR_NOTE } from "./metric-columns.js";
+import { type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.js";
+import type { ComparisonCell, ComparisonTable, ComparisonView } from "./types.js";
+
+/** The ranks of the successive notes of each paragraph. */
+const RANKS = {
+  remarks: [0, 0, 0, 1, 1, 2, 2],
+  notes: [0, 0.5, 1, 1, 2, 2, 3, 3],
+  reasons: [0, 2, 4, 4, 4, 7, 7, 7],
+};
+/** The usual widths of the cells, such as `until repair`. */
+const WIDTHS = { nodes: 5, figure: 7, recovery: 12, result: 9 };
+
+export function designsComparison(
+  plan: DesignPlan,
+  { verdict, judgement, remarks, notes, reasons, method, assumptions }: DesignAnswer,
+  reader: ComparisonReader = {},
+): ComparisonView {
+  const table = tableOf(plan);
+  const hidesLatency = table.columns.some(({ id, isDetail }) => id === "requestLatency" && isDetail);
+  return {
+    question: "",
+    verdict,
+    caveats: [],
+    simulated: [{ text: method, rank: 1 }],
+    table,
+    reasons: [
+      [
+        ...remarks.map((note, index) => ({ ...note, rank: RANKS.remarks[index] })),
+        ...rankedNotes(notes, RANKS.notes),
+        ...rankedNotes([hidesLatency ? latencyText(plan) : ""], [1]),
+      ],
+      [
+        ...doubtNotesOf({ judgement }, reader),
+        ...riskNotesOf(plan.placements?.risks ?? [], "", { ...reader, hasOnePolicy: true }),
+      ],
+      rankedNotes(
+        reasons.map(({ text }) => text),
+        RANKS.reasons,
+      ),
+    ],
+    assumptions,
+  };
+}
+
+/** Returns "" if the answer is as fast as today's design. */
+function latencyText({ best, designs: [today] }: DesignPlan): string {
+  const [chosen, before] = [best, today].map((rated) => slowestService(rated?.trials ?? [])?.ms);
+  if (chosen === undefined || before === undefined || addedLatencyText(chosen) === addedLatencyText(before))
+    return "";
+  return `The request latency of the answer is ${addedLatencyText(chosen)}, against ${addedLatencyText(before)} today.`;
+}
+
+function tableOf(plan: DesignPlan): ComparisonTable {
+  const { best } = plan;
+  const designs = shownDesigns(plan)
+    .map(({ assessment }) => assessment)
+    .sort((a, b) => Number(b === best) - Number(a === best));
+  const columnOf = (id: string, title: string, textOf: (rated: RatedDesign) => string | undefined) => ({
+    id,
+    title,
+    cells: designs.map((rated) => ({ text: textOf(rated) ?? NONE })),
+  });
+  const nodes = columnOf(
+    "nodes",
+    "Nodes",
+    (rated) => rated.nodes && String(sumOf(Object.values(rated.nodes.standing), (count) => count)),
+  );
+  const price = columnOf("price", "Price a month", (rated) => rated.nodes && moneyText(monthly(rated), plan));
+  const recoveries = failureColumns(plan).map((failures) => ({
+    ...columnOf(`failure:${failures.title}`, capitalised(failures.title), (rated) =>
+      timeText(rated, failures, plan),
+    ),
+    notes: designs.some((rated) => recoveryIn(rated, failures, plan) === Infinity) ? [REPAIR_NOTE] : [],
+  }));
+  const latencies = [
+    {
+      ...columnOf("requestLatency", "Request latency", ({ trials }) =>
+        addedLatencyText(slowestService(trials)?.ms),
+      ),
+      notes: [REQUEST_LATENCY_NOTE],
+    },
+    columnOf("writeLatency", "Write latency", (rated) => addedLatencyText(writeLatencyOf(rated))),
+  ].filter(({ cells }) => cells.some(({ text }) => text !== NONE));
+  const cells = designs.map((rated) => resultCell(rated, plan));
+  const offered: OfferedColumn[] = [
+    { column: nodes, priority: 0, width: WIDTHS.nodes },
+    { column: price, priority: 0, width: WIDTHS.figure },
+    ...recoveries.map((column) => ({ column, priority: 0, width: WIDTHS.recovery })),
+    ...latencies.map((column) => ({ column, priority: 1, width: WIDTHS.figure })),
+    {
+      column: { id: "objectives", title: "Result", isResult: true, cells },
+      priority: 0,
+      width: WIDTHS.result,
+    },
+  ];
+  const namesWidth = Math.max(...designs.map(({ design }) => designName(design, plan).length));
+  return {
+    noun: ["design", "designs"],
+    // The dearer designs that fail can be left out where space is short.
+    rows: designs.map((rated) => ({
+      name: designName(rated.design, plan),
+      isChosen: rated === best && !isRefuted(plan),
+      isKept:
+        rated.design.layout === "today" ||
+        rated.result === "passes" ||
+        (rated.nodes !== undefined && rated.price <= (best?.price ?? Infinity)),
+    })),
+    columns: withinFirstScreen(offered, namesWidth),
+    notes: ["Times are the longest recovery (RTO) in any run."],
+    file: PLAN_FILES.designs,
+  };
+}
+
+/** The search stops trying a design that has failed, so a failure that was left out could take longer. */
+function timeText(rated: RatedDesign, failures: FailureColumn, plan: DesignPlan): string | undefined {
+  const seconds = recoveryIn(rated, failures, plan);
+  if (seconds === undefined) return undefined;
+  if (seconds === Infinity) return "until repair";
+  const isPartial = rated.untried.some((failure) => failures.has({ failure }));
+  return `${isPartial ? "at least " : ""}${amountText(seconds, "s")}`;
+}
+
+function resultCell(rated: RatedDesign, plan: DesignPlan): ComparisonCell {
+  if (rated === plan.best && plan.placements?.risks.length)
+    return isRefuted(plan) ? { text: "needs fix", isMiss: true } : { text: "at risk" };
+  return { text: resultText(rated), isMiss: rated.result !== "passes" };
+}
