@@ -2,7 +2,7 @@
 
 import { fail } from "../../src/base/assert.js";
 import { RULES, type RuleName } from "../../src/check/rules/list.js";
-import { PRE_STOP, PRE_STOP_SECONDS } from "../../src/remedies/workloads/candidates.js";
+import { candidatesOf, PRE_STOP_SECONDS } from "../../src/remedies/workloads/candidates.js";
 import * as disruptions from "../../src/remedies/workloads/disruptions.js";
 import * as placement from "../../src/remedies/workloads/placement.js";
 import * as pods from "../../src/remedies/workloads/pods.js";
@@ -54,7 +54,7 @@ export function remedyBlocks(rule: RuleName): string[] {
 }
 
 function phraseOf(remedy: Remedy): string {
-  const seconds = PRE_STOP_SECONDS[PRE_STOP.findIndex(([one]) => one === remedy)];
+  const seconds = PRE_STOP_SECONDS[candidatesOf("preStop").findIndex(([one]) => one === remedy)];
   if (seconds !== undefined) return `a preStop sleep of ${seconds}s`;
   const name = (Object.keys(REMEDIES) as (keyof typeof REMEDIES)[]).find((one) => REMEDIES[one] === remedy);
   return PHRASES[name ?? fail("every remedy is exported from one of the files above")];

@@ -3,7 +3,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { listText, nameText, subjectText } from "../../base/words.js";
 import { DO_NOT_DISRUPT } from "../../kube/api/karpenter.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { UNBLOCK_DRAIN } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
 import { newPodProblem } from "../detection/changes.js";
 import { holdupsOf, limitOf, limitSentence } from "../detection/drain-limits.js";
@@ -25,7 +25,7 @@ export const drainBlocked: Rule = {
   detect: { inTrial: blockedDrains },
   title: blockedTitle,
   treatment: {
-    candidates: UNBLOCK_DRAIN,
+    candidates: candidatesOf("unblockDrain"),
     spareNodesMax: 1,
     advice: "A drain needs a budget that allows one eviction, and a node for the replacement pod.",
   },

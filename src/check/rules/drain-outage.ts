@@ -2,7 +2,7 @@ import { subjectText } from "../../base/words.js";
 import { allowedDisruptions } from "../../kube/rules/disruption-budgets.js";
 import { isManagedByOperator } from "../../kube/rules/operator-managed.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { SAFE_DRAIN } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { budgetsOf, budgetTitle, limitField } from "../detection/budgets.js";
 import { causesOfDrops } from "../detection/changes.js";
 import { unluckyOrder } from "../detection/drain-order.js";
@@ -23,7 +23,7 @@ export const drainOutage: Rule = {
   detect: { outage: unprotectedPods },
   title: outageTitle,
   treatment: {
-    candidates: SAFE_DRAIN,
+    candidates: candidatesOf("budget"),
     advice: "Run at least two replicas, with a PodDisruptionBudget that allows one eviction at a time.",
   },
 };

@@ -4,7 +4,7 @@ import { subjectText } from "../../base/words.js";
 import { isProxyContainer } from "../../kube/api/meshes.js";
 import { preStopSeconds } from "../../kube/api/pods.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { PRE_STOP } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { causesOfDrops, droppingWorkload } from "../detection/changes.js";
 import { isChange } from "../detection/outages.js";
 import { specOf } from "../detection/workload-facts.js";
@@ -28,7 +28,7 @@ export const missingPrestop: Rule = {
   title: outageTitle,
   hintText: "can drop requests in a rollout",
   treatment: {
-    candidates: PRE_STOP,
+    candidates: candidatesOf("preStop"),
     advice:
       "Keep serving for a few seconds after the pod is deleted, with a preStop hook or in the application.",
   },

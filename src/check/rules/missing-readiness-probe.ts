@@ -3,7 +3,7 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { subjectText } from "../../base/words.js";
 import { quantile } from "../../engine/variates.js";
-import { readinessProbe } from "../../remedies/workloads/pods.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { droppingWorkload } from "../detection/changes.js";
 import { unluckyOrder } from "../detection/drain-order.js";
 import { isChange } from "../detection/outages.js";
@@ -31,7 +31,7 @@ export const missingReadinessProbe: Rule = {
   title: (parts) =>
     parts.severity === "info" || parts.figures.downSeconds >= 1 ? outageTitle(parts) : partialTitle(parts),
   treatment: {
-    candidates: [[readinessProbe]],
+    candidates: candidatesOf("readinessProbe"),
     advice: "Add a readinessProbe to the container that serves the requests.",
   },
 };

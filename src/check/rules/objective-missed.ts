@@ -4,7 +4,7 @@ import { durationText, secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
-import { ANY_OUTAGE, PRE_STOP } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { oneAtATime, surgeFirst } from "../../remedies/workloads/disruptions.js";
 import { readinessProbe, shorterTolerations } from "../../remedies/workloads/pods.js";
 import type { Symptom } from "../trials/types.js";
@@ -22,7 +22,13 @@ export const objectiveMissed: Rule = {
   title: ({ name, figures, when }) =>
     `${name} loses requests for ${secondsText(figures.degradedSeconds)} ${when}`,
   treatment: {
-    candidates: [...ANY_OUTAGE, ...PRE_STOP.slice(0, 1), [readinessProbe], [oneAtATime], [surgeFirst]],
+    candidates: [
+      ...candidatesOf("replicas", "spread", "unpin", "tolerations"),
+      ...candidatesOf("preStop").slice(0, 1),
+      [readinessProbe],
+      [oneAtATime],
+      [surgeFirst],
+    ],
     mitigation: shorterTolerations,
     advice: "Replay the trial to see which timer takes the time.",
   },

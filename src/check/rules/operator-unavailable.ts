@@ -1,7 +1,7 @@
 import { nameText, subjectText } from "../../base/words.js";
 import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
 import { rootOfLoss } from "../../outages/diagnosis/diagnose.js";
-import { SPREAD } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { oneAtATime } from "../../remedies/workloads/disruptions.js";
 import { preferSpread, requireSpread, unpin } from "../../remedies/workloads/placement.js";
 import { shorterTolerations } from "../../remedies/workloads/pods.js";
@@ -28,7 +28,7 @@ export const operatorUnavailable: Rule = {
       [secondReplica, unpin, preferSpread],
       [secondReplica, requireSpread, oneAtATime],
       [oneAtATime],
-      ...SPREAD,
+      ...candidatesOf("spread"),
       [requireSpread, oneAtATime],
     ],
     mitigation: shorterTolerations,

@@ -1,4 +1,4 @@
-import { UNPIN } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { type Loss, lostPods, lostQuorum, placed, placementOf, singlePoint } from "../detection/outages.js";
 import { outageTitle } from "../titles.js";
 import { ZONE_SPREAD } from "./examples.js";
@@ -16,7 +16,7 @@ export const pinnedPlacement: Rule = {
   detect: { outage: pinnedPods },
   title: outageTitle,
   treatment: {
-    candidates: UNPIN,
+    candidates: candidatesOf("unpin"),
     advice:
       "Let the pods run in several zones, for example by adding nodes that match their constraints there.",
   },

@@ -1,6 +1,6 @@
 import { subjectText } from "../../base/words.js";
 import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
-import { MORE_MEMBERS } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { rootText } from "../../report/phrases/roots.js";
 import { lostQuorum, placementOf } from "../detection/outages.js";
 import { outageTitle } from "../titles.js";
@@ -18,7 +18,7 @@ export const quorumSize: Rule = {
   detect: { outage: tooFewMembers },
   title: outageTitle,
   treatment: {
-    candidates: MORE_MEMBERS,
+    candidates: candidatesOf("members"),
     advice:
       "A majority survives the loss of any zone only with an odd number of members in at least three zones.",
   },

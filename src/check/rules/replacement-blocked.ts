@@ -1,8 +1,7 @@
 import { counted } from "../../base/text-table.js";
 import { subjectText } from "../../base/words.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { UNBLOCK } from "../../remedies/workloads/candidates.js";
-import { shorterTolerations } from "../../remedies/workloads/pods.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { isBlockedEverywhere, pendingPods, whyPending } from "../detection/pending-pods.js";
 import { missingPods } from "../trials/measure.js";
 import { tolerationSeconds } from "../trials/plans.js";
@@ -22,7 +21,7 @@ export const replacementBlocked: Rule = {
   title: ({ name, figures }) =>
     `${name} stays ${counted(figures.missingPods, "pod")} short while a zone is down`,
   treatment: {
-    candidates: [...UNBLOCK, [shorterTolerations]],
+    candidates: candidatesOf("unblock", "tolerations"),
     spareNodesMax: 1,
     advice: "Let the replacement pods run in the remaining zones.",
   },

@@ -1,4 +1,4 @@
-import { SPREAD_REPLICAS } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { shorterTolerations } from "../../remedies/workloads/pods.js";
 import { lostPods, placed, placementOf, runThere } from "../detection/outages.js";
 import { outageTitle } from "../titles.js";
@@ -17,7 +17,7 @@ export const replicasNotSpread: Rule = {
   detect: { outage: replicasTogether },
   title: outageTitle,
   treatment: {
-    candidates: SPREAD_REPLICAS,
+    candidates: candidatesOf("spread", "unpin"),
     mitigation: shorterTolerations,
     advice: "Spread the pods over zones with topologySpreadConstraints or a podAntiAffinity.",
   },

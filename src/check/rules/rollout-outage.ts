@@ -2,7 +2,7 @@ import { counted } from "../../base/text-table.js";
 import { subjectText } from "../../base/words.js";
 import { intOrPercentText, resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
 import { strategyOf } from "../../outages/diagnosis/blame.js";
-import { SAFE_ROLLOUT } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { causesOfDrops, rolledOutDeployment } from "../detection/changes.js";
 import { causeSentence } from "../detection/outages.js";
 import { initialPods } from "../detection/workload-facts.js";
@@ -31,7 +31,7 @@ export const rolloutOutage: Rule = {
   title: (parts) =>
     parts.figures.downSeconds < 1 ? `${parts.name} has no Ready pod ${parts.when}` : outageTitle(parts),
   treatment: {
-    candidates: SAFE_ROLLOUT,
+    candidates: candidatesOf("rollout"),
     advice: "Keep an old pod until a new one is Ready.",
   },
 };

@@ -1,6 +1,6 @@
 import { subjectText } from "../../base/words.js";
 import { strategyOf } from "../../outages/diagnosis/blame.js";
-import { UNBLOCK, UNBLOCK_ROLLOUT } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { newPodProblem } from "../detection/changes.js";
 import { brokenPodsText } from "../trials/broken-pods.js";
 import type { Impact, Rated, Rule } from "./rule.js";
@@ -21,13 +21,13 @@ export const rolloutStuck: Rule = {
   title: ({ name, isAvoidable }) =>
     `a rollout of ${name} ${isAvoidable ? "can get stuck" : "never finishes"}`,
   treatment: {
-    candidates: [...UNBLOCK_ROLLOUT, ...UNBLOCK],
+    candidates: candidatesOf("unblockRollout", "unblock"),
     spareNodesMax: 1,
     advice:
       "Leave a node and quota for one more pod, or let the rollout stop an old pod first (maxUnavailable 1).",
   },
   treatmentOverQuota: {
-    candidates: UNBLOCK_ROLLOUT,
+    candidates: candidatesOf("unblockRollout"),
     advice: "Raise the ResourceQuota until it admits all replicas and one more pod.",
   },
   isStall: true,

@@ -1,4 +1,4 @@
-import { ANY_OUTAGE } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { shorterTolerations } from "../../remedies/workloads/pods.js";
 import { causeSentence, isChange, lastPodText, lostPods } from "../detection/outages.js";
 import { outageTitle } from "../titles.js";
@@ -16,7 +16,7 @@ export const serviceDown: Rule = {
   detect: { outage: otherOutage },
   title: outageTitle,
   treatment: {
-    candidates: ANY_OUTAGE,
+    candidates: candidatesOf("replicas", "spread", "unpin", "tolerations"),
     mitigation: shorterTolerations,
     spareNodesMax: 1,
     advice: "Replay the trial to see what the Service waits for.",

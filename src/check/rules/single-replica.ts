@@ -1,6 +1,6 @@
 import { subjectText } from "../../base/words.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { MORE_REPLICAS } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { shorterTolerations } from "../../remedies/workloads/pods.js";
 import { rolledOutDeployment } from "../detection/changes.js";
 import { onlyPod, singlePoint } from "../detection/outages.js";
@@ -20,7 +20,7 @@ export const singleReplica: Rule = {
   detect: { outage: oneReplica },
   title: outageTitle,
   treatment: {
-    candidates: MORE_REPLICAS,
+    candidates: candidatesOf("replicas"),
     mitigation: shorterTolerations,
     advice: "Run at least two replicas, in different zones.",
     offersAlternative: true,

@@ -1,6 +1,6 @@
 import { nameText, subjectText } from "../../base/words.js";
 import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
-import { MORE_REPLICAS } from "../../remedies/workloads/candidates.js";
+import { candidatesOf } from "../../remedies/workloads/candidates.js";
 import { onlyPod, singlePoint } from "../detection/outages.js";
 import { exclusiveClaims } from "../detection/workload-facts.js";
 import { outageTitle } from "../titles.js";
@@ -17,7 +17,7 @@ export const singleVolume: Rule = {
   detect: { outage: onlyVolume },
   title: outageTitle,
   treatment: {
-    candidates: MORE_REPLICAS,
+    candidates: candidatesOf("replicas"),
     advice: "Keep a second copy of the data in another zone.",
   },
   needsOutageToRollOut: true,

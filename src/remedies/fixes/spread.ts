@@ -3,14 +3,14 @@
 import type { FailureTarget } from "../../base/failures/targets.js";
 import { sumOf } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import { ROLES } from "../../cluster/applications/rules/model.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { LABEL_HOSTNAME, LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
-import { applicationOf, holdsData, votersOf } from "../manifests/replication.js";
+import { holdsData, votersOf } from "../manifests/replication.js";
 import { autoscalerOf, type FixTarget } from "../manifests/targets.js";
-import { keepApart, keepAway, type Spread, selectorOfAll } from "../workloads/keep-apart.js";
+import { keepApart, keepAway } from "../workloads/keep-apart.js";
 import { minimumOf } from "../workloads/scaling.js";
+import { type Spread, selectorOfAll, votingWorkloadsOf } from "../workloads/spread-constraints.js";
 import { type Change, type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "./fix.js";
 import { skipTaintedZones } from "./tainted-zones.js";
 import { ofWorkload } from "./workloads.js";
@@ -74,11 +74,8 @@ function canSuffice(spread: Spread, situation: Situation, target: FixTarget): bo
 /** The voters of a store can be in several workloads, such as an arbiter. Each then needs a constraint that counts them all. */
 function allMembers(situation: Situation): ReturnType<Proposal> {
   const { files, subject } = situation;
-  const manifests = files.original.manifests();
-  const target = manifests.target(subject);
-  const voters = ((target && applicationOf(target))?.members ?? []).flatMap(
-    ({ workload, role }) => (ROLES[role].votes && manifests.target(workload.subject)) || [],
-  );
+  const target = files.original.manifests().target(subject);
+  const voters = target ? votingWorkloadsOf(target) : [];
   const [keys, selector] = [keysOf(situation), selectorOfAll(voters)];
   if (voters.length < 2 || selector === undefined || keys.length === 0) return undefined;
   const changes: Change[] = [];

@@ -1,18 +1,7 @@
 /** The fix of each remedy in the list (remedies/list). */
 import type { FixName } from "../list/remedy.js";
-import {
-  MORE_MEMBERS,
-  MORE_REPLICAS,
-  PRE_STOP,
-  SAFE_DRAIN,
-  SAFE_ROLLOUT,
-  UNBLOCK,
-  UNBLOCK_DRAIN,
-  UNBLOCK_ROLLOUT,
-  UNPIN,
-} from "../workloads/candidates.js";
-import { dropMinDomains, honorTaints, relaxAntiAffinity, requireSpread } from "../workloads/placement.js";
-import { readinessProbe } from "../workloads/pods.js";
+import { candidatesOf } from "../workloads/candidates.js";
+import { dropMinDomains, honorTaints, requireSpread } from "../workloads/placement.js";
 import { REPLACE_ARBITER } from "./arbiter.js";
 import { MORE_BANDWIDTH } from "./by-hand/bandwidth.js";
 import { OWNED_POD } from "./by-hand/bare-pod.js";
@@ -97,24 +86,24 @@ import { CLUSTER_TRAFFIC, LOCAL_TRAFFIC, ofManifests, pullIfNotPresent, unpinReg
 
 export const FIXES: Readonly<Record<FixName, Fix>> = {
   // Workloads
-  replicas: withInstancesApart(ofManifests(...MORE_REPLICAS)),
+  replicas: withInstancesApart(ofManifests(...candidatesOf("replicas"))),
   spareReplicas: SPARE_REPLICAS,
   maxReplicas: MAX_REPLICAS,
   spread: SPREAD,
   keepAway: KEEP_AWAY,
   priority: PRIORITY,
   daemonPriority: DAEMON_PRIORITY,
-  budget: ofManifests(...SAFE_DRAIN),
-  unblockDrain: ofManifests(...UNBLOCK_DRAIN),
-  rollout: ofManifests(...SAFE_ROLLOUT),
-  unblockRollout: ofManifests(...UNBLOCK_ROLLOUT),
-  preStop: ofManifests(...PRE_STOP),
-  readinessProbe: ofManifests([readinessProbe]),
+  budget: ofManifests(...candidatesOf("budget")),
+  unblockDrain: ofManifests(...candidatesOf("unblockDrain")),
+  rollout: ofManifests(...candidatesOf("rollout")),
+  unblockRollout: ofManifests(...candidatesOf("unblockRollout")),
+  preStop: ofManifests(...candidatesOf("preStop")),
+  readinessProbe: ofManifests(...candidatesOf("readinessProbe")),
   pullPolicy: ofManifests([pullIfNotPresent]),
   exemptWebhook: EXEMPT_WEBHOOK,
   dataMember: { alternatives: [REPLACE_ARBITER, ...DATA_MEMBER.alternatives] },
-  unpin: ofManifests(...UNPIN, [unpinRegion, requireSpread]),
-  unblock: ofManifests(...UNBLOCK),
+  unpin: ofManifests(...candidatesOf("unpin"), [unpinRegion, requireSpread]),
+  unblock: ofManifests(...candidatesOf("unblock")),
   localTraffic: LOCAL_TRAFFIC,
   clusterTraffic: CLUSTER_TRAFFIC,
 
@@ -164,7 +153,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
 
   // Stores
   etcdLayout: OTHER_ETCD_LAYOUT,
-  members: withInstancesApart(ofManifests(...MORE_MEMBERS)),
+  members: withInstancesApart(ofManifests(...candidatesOf("members"))),
   syncReplication: SYNC_REPLICATION,
   weakerReplication: WEAKER_REPLICATION,
   quorumCommit: QUORUM_COMMIT,
@@ -229,7 +218,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   tolerations: SHORTER_TOLERATIONS,
 
   nodes: MORE_NODES,
-  sharedDomain: ofManifests([relaxAntiAffinity]),
+  sharedDomain: ofManifests(...candidatesOf("sharedDomain")),
 };
 
 function withInstancesApart({ alternatives }: Fix): Fix {

@@ -10,7 +10,7 @@ import { manifestKey } from "../manifests/edits.js";
 import { secondPodQuestion } from "../manifests/evidence.js";
 import { hasClaimTemplate, votersOf } from "../manifests/replication.js";
 import { autoscalerOf } from "../manifests/targets.js";
-import { PRE_STOP, questionsOf, type RemedyCombination, stepsOf } from "../workloads/candidates.js";
+import { candidatesOf, questionsOf, type RemedyCombination, stepsOf } from "../workloads/candidates.js";
 import {
   oneAtATime,
   replaceOne,
@@ -82,7 +82,7 @@ const COSTS = new Map<Remedy, string>([
   [honorTaints, "After an outage, the pods stay uneven until the next rollout."],
   [dropMinDomains, "After an outage, the pods stay uneven until the next rollout."],
   [relaxAntiAffinity, "Two pods can then fail together."],
-  ...PRE_STOP.map(
+  ...candidatesOf("preStop").map(
     ([remedy]) => [remedy, "Pods take longer to stop, so rollouts and drains do too."] as const,
   ),
 ]);

@@ -1,7 +1,8 @@
-/** The sequences of remedies that several rules try, from the smallest change to the largest. */
+/** The alternatives of each fix that edits one workload's manifest, from the smallest change to the largest. */
 
 import { faultText } from "../../kube/api/pod-faults.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import type { FixName } from "../list/remedy.js";
 import { changesPods } from "../manifests/edits.js";
 import { questionAboutRestart } from "../manifests/replication.js";
 import type { FixTarget } from "../manifests/targets.js";
@@ -65,61 +66,50 @@ export function stepsOf(
   }));
 }
 
-export const SPREAD: readonly RemedyCombination[] = [
-  [preferSpread],
-  [requireSpread],
-  [requireSpreadOverNodes],
-];
-export const UNPIN: readonly RemedyCombination[] = [[unpin, preferSpread]];
-export const SPREAD_REPLICAS: readonly RemedyCombination[] = [...SPREAD, ...UNPIN];
-export const SPREAD_MEMBERS: readonly RemedyCombination[] = [
-  [spreadAllMembers],
-  ...SPREAD,
-  [unpin, requireSpread],
-  [oddMembers, requireSpread],
-];
-export const MORE_MEMBERS: readonly RemedyCombination[] = [[oddMembers], [oddMembers, requireSpread]];
-export const MORE_REPLICAS: readonly RemedyCombination[] = [
+export const PRE_STOP_SECONDS = [5, 15, 60];
+
+const REPLICAS: readonly RemedyCombination[] = [
   [secondReplica, preferSpread],
   [thirdReplica, requireSpread],
 ];
-export const UNBLOCK: readonly RemedyCombination[] = [
-  [honorTaints],
-  [dropMinDomains],
-  [unpin],
-  [relaxAntiAffinity],
-];
-export const SAFE_DRAIN: readonly RemedyCombination[] = [
-  [secondReplica, preferSpread, oneAtATime],
-  [oneAtATime],
-  [readinessProbe, oneAtATime],
-  [oddMembers],
-];
-export const UNBLOCK_DRAIN: readonly RemedyCombination[] = [
-  [evictUnhealthy],
-  [secondReplica, preferSpread],
-  [oneAtATime],
-  ...UNBLOCK,
-  [oneMoreReplica],
-];
-export const SAFE_ROLLOUT: readonly RemedyCombination[] = [
-  [surgeFirst],
-  [replaceOne],
-  [surgeFirst, readinessProbe],
-  [readinessProbe],
-  ...MORE_REPLICAS,
-];
-export const UNBLOCK_ROLLOUT: readonly RemedyCombination[] = [
-  [stopFirst],
-  [replaceOne],
-  [replaceOneWithoutSurge],
-];
-export const PRE_STOP_SECONDS = [5, 15, 60];
-export const PRE_STOP = PRE_STOP_SECONDS.map((seconds): RemedyCombination => [preStopSleep(seconds)]);
-export const ANY_OUTAGE: readonly RemedyCombination[] = [
-  ...MORE_REPLICAS,
-  ...SPREAD_REPLICAS,
-  [shorterTolerations],
+const UNBLOCK: readonly RemedyCombination[] = [[honorTaints], [dropMinDomains], [unpin], [relaxAntiAffinity]];
+
+/**
+ * The fixes of the list that need only a workload's manifest. The rules of `seatrial check` name them, and `--try-fixes` and
+ * the plans make the same edits (fixes/table.ts). Those two know the failure, and so choose the domains of a spread by it.
+ */
+const WORKLOAD_FIXES = {
+  replicas: REPLICAS,
+  members: [[oddMembers], [oddMembers, requireSpread]],
+  spread: [[preferSpread], [requireSpread], [requireSpreadOverNodes]],
+  unpin: [[unpin, preferSpread]],
+  unblock: UNBLOCK,
+  budget: [
+    [secondReplica, preferSpread, oneAtATime],
+    [oneAtATime],
+    [readinessProbe, oneAtATime],
+    [oddMembers],
+  ],
+  unblockDrain: [[evictUnhealthy], [secondReplica, preferSpread], [oneAtATime], ...UNBLOCK, [oneMoreReplica]],
+  rollout: [[surgeFirst], [replaceOne], [surgeFirst, readinessProbe], [readinessProbe], ...REPLICAS],
+  unblockRollout: [[stopFirst], [replaceOne], [replaceOneWithoutSurge]],
+  preStop: PRE_STOP_SECONDS.map((seconds): RemedyCombination => [preStopSleep(seconds)]),
+  readinessProbe: [[readinessProbe]],
+  tolerations: [[shorterTolerations]],
+  sharedDomain: [[relaxAntiAffinity]],
+} satisfies Partial<Record<FixName, readonly RemedyCombination[]>>;
+
+/** Returns the alternatives of these fixes, in their order. */
+export function candidatesOf(...fixes: readonly (keyof typeof WORKLOAD_FIXES)[]): RemedyCombination[] {
+  return fixes.flatMap((name): readonly RemedyCombination[] => WORKLOAD_FIXES[name]);
+}
+
+/** A quorum needs a spread that counts all its members, and an odd number of them. */
+export const SPREAD_MEMBERS: readonly RemedyCombination[] = [
+  [spreadAllMembers],
+  ...candidatesOf("spread"),
+  [unpin, requireSpread],
+  [oddMembers, requireSpread],
 ];
 
 export function questionsOf(changes: readonly Change[]): Question[] {

@@ -1,20 +1,18 @@
 /** The remedies for pods that one failure takes together. */
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { listText } from "../../base/words.js";
-import { compileLabelSelector } from "../../kube/api/selectors.js";
-import {
-  LABEL_HOSTNAME,
-  LABEL_POD_TEMPLATE_HASH,
-  LABEL_REGION,
-  LABEL_ZONE,
-} from "../../kube/api/well-known.js";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { isScalable } from "../../kube/rules/workload-kinds.js";
 import { LABEL_RACK } from "../../topology/topology.js";
 import type { FixTarget } from "../manifests/targets.js";
 import { ifChanged, itemsAt, type Remedy, selectorOf, setMembers } from "./remedy.js";
-import { questionAboutSpread, withConstraint } from "./spread-constraints.js";
+import {
+  isRequired,
+  questionAboutSpread,
+  type Spread,
+  selectsItself,
+  withConstraint,
+} from "./spread-constraints.js";
 
 const DOMAINS: Readonly<Record<string, string>> = {
   [LABEL_REGION]: "regions",
@@ -22,12 +20,6 @@ const DOMAINS: Readonly<Record<string, string>> = {
   [LABEL_RACK]: "racks",
   [LABEL_HOSTNAME]: "nodes",
 };
-
-/**
- * The two required spreads are named after their nodeTaintsPolicy. With Ignore, a spread also holds through drains and
- * outages, because a domain that is down still counts, and its pods wait for it.
- */
-export type Spread = "preferred" | "Honor" | "Ignore";
 
 const COSTS: Readonly<Record<Spread, string>> = {
   preferred: "Requests between the pods may travel further.",
@@ -43,7 +35,7 @@ export function keepApart(
   labelSelector?: Mapping,
 ): Remedy {
   return (target, cluster) => {
-    const { source, paths, workload, manager } = target;
+    const { source, paths } = target;
     // Some operators add preferences themselves, and reject a second one.
     if (
       source === undefined ||
@@ -52,38 +44,26 @@ export function keepApart(
     )
       return undefined;
     const written = constraintsOf(target);
-    const strength = spread === "preferred" ? "ScheduleAnyway" : "DoNotSchedule";
-    const isRequired = (one: Mapping): boolean =>
-      keys.includes(String(one.topologyKey)) &&
-      strength === "DoNotSchedule" &&
-      one.whenUnsatisfiable === strength;
-    const hasRevisions =
-      workload.kind === "Deployment" && manager === undefined && labelSelector === undefined;
-    const own = keys
-      .reduce((all, key) => withConstraint(target, all, key, strength), written)
-      .map((one) => {
-        const { nodeTaintsPolicy: _, matchLabelKeys, ...plain } = one;
-        if (!isRequired(one)) return one;
-        return {
-          ...plain,
-          ...(labelSelector ? { labelSelector } : matchLabelKeys !== undefined && { matchLabelKeys }),
-          ...(hasRevisions && matchLabelKeys === undefined && { matchLabelKeys: [LABEL_POD_TEMPLATE_HASH] }),
-          ...(spread === "Honor" && { nodeTaintsPolicy: spread }),
-        };
-      });
+    const tightened = keys.reduce(
+      (all, key) => withConstraint(target, all, key, spread, labelSelector),
+      written,
+    );
+    const required = tightened.filter(
+      (constraint, index) => isRequired(constraint) && !isDeepEqual(constraint, written[index]),
+    );
     // Any constraint switches off the scheduler's default ones, which spread over zones and nodes.
     const defaults =
       written.length === 0 && paths.pod !== undefined
         ? [LABEL_HOSTNAME, ...(cluster.zones.length > 1 ? [LABEL_ZONE] : [])]
         : [];
     const constraints = defaults
-      .filter((key) => !keys.includes(key))
-      .reduce((all, key) => withConstraint(target, all, key, "ScheduleAnyway"), own);
+      .filter((key) => !keys.includes(key) && !isSeparatedBy(key, target))
+      .reduce((all, key) => withConstraint(target, all, key, "preferred", labelSelector), tightened);
     return ifChanged({
       summary: spreadText(constraintsOf(original), constraints, keys),
       topic: "spread",
       edits: setMembers(source, paths.spread, { topologySpreadConstraints: constraints }),
-      question: questionAboutSpread(target, cluster, own.filter(isRequired)),
+      question: questionAboutSpread(target, cluster, required),
       caveat: COSTS[spread],
     });
   };
@@ -116,26 +96,10 @@ export function keepAway(keys: readonly string[], others: readonly FixTarget[]):
   };
 }
 
-/** Returns a selector for the pods of exactly these workloads of one namespace, if their labels allow one. */
-export function selectorOfAll(members: readonly FixTarget[]): Mapping | undefined {
-  const all = members.map(({ workload }) => workload.template.labels);
-  const matchExpressions = Object.keys(all[0] ?? {})
-    .filter((key) => all.every((labels) => key in labels))
-    .filter((key) =>
-      members.some(({ workload }) => "selector" in workload && key in workload.selector.matchLabels),
-    )
-    .map((key) => ({
-      key,
-      operator: "In" as const,
-      values: [...new Set(all.flatMap((labels) => labels[key] ?? []))],
-    }));
-  const selects = compileLabelSelector({ matchLabels: {}, matchExpressions });
-  const selected = members[0]?.neighbours.filter(
-    (one) => isScalable(one) && controllerOf(one.metadata) === undefined && selects(one.template.labels),
-  );
-  return matchExpressions.length > 0 && selected?.length === members.length
-    ? { matchExpressions }
-    : undefined;
+/** Whether a required anti-affinity already gives each pod a domain of its own. */
+export function isSeparatedBy(topologyKey: string, target: FixTarget): boolean {
+  const terms = target.workload.template.spec.affinity?.podAntiAffinity?.required ?? [];
+  return terms.some((term) => term.topologyKey === topologyKey && selectsItself(target, term));
 }
 
 export function constraintsOf({ source, paths }: FixTarget): Mapping[] {
@@ -144,13 +108,12 @@ export function constraintsOf({ source, paths }: FixTarget): Mapping[] {
 
 /** For example `spread over zones (DoNotSchedule)`. It leaves out the preferences that replace the scheduler's defaults. */
 function spreadText(before: readonly Mapping[], after: readonly Mapping[], keys: readonly string[]): string {
-  const changed = after.flatMap((one, index) => {
-    const [old, key] = [before[index], String(one.topologyKey)];
-    const isRequired = one.whenUnsatisfiable === "DoNotSchedule";
-    if (isDeepEqual(one, old) || !(isRequired || keys.includes(key))) return [];
-    if (old === undefined || old.whenUnsatisfiable !== one.whenUnsatisfiable)
-      return { key, settings: isRequired ? ["DoNotSchedule"] : [] };
-    const { maxSkew, nodeTaintsPolicy = "Ignore" } = one;
+  const changed = after.flatMap((constraint, index) => {
+    const [old, key] = [before[index], String(constraint.topologyKey)];
+    if (isDeepEqual(constraint, old) || !(isRequired(constraint) || keys.includes(key))) return [];
+    if (old === undefined || old.whenUnsatisfiable !== constraint.whenUnsatisfiable)
+      return { key, settings: isRequired(constraint) ? ["DoNotSchedule"] : [] };
+    const { maxSkew, nodeTaintsPolicy = "Ignore" } = constraint;
     const texts = {
       maxSkew: `maxSkew ${old.maxSkew} -> ${maxSkew}`,
       labelSelector: "corrected labelSelector",
@@ -160,11 +123,13 @@ function spreadText(before: readonly Mapping[], after: readonly Mapping[], keys:
     return {
       key,
       settings: Object.entries(texts).flatMap(([field, text]) =>
-        isDeepEqual(one[field], old[field]) ? [] : text,
+        isDeepEqual(constraint[field], old[field]) ? [] : text,
       ),
     };
   });
-  const settings = [...new Set(changed.flatMap((one) => one.settings))].join(", ");
+  // A later change can take back an earlier one.
+  if (changed.length === 0) return "the spread as written";
+  const settings = [...new Set(changed.flatMap((constraint) => constraint.settings))].join(", ");
   return `spread over ${domainsText(changed.map(({ key }) => key))}${settings && ` (${settings})`}`;
 }
 

@@ -1,21 +1,28 @@
 /** Remedies that change where pods may run. */
 
-import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import type { TopologySpreadConstraint } from "../../kube/api/affinity.js";
 import { LABEL_HOSTNAME, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { workloadSize } from "../../kube/rules/workload-kinds.js";
 import { signOfSelfHosting } from "../manifests/cluster-signs.js";
 import { tieToNode } from "../manifests/node-ties.js";
-import { hasClaimTemplate, holdsData, whyVolumeIsExclusive } from "../manifests/replication.js";
+import {
+  applicationOf,
+  hasClaimTemplate,
+  holdsData,
+  whyVolumeIsExclusive,
+} from "../manifests/replication.js";
 import type { FixTarget } from "../manifests/targets.js";
 import { type Question, questionFor } from "../safety.js";
+import { constraintsOf, isSeparatedBy, keepApart } from "./keep-apart.js";
 import { type ClusterTraits, ifChanged, itemsAt, orNothing, type Remedy, setMembers } from "./remedy.js";
 import {
-  questionAboutSpread,
-  type Strength,
+  isRequired,
+  type Spread,
+  selectorOfAll,
   selectsItself,
-  withAllMembers,
+  votingWorkloadsOf,
   withConstraint,
 } from "./spread-constraints.js";
 
@@ -26,68 +33,54 @@ const PINS: readonly unknown[] = [LABEL_ZONE, LABEL_ZONE_BETA, LABEL_HOSTNAME];
 const VOLUMES_STAY =
   "Existing volumes stay in their zones, so a member moves only when its claim is deleted and it copies the data again.";
 
-/** A preference never leaves a pod Pending. Some operators add such constraints themselves, and reject a second one. */
-export const preferSpread: Remedy = (target, cluster) =>
-  target.paths.pod === undefined ? undefined : spread(target, cluster, "ScheduleAnyway", "ScheduleAnyway");
+/** A preference never leaves a pod Pending. */
+export const preferSpread: Remedy = (target, cluster) => spreadOver("zones", "preferred", target, cluster);
 
-export const requireSpread: Remedy = (target, cluster) =>
-  spread(target, cluster, "DoNotSchedule", cluster.zones.length > 1 ? "ScheduleAnyway" : "DoNotSchedule");
+export const requireSpread: Remedy = (target, cluster) => spreadOver("zones", "Honor", target, cluster);
 
 export const requireSpreadOverNodes: Remedy = (target, cluster) =>
-  spread(target, cluster, "DoNotSchedule", "DoNotSchedule");
+  spreadOver("nodes", "Honor", target, cluster);
 
 /** Spreads the voting members of an application that consists of several workloads, by the labels that they share. */
 export const spreadAllMembers: Remedy = (target, cluster) => {
-  const all = withAllMembers(target);
-  const step = all && requireSpread(all, cluster);
+  const voters = votingWorkloadsOf(target);
+  const hasQuorum = voters.length > 1 && applicationOf(target)?.own.serves !== "any";
+  const selector = hasQuorum && constraintsOf(target).length === 0 ? selectorOfAll(voters) : undefined;
+  const step = selector && spreadOver("zones", "Honor", target, cluster, selector);
   return step && "edits" in step ? { ...step, summary: `${step.summary}, counting all members` } : step;
 };
 
-function spread(
+/** Chooses the domains from the cluster, for a remedy that knows no failure. In a single zone, the `smallest` are the nodes. */
+function spreadOver(
+  smallest: "zones" | "nodes",
+  spread: Spread,
   target: FixTarget,
   cluster: ClusterTraits,
-  overZones: Strength,
-  overNodes: Strength,
+  sharedSelector?: Mapping,
 ): ReturnType<Remedy> {
-  const { source, paths, workload } = target;
-  if (source === undefined || paths.spread === undefined || workloadSize(workload) === undefined)
-    return undefined;
-  const { affinity, topologySpreadConstraints: existing } = workload.template.spec;
-  const isSeparated = (key: string): boolean =>
-    affinity?.podAntiAffinity?.required.some(
-      (term) => term.topologyKey === key && selectsItself(target, term),
-    ) === true;
-  const wanted = new Map<string, Strength>();
-  if (cluster.zones.length > 1 && !isSeparated(LABEL_ZONE)) wanted.set(LABEL_ZONE, overZones);
+  const { paths, workload } = target;
+  if (workloadSize(workload) === undefined) return undefined;
+  const existing = workload.template.spec.topologySpreadConstraints;
+  const overZones = cluster.zones.length > 1 && !isSeparatedBy(LABEL_ZONE, target);
   // Any constraint switches off the scheduler's default ones, of which one spreads over nodes.
-  const losesDefault = existing.length === 0 && wanted.size > 0 && paths.pod !== undefined;
-  const needsNodes = losesDefault || overNodes === "DoNotSchedule" || cluster.zones.length === 1;
-  if (needsNodes && !isSeparated(LABEL_HOSTNAME)) wanted.set(LABEL_HOSTNAME, overNodes);
-  const written = itemsAt(source.manifest, [...paths.spread, "topologySpreadConstraints"]);
-  let constraints = written;
-  for (const [key, strength] of wanted) constraints = withConstraint(target, constraints, key, strength);
-  const [[key, strength] = [LABEL_ZONE, overZones]] = wanted;
-  const isOverBoth = wanted.size === 2 && overNodes === strength;
-  const domains = isOverBoth ? "zones and nodes" : key === LABEL_ZONE ? "zones" : "nodes";
-  const required = constraints.filter(
-    (one, index) => one.whenUnsatisfiable === "DoNotSchedule" && !isDeepEqual(one, written[index]),
-  );
-  const assumesZones = wanted.has(LABEL_ZONE) && !cluster.knowsNodes;
-  const harm = assumesZones ? harmWithoutZones(existing, losesDefault) : undefined;
-  const question =
-    questionAboutSpread(target, cluster, required) ??
-    (harm === undefined ? undefined : questionAboutZones(target));
+  const losesDefault = existing.length === 0 && overZones && paths.pod !== undefined;
+  const needsNodes =
+    smallest === "nodes" || cluster.zones.length === 1 || (losesDefault && spread === "preferred");
+  const overNodes = needsNodes && !isSeparatedBy(LABEL_HOSTNAME, target);
+  const keys = [...(overZones ? [LABEL_ZONE] : []), ...(overNodes ? [LABEL_HOSTNAME] : [])];
+  const step = keys.length > 0 ? keepApart(keys, spread, target, sharedSelector)(target, cluster) : undefined;
+  if (step === undefined || "obstacle" in step) return step;
+
+  const harm = overZones && !cluster.knowsNodes ? harmWithoutZones(existing, losesDefault) : undefined;
   const caveats = [
     ...(hasClaimTemplate(target) && workloadSize(workload) !== 1 ? [VOLUMES_STAY] : []),
     ...(harm === undefined ? [] : [harm]),
   ];
-  return ifChanged({
-    summary: `spread over ${domains}${strength === "DoNotSchedule" ? " (DoNotSchedule)" : ""}`,
-    topic: "spread",
-    edits: setMembers(source, paths.spread, { topologySpreadConstraints: orNothing(constraints) }),
-    question,
+  return {
+    ...step,
+    question: step.question ?? (harm === undefined ? undefined : questionAboutZones(target)),
     caveat: caveats.join(" ") || undefined,
-  });
+  };
 }
 
 /**
@@ -117,7 +110,6 @@ function questionAboutZones({ manifests }: FixTarget): Question | undefined {
 export const honorTaints: Remedy = ({ source, paths, name }) => {
   if (source === undefined || paths.spread === undefined) return undefined;
   const written = itemsAt(source.manifest, [...paths.spread, "topologySpreadConstraints"]);
-  const isRequired = (one: Mapping): boolean => one.whenUnsatisfiable === "DoNotSchedule";
   const constraints = written.map((one) => (isRequired(one) ? { ...one, nodeTaintsPolicy: "Honor" } : one));
   return ifChanged({
     summary: "nodeTaintsPolicy: Honor",
@@ -190,7 +182,7 @@ export const relaxAntiAffinity: Remedy = (target) => {
   const keys = terms.filter((term) => selectsItself(target, term)).map(({ topologyKey }) => topologyKey);
   if (source === undefined || paths.pod === undefined || keys.length === 0) return undefined;
   const constraints = keys.reduce(
-    (all, key) => withConstraint(target, all, key, "DoNotSchedule"),
+    (all, key) => withConstraint(target, all, key, "Honor"),
     itemsAt(source.manifest, [...paths.pod, "topologySpreadConstraints"]),
   );
   return {

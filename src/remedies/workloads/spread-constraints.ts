@@ -1,9 +1,8 @@
-/** What the remedies that edit topology spread constraints share. */
+/** The one writer of a topology spread constraint, for `check`, `run` and `plan`, and what its callers share. */
 
 import { ROLES } from "../../cluster/applications/rules/model.js";
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
+import { compileLabelSelector } from "../../kube/api/selectors.js";
 import { LABEL_POD_TEMPLATE_HASH, LABEL_ZONE } from "../../kube/api/well-known.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
@@ -13,55 +12,81 @@ import type { FixTarget } from "../manifests/targets.js";
 import type { Question } from "../safety.js";
 import { type ClusterTraits, selectorOf } from "./remedy.js";
 
-export type Strength = "ScheduleAnyway" | "DoNotSchedule";
+/**
+ * The two required spreads are named after their nodeTaintsPolicy. With Honor, a zone that is down or cordoned does not count, so
+ * the others replace its pods. With Ignore, a spread also holds through drains and outages, because its pods wait for that zone.
+ */
+export type Spread = "preferred" | "Honor" | "Ignore";
 
-/** Adds a constraint, or tightens the existing one. The API allows only one for each key and strength. */
+/**
+ * Adds a constraint, or tightens the existing one. The API allows only one for each key and strength. With a `sharedSelector`,
+ * the constraint counts the pods of several workloads.
+ */
 export function withConstraint(
   target: FixTarget,
   constraints: Mapping[],
   topologyKey: string,
-  strength: Strength,
+  spread: Spread,
+  sharedSelector?: Mapping,
 ): Mapping[] {
-  const sameKey = constraints.filter((one) => one.topologyKey === topologyKey);
-  const old = sameKey.find((one) => one.whenUnsatisfiable === "DoNotSchedule") ?? sameKey[0];
+  const sameKey = constraints.filter((constraint) => constraint.topologyKey === topologyKey);
+  const old = sameKey.find(isRequired) ?? sameKey[0];
   const index = old === undefined ? constraints.length : constraints.indexOf(old);
   const read = old && target.workload.template.spec.topologySpreadConstraints[index];
-  const isStrict = strength === "DoNotSchedule" || old?.whenUnsatisfiable === "DoNotSchedule";
+  const isPreference = spread === "preferred";
   const hasRevisions = target.workload.kind === "Deployment" && target.manager === undefined;
-  const constraint = {
+  // Otherwise the old pods count during a rollout, and the new ones can end up in one zone.
+  const needsRevision = hasRevisions && old?.matchLabelKeys === undefined && (!old || !isPreference);
+  const fields = {
     ...old,
     maxSkew: 1,
     topologyKey,
-    whenUnsatisfiable: isStrict ? "DoNotSchedule" : "ScheduleAnyway",
-    // Otherwise a zone that is down or cordoned counts as empty, and blocks the pods that would replace its own.
-    ...(strength === "DoNotSchedule" && { nodeTaintsPolicy: "Honor" }),
+    whenUnsatisfiable: isPreference && !(old && isRequired(old)) ? "ScheduleAnyway" : "DoNotSchedule",
+    ...(!isPreference && { nodeTaintsPolicy: spread === "Honor" ? spread : undefined }),
     ...(!(read && selectsItself(target, read)) && { labelSelector: selectorOf(target) }),
-    // Otherwise the old pods count during a rollout, and the new ones can end up in one zone.
-    ...(hasRevisions && old === undefined && { matchLabelKeys: [LABEL_POD_TEMPLATE_HASH] }),
+    ...(needsRevision && { matchLabelKeys: [LABEL_POD_TEMPLATE_HASH] }),
+    ...(sharedSelector && { labelSelector: sharedSelector, matchLabelKeys: undefined }),
   };
+  const constraint = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
   return constraints.toSpliced(index, 1, constraint);
 }
 
-/** Returns the target with a selector for the voting members of all workloads of its application, if there is one. */
-export function withAllMembers(target: FixTarget): FixTarget | undefined {
-  const application = applicationOf(target);
-  if (application === undefined || application.own.serves === "any") return undefined;
-  const members = application.members.flatMap(({ workload, role }) => (ROLES[role].votes ? workload : []));
-  const shared = Object.entries(selectorOf(target).matchLabels ?? {}).filter(([key, value]) =>
-    members.every(({ labels }) => labels[key] === value),
+export function isRequired({ whenUnsatisfiable }: Mapping): boolean {
+  return whenUnsatisfiable === "DoNotSchedule";
+}
+
+/** Returns the workloads whose pods vote in the target's application. */
+export function votingWorkloadsOf(target: FixTarget): FixTarget[] {
+  return (applicationOf(target)?.members ?? []).flatMap(
+    ({ workload, role }) => (ROLES[role].votes && target.manifests.target(workload.subject)) || [],
   );
-  const matchLabels: Labels = Object.fromEntries(shared);
-  const selected = target.neighbours.filter(
-    (one) =>
-      isScalable(one) &&
-      controllerOf(one.metadata) === undefined &&
-      compileMatchLabels(matchLabels)(one.template.labels),
-  );
-  if (members.length < 2 || shared.length === 0 || selected.length !== members.length) return undefined;
-  const { workload } = target;
-  if (!isScalable(workload) || workload.template.spec.topologySpreadConstraints.length > 0) return undefined;
-  const selector = { matchLabels, matchExpressions: [] };
-  return { ...target, workload: { ...workload, selector } };
+}
+
+/** Returns a selector for the pods of exactly these workloads of one namespace, if their labels allow one. */
+export function selectorOfAll(members: readonly FixTarget[]): Mapping | undefined {
+  const allLabels = members.map(({ workload }) => workload.template.labels);
+  const matchExpressions = Object.keys(allLabels[0] ?? {})
+    .filter((key) => allLabels.every((labels) => key in labels))
+    .filter((key) =>
+      members.some(({ workload }) => "selector" in workload && key in workload.selector.matchLabels),
+    )
+    .map((key) => ({
+      key,
+      operator: "In" as const,
+      values: [...new Set(allLabels.flatMap((labels) => labels[key] ?? []))],
+    }));
+  const selectsExactly = (expressions: typeof matchExpressions): boolean => {
+    const selects = compileLabelSelector({ matchLabels: {}, matchExpressions: expressions });
+    const selected = members[0]?.neighbours.filter(
+      (other) =>
+        isScalable(other) && controllerOf(other.metadata) === undefined && selects(other.template.labels),
+    );
+    return expressions.length > 0 && selected?.length === members.length;
+  };
+  const shared = matchExpressions.filter(({ values }) => values.length === 1);
+  if (selectsExactly(shared))
+    return { matchLabels: Object.fromEntries(shared.map(({ key, values }) => [key, values[0]])) };
+  return selectsExactly(matchExpressions) ? { matchExpressions } : undefined;
 }
 
 /** `required` are the new or changed constraints with DoNotSchedule. Unlike a preference, they can keep a pod Pending. */
