@@ -17,6 +17,11 @@ export interface DoubtRow {
   readonly canRelieve?: true;
   /** Set if each of its doubts needs a simulation of its own, as two serving rules for one store replace each other. */
   readonly isEachAlone?: true;
+  /**
+   * The field below `spec` whose mere presence can end the doubt, with `*` for each item of a list. A fix may state only the worse
+   * reading there (../fixes/stated-doubts.ts). It is absent if only a change to the design ends the doubt.
+   */
+  readonly statedIn?: string;
   /** Returns a reading for each doubt that the scenario leaves. It simulates nothing. */
   find(sources: ReadingSources): DoubtReading[];
 }

@@ -42,11 +42,13 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
   unlistedCall: {
     reading: "Every request needs the call, or a proxy's share of them.",
     assumed: "requests need no call that is not listed",
+    statedIn: "workload.calls",
     find: dependencyReadings("unlistedCall"),
   },
   hungConnections: {
     reading: "Every call uses a kept connection.",
     assumed: "gRPC clients drop their connections to a lost pod",
+    statedIn: "workload.calls.*.keepAliveFraction",
     find: dependencyReadings("hungConnections"),
   },
   singleNode: {
@@ -73,6 +75,7 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     reading: "It is an entry point with its provider's defaults.",
     assumed: "the cloud load balancer follows its targets without delay",
     canRelieve: true,
+    statedIn: "network.entryPoints.*.kind",
     find: missingLoadBalancerReadings,
   },
   skippedEntryPoint: {
@@ -85,6 +88,7 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     reading: "The TTL follows the step.",
     assumed: "the time to shift the traffic includes the TTL",
     canRelieve: true,
+    statedIn: "network.entryPoints.*.stepsIncludeTtl",
     find: includedTtlReadings,
   },
   storeSetting: {
@@ -92,12 +96,14 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     assumed: "the settings of stores that are not simulated do no harm",
     canRelieve: true,
     isEachAlone: true,
+    statedIn: "applications.rules.*",
     find: storeSettingReadings,
   },
   launchedNodes: {
     reading: "The provider is down until the run ends.",
     assumed: "the provider launches nodes during an outage",
     canRelieve: true,
+    statedIn: "providerOutage",
     find: launchedNodesReadings,
   },
   lostAutoscaler: {
@@ -110,6 +116,7 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     reading: `Users give up after ${SHORT_TIMEOUT}.`,
     assumed: "users wait for a slow response",
     canRelieve: true,
+    statedIn: "workload.traffic.*.timeout",
     find: slowRequestsReadings,
   },
   proxyTimeout: {
@@ -122,12 +129,14 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     reading: `Each write has ${WRITE_BYTES_MIN} bytes.`,
     assumed: "Patroni promotes a replica whatever its lag",
     canRelieve: true,
+    statedIn: "data.*.writeSize",
     find: laggingReplicaReadings,
   },
   keptLog: {
     reading: "The member copies the whole store.",
     assumed: "a primary keeps its log for the members that are away",
     canRelieve: true,
+    statedIn: "data.*.rewind",
     find: keptLogReadings,
   },
   deletedPrimary: {
@@ -140,6 +149,7 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     reading: `The links return ${LATE_LINKS} after the power.`,
     assumed: "a site's links return together with its power",
     canRelieve: true,
+    statedIn: "linksAfterPower",
     find: unfencedReturnReadings,
   },
 };

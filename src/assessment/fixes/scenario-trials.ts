@@ -31,6 +31,7 @@ import {
   uncoveredHarmsIn,
 } from "./scenario-flaws.js";
 import type { FixGoal } from "./search.js";
+import { doubtStatedAway } from "./stated-doubts.js";
 import { ALL_OWN_RUNS, type FixEvidence, type FixTrialScope } from "./trials.js";
 import { diagnoseWitnesses } from "./witness-needs.js";
 
@@ -211,7 +212,7 @@ export class ScenarioTrials {
     return harms?.map(flawOfBlockedOperation);
   }
 
-  /** Compiles a candidate once for each seed. Throws `BadInput` if its files are invalid. */
+  /** Compiles a candidate once for each seed. Throws `BadInput` if its files are invalid, or state a doubt away. */
   async #compiled(candidate: ChangeSet, seed: number): Promise<CompiledCandidate> {
     const known = this.#candidates.get(keyOf(candidate, seed));
     if (known !== undefined) return known;
@@ -221,6 +222,11 @@ export class ScenarioTrials {
       seed === OWN_SEED ? edited : { ...edited, options: { ...edited.options, seed: otherSeed } };
     const version = await compileWithFailures(opened, opened.options.nodes);
     if (candidate.hasWorkByHand()) checkSameRequests(this.#original.compiled.model, version.compiled.model);
+    const stated = doubtStatedAway(
+      { scenario: this.#original.opened.parsed.scenario, model: this.#original.compiled.model },
+      { scenario: opened.parsed.scenario, model: version.compiled.model },
+    );
+    if (stated) throw new BadInput([`it would only rule out, without a test, that ${stated.worse}`]);
     // As in `seatrial run`, a control run without the failure shows which Pending pods only wait for the repair.
     const compiled = { ...version.compiled, options: { ...version.compiled.options, controlRun: true } };
     const created: CompiledCandidate = {

@@ -5,6 +5,7 @@
 
 import { present } from "../../base/assert.js";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
+import { needsForDoubt } from "../../remedies/list/doubts.js";
 import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../assess.js";
 import { FailureTrials } from "../challenge/trials.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
@@ -29,7 +30,12 @@ export async function diagnoseWitnesses(
   { progressOf: _, ...runner }: AssessOptions,
 ): Promise<DiagnosedWitness[]> {
   const { risks = [], deciding = [] } = challenge?.findings ?? {};
-  const doubts = deciding.map((doubt) => ({ ...doubt, misses: [doubt.miss], history: undefined, needs: [] }));
+  const doubts = deciding.map((doubt) => ({
+    ...doubt,
+    misses: [doubt.miss],
+    history: undefined,
+    needs: needsForDoubt(doubt),
+  }));
   const trials = new FailureTrials(version, 0, { ...runner, depth: "full", purpose: version.purpose });
   const diagnosed: DiagnosedWitness[] = [];
   for (const { of, misses, history, needs = [], witness } of [...risks, ...doubts]) {

@@ -45,7 +45,7 @@ const CONNECTION_SETTINGS = ["connectionLifetime", "deadConnectionTimeout"];
  * because they decide when a request has failed.
  */
 const DESIGN_FIELDS: Readonly<Record<string, (entry: Mapping) => readonly string[]>> = {
-  "workload.calls": () => [...CONNECTION_SETTINGS, "retries", "timeout", "probes"],
+  "workload.calls": () => [...CONNECTION_SETTINGS, "keepAliveFraction", "retries", "timeout", "probes"],
   "workload.traffic": ({ inCluster }) => [...CONNECTION_SETTINGS, ...(inCluster === true ? ["retries"] : [])],
   "workload.load": () => ["queue"],
   "workload.timings": () => ["stop"],

@@ -135,7 +135,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   boundedQueue: BOUNDED_QUEUE,
   calleeReplicas: CALLEE_REPLICAS,
   allZones: ALL_ZONES,
-  spreadBackends: ofBackend(ofManifests([requireSpread], ...MORE_REPLICAS)),
+  spreadBackends: ofBackend(ofManifests([requireSpread], ...candidatesOf("replicas"))),
   serviceSelector: SERVICE_SELECTOR,
   targetPort: TARGET_PORT,
   readyEndpoints: READY_ENDPOINTS,

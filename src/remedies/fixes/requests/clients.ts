@@ -88,14 +88,21 @@ export function probeMakesCall(files: EditedFiles, workload: string, kind: Probe
   return callsFrom(files, workload).some((call) => probesOf(call).includes(kind));
 }
 
+/** If no client states that it keeps connections, they have hung in the worse reading of a doubt, in which every call keeps one. */
+function clientsThatKeepConnections(situation: Situation): Client[] {
+  const clients = clientsOf(situation);
+  const keeping = clients.filter(({ stated }) => stated.keepAliveFraction);
+  return keeping.length > 0
+    ? keeping
+    : clients.filter(({ stated }) => "to" in stated && stated.keepAliveFraction === undefined);
+}
+
 function detectDeadConnections({ timeSeconds, timeoutSeconds }: (typeof KEEPALIVES)[number]): Proposal {
   const seconds = timeSeconds + timeoutSeconds;
   const timeoutUsOf = ({ stated }: Client) =>
     durationUs(String(stated.deadConnectionTimeout ?? DEAD_CONNECTION_TIMEOUT));
   const slowClients = (situation: Situation): Client[] =>
-    clientsOf(situation).filter(
-      (client) => client.stated.keepAliveFraction && timeoutUsOf(client) > seconds * SECOND,
-    );
+    clientsThatKeepConnections(situation).filter((client) => timeoutUsOf(client) > seconds * SECOND);
   return (situation) => {
     const { files } = situation;
     const clients = slowClients(situation);
@@ -105,7 +112,9 @@ function detectDeadConnections({ timeSeconds, timeoutSeconds }: (typeof KEEPALIV
       of: `the callers of ${nameText(situation.subject)}`,
       summary: `deadConnectionTimeout ${durationText(oldUs)} -> ${seconds}s`,
       topic: "deadConnectionTimeout",
-      edits: clients.flatMap(({ path }) => files.set(path, { deadConnectionTimeout: `${seconds}s` })),
+      edits: clients.flatMap(({ path, stated: { keepAliveFraction = 1 } }) =>
+        files.set(path, { keepAliveFraction, deadConnectionTimeout: `${seconds}s` }),
+      ),
       isWorkByHand: true,
       assumes: `keepalive pings every ${timeSeconds}s with a timeout of ${timeoutSeconds}s, or a TCP_USER_TIMEOUT of ${seconds}s`,
       caveats: [

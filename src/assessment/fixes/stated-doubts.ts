@@ -1,0 +1,48 @@
+/**
+ * Keeps a fix from settling a doubt by stating its convenient reading.
+ *
+ * A doubt exists only while the scenario leaves a field open, so any change that fills in this field makes the WARN go away,
+ * without making the cluster any better. Such a change is rejected, unless it states the worse reading. A doubt that goes
+ * away because the design has changed, as after a runbook has got a fence, is not affected.
+ *
+ * For example, gRPC clients may keep their connections to a lost pod. A change may write `keepAliveFraction: 1`, which is the
+ * worse reading, and then add a keepalive timeout. It may not write `keepAliveFraction: 0`.
+ */
+
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
+import type { Model } from "../../cluster/model/model.js";
+import { withFields } from "../../experiments/input/derived-scenario.js";
+import type { Scenario } from "../../scenario/schema/scenario.js";
+import { type Doubt, doubtRowOf, doubtsAbout } from "../doubts/table.js";
+
+interface CompiledScenario {
+  readonly scenario: Scenario;
+  readonly model: Model;
+}
+
+/** Returns the first doubt about the `original` that the `changed` scenario has only stated away. */
+export function doubtStatedAway(original: CompiledScenario, changed: CompiledScenario): Doubt | undefined {
+  const { spec } = original.scenario;
+  const filledIn = doubtsAbout(spec, original.model).filter((doubt) => {
+    const path = doubtRowOf(doubt.name).statedIn?.split(".");
+    if (path === undefined) return false;
+    const worse = withFields(original.scenario, doubt.fields(spec)).spec;
+    const allowed = [...valuesAt(spec, path), ...valuesAt(worse, path)];
+    return valuesAt(changed.scenario.spec, path).some(
+      (value) => !allowed.some((other) => isDeepEqual(value, other)),
+    );
+  });
+  if (filledIn.length === 0) return undefined;
+  const remaining = doubtsAbout(changed.scenario.spec, changed.model);
+  return filledIn.find(({ name, of, use }) =>
+    remaining.every((doubt) => doubt.name !== name || doubt.of !== of || doubt.use !== use),
+  );
+}
+
+/** A `*` stands for each item of a list. */
+function valuesAt(data: unknown, [step, ...rest]: readonly string[]): unknown[] {
+  if (data === undefined) return [];
+  if (step === undefined) return [data];
+  if (step !== "*") return valuesAt(valueAt(data, [step]), rest);
+  return Array.isArray(data) ? data.flatMap((item) => valuesAt(item, rest)) : [];
+}

@@ -1,0 +1,22 @@
+/**
+ * The fixes that take away what the worse reading of a doubt needs. That reading is simulated with stand-ins, such as a slow
+ * failover for a smart shutdown, so the causes of its run do not lead to these fixes. Those for the causes follow them.
+ */
+import type { SimplificationName } from "../../base/simplification-names.js";
+import type { FixName, Need } from "./remedy.js";
+
+const DOUBT_FIXES: Readonly<Partial<Record<SimplificationName, readonly FixName[]>>> = {
+  deletedPrimary: ["smartShutdown"],
+  laggingReplica: ["syncReplication"],
+  lostAutoscaler: ["replicas", "spread"],
+};
+
+export function needsForDoubt({
+  name,
+  of,
+}: {
+  readonly name: SimplificationName;
+  readonly of: string;
+}): Need[] {
+  return (DOUBT_FIXES[name] ?? []).map((fix) => ({ fix, subject: of }));
+}
