@@ -8,9 +8,7 @@ const CLEAR_MARK = "*";
 
 /** The cells that name a row. */
 export function markedNames({ name, values = [name], isChosen }: ComparisonCandidate): string[] {
-  return values.map((text, index) =>
-    isChosen && index === values.length - 1 ? `${text} ${CHOICE_MARK}` : text,
-  );
+  return values.map((text, index) => (isChosen && index === 0 ? `${text} ${CHOICE_MARK}` : text));
 }
 
 export function markedText(

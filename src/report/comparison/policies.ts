@@ -58,7 +58,7 @@ export function policyComparison(
         ...rankedNotes(furtherMetricSentences(summary, table), FURTHER_METRIC_RANKS),
       ],
       [...rankedNotes(sentences), ...stepNotes(summary, parts.verdict.text, reader)],
-      backgroundNotes(summary),
+      backgroundNotes(summary, reader),
     ],
   };
 }
@@ -158,7 +158,7 @@ function stepFor(reason: Reason, hasPlannedClusters: boolean): string | undefine
 }
 
 /** What happened under the baseline, and the worst run of any policy. */
-function backgroundNotes(summary: Summary): ComparisonNote[] {
+function backgroundNotes(summary: Summary, { folder }: ComparisonReader): ComparisonNote[] {
   const { worstRun, rankings } = summary;
   const baseline = rankedNotes([baselineText(summary)], []);
   if (worstRun === null || rankings[0]?.isExact) return baseline;
@@ -167,6 +167,7 @@ function backgroundNotes(summary: Summary): ComparisonNote[] {
   return [
     ...baseline,
     { text: `Worst run (${policy}, ${run}): ${text}.` },
-    ...(command === null ? [] : [{ text: "Replay it:", command }]),
+    // The command has the user's paths. The report replays the run on its map instead.
+    ...(command === null || folder === undefined ? [] : [{ text: "Replay it:", command }]),
   ];
 }

@@ -116,9 +116,7 @@ function offeredColumns(table: PolicyTable, choice: PolicyChoice, terms: Summary
     ...(hasDifference
       ? [{ column: differenceColumn(lead, names), priority: isLog ? 4.5 : 1, width: INTERVAL_WIDTH }]
       : []),
-    ...(hasSeveralRuns
-      ? [{ column: worstRunColumn(lead, names), priority: hasRecovery ? Infinity : 6 }]
-      : []),
+    ...(hasSeveralRuns && !hasRecovery ? [{ column: worstRunColumn(lead, names), priority: 6 }] : []),
     ...always(hasRecovery ? [withFault("recovery", recoveryColumn(rows, choice, terms))] : []),
     ...shownMetrics.slice(1).map((name) => ({ column: mean(name), priority: priorityOf(name) })),
     ...(isLog ? userColumns(rows).map((column) => ({ column, priority: 4, width: INTERVAL_WIDTH })) : []),

@@ -4,6 +4,7 @@ import { countsNodesInUse, NODES_IN_USE } from "../../assessment/choice/policies
 import { present } from "../../base/assert.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { counted } from "../../base/text-table.js";
+import { listText } from "../../base/words.js";
 import { labelsOf } from "../../experiments/execution/study-plan.js";
 import { rankedMetric, variantNamer } from "../../experiments/results/rankings.js";
 import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
@@ -28,6 +29,8 @@ interface NamedRow extends VariantRow {
 
 /** The terminal wraps a longer name of a parameter. */
 const HEADING_WIDTH_MAX = 14;
+/** The first screen has space for a second block of this many rows, and so for all declared metrics. */
+const SMALL_STUDY_MAX = 6;
 
 export function variantComparisonTable(details: StudyDetails): ComparisonTable | undefined {
   const { head, answer, summary, recommended = [] } = details;
@@ -113,7 +116,7 @@ function offeredColumns(details: StudyDetails, candidates: readonly NamedRow[]):
     ...(labelsOf(head).length > 1 ? [difference("variant")] : []),
     ...(policies.length > 1 ? [difference("policy")] : []),
     ...(head.tunedAxes ? [{ column: recoveries, priority: 0 }] : []),
-    ...also.map((name) => estimate(name, 2)),
+    ...also.map((name) => estimate(name, candidates.length <= SMALL_STUDY_MAX ? 0 : 2)),
     ...([primary, ...also].some(countsNodesInUse) ? [] : [nodesColumn(details, candidates)]),
     ...(judged ? [{ column: resultColumn(judged, riskNotes), priority: 0 }] : []),
   ];
@@ -192,14 +195,19 @@ function studyDifferenceColumn(
       text: differenceText({ ...pair.difference, ci95High: null, significant: false }, pair.unit).trimEnd(),
     };
   });
-  const first = head.axes.map(({ values }) => values[0]).join(", ");
+  const first = listText(
+    head.axes.flatMap(({ values }) => values.slice(0, 1)),
+    head.axes.length,
+  );
   const corrected = comparisons > 1 ? `, corrected for ${comparisons} comparisons,` : "";
   return {
     id: `difference:${baseline}`,
     title: `vs ${baseline === "policy" ? head.policies[0] : head.axes.length === 1 ? first : "first variant"}`,
     cells,
     notes: [
-      ...(baseline === "variant" && head.axes.length > 1 ? [`The first variant is (${first}).`] : []),
+      ...(baseline === "variant" && head.axes.length > 1
+        ? [`The first variant is the one with ${first}.`]
+        : []),
       ...(pairs.some(({ unit }) => unit === "share") ? [POINTS_NOTE] : []),
       ...(cells.some(({ isClear }) => isClear)
         ? [`A star (*) marks a clear difference: its 95 % interval${corrected} excludes 0.`]

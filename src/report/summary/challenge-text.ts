@@ -11,7 +11,6 @@ import { METRIC_NAMES } from "../recovery-text.js";
 import { whenText } from "./objective-text.js";
 
 export const SERVERS_CAVEAT = "Fewer nodes in use need not free a server.";
-export const SERVERS_HINT = `${SERVERS_CAVEAT} To plan the nodes for each policy:`;
 
 export function untriedSentence(policy: string, error: string): string {
   return `${policy} was not tried under the other losses (${error}).`;

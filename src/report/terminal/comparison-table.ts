@@ -43,20 +43,27 @@ function comparisonTableLines(
 ): Line[] {
   const [singular, plural] = table.noun;
   const { heading = singular.toUpperCase(), parameters = [heading] } = table;
-  const header = [...parameters, ...columns.map(({ title }) => title)];
-  const rows = shown.flatMap((index) => textRows(table, columns, index));
+  const blocksOf = (some: readonly ComparisonColumn[]): Line[][] => {
+    const header = [...parameters, ...some.map(({ title }) => title)];
+    const rows = shown.flatMap((index) => textRows(table, some, index));
+    const text = { header, rows, labelColumns: parameters.length, gap: 2 };
+    return columnBlocks(text, width, TITLE_WIDTH_MIN).map((block) => [
+      ...styledLines(block.slice(0, -rows.length), "dim"),
+      // The further line of a cell is empty in the other blocks.
+      ...block.slice(-rows.length).filter((line) => line !== ""),
+    ]);
+  };
+  const together = blocksOf(columns);
+  const details = columns.filter(({ isDetail }) => isDetail);
+  // The table of the first screen stays as it is, and the further columns follow it.
+  const blocks =
+    together.length === 1 || details.length === 0
+      ? together
+      : [...blocksOf(columns.filter(({ isDetail }) => !isDetail)), ...blocksOf(details)];
   const hidden = table.rows.length - shown.length;
   const more = `… and ${counted(hidden, `more ${singular}`, `more ${plural}`)} (${restIn})`;
   return [
-    ...joinedSections(
-      columnBlocks({ header, rows, labelColumns: parameters.length, gap: 2 }, width, TITLE_WIDTH_MIN).map(
-        (block) => [
-          ...styledLines(block.slice(0, -rows.length), "dim"),
-          // The further line of a cell is empty in the other blocks.
-          ...block.slice(-rows.length).filter((line) => line !== ""),
-        ],
-      ),
-    ),
+    ...joinedSections(blocks),
     ...styledLines(hidden > 0 ? [more] : [], "dim"),
     ...styledLines(wrapped(tableNotes(table, columns).join(" "), proseWidth(width)), "dim"),
   ];

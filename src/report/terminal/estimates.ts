@@ -18,11 +18,6 @@ export const NONE = "–";
 /** Marks a difference whose confidence interval excludes 0. */
 export const SIGNIFICANT = "*";
 
-export function significanceNote(comparisons: number): string {
-  const corrected = comparisons > 1 ? `, corrected for ${comparisons} comparisons,` : "";
-  return `${SIGNIFICANT} is clear: the 95 % interval${corrected} excludes 0.`;
-}
-
 /**
  * Marks a metric that showed no event in any replication, such as zero lost requests. {@link neverNotes} gives
  * its footnote.

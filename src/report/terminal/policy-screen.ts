@@ -1,6 +1,7 @@
 /** Prints a comparison of policies: its description, and below it the tables that only this kind has. */
 
 import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
+import { capitalised } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { CompactResult } from "../../experiments/runner/experiment.js";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
@@ -32,14 +33,18 @@ export function policyScreenLines(
     failure === undefined ? result : underFailure(result, separateFailures, failure),
   );
   const isPlanned = isOfPlannedClusters(summary.policyTable);
+  // The nodes in use of the first table are counted before the failure.
   const scope = [
-    isPlanned && "With the file's own nodes",
-    failure !== undefined && `${isPlanned ? "under" : "Under"} ${failure}`,
+    model.failures.length > 0 && "over the whole run",
+    failure !== undefined && `under ${failure}`,
+    isPlanned && "with the file's own nodes",
   ]
     .filter(Boolean)
     .join(", ");
   const titled = (lines: readonly Line[]): Line[] =>
-    lines.length === 0 ? [] : [...styledLines(scope === "" ? [] : [`${scope}:`], "dim"), ...lines];
+    lines.length === 0
+      ? []
+      : [...styledLines(scope === "" ? [] : [`${capitalised(scope)}:`], "dim"), ...lines];
   return comparisonLines(view, layout, [
     { rank: isPlanned ? undefined : ISOLATION_RANK, lines: titled(isolationLines(tables, width, showAll)) },
     ...(showAll && !isPlanned ? baselineParagraphs(summary, layout) : []).map((lines) => ({ lines })),

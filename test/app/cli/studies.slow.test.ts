@@ -50,8 +50,10 @@ const whole = (): Record<string, string> => workspace.texts("whole");
 
 describe("a study", () => {
   it("reports its primary metric and writes the comparisons to primary.csv", async () => {
-    const { stdout } = await run("--out", "whole", "--resume");
-    expect(stdout).toContain("How many nodes?\nnodes: 3 variants, 2 policies, 12 runs");
+    const { stdout } = await run("--out", "whole", "--resume", "--details");
+    expect(stdout).toContain(
+      "How many nodes?\nSimulated: 3 variants of nodes, each with 2 policies, in 12 runs",
+    );
     expect(sentenceWith(stdout, "no clear difference")).toMatchSnapshot();
     const rows = workspace.read("whole/primary.csv").trim().split("\n");
     // The file has a header and seven comparisons. The two policies are compared in each of the three

@@ -57,7 +57,7 @@ describe("a study whose first variant passes by a lucky placement", () => {
 
   it("fails that variant, with a fix and a witness", async () => {
     expect(whole.code, whole.stderr).toBe(1);
-    expect(prose(whole.stdout)).toMatch(/^FAIL Choose \S*zone: .*every objective/);
+    expect(prose(whole.stdout)).toMatch(/^FAIL Choose \S*zone\.yaml: .*every objective/);
     expect(prose(whole.stdout)).toContain("Try for web");
     const witness = await run(
       whole.stdout.match(/whole\/risks\/variant-0\.\S+/)?.[0] ?? "",

@@ -90,6 +90,7 @@ function Figure({ cell, column }: { readonly cell: ComparisonCell; readonly colu
       <span
         class="comparison-figure"
         data-column={column.id}
+        data-padded={!cell.isClear && column.cells.some(({ isClear }) => isClear)}
         data-health={cell.isMiss ? "down" : cell.isFault ? "degraded" : undefined}
       >
         {markedText(cell, column)}
