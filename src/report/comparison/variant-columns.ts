@@ -115,7 +115,7 @@ function offeredColumns(details: StudyDetails, candidates: readonly NamedRow[]):
     estimate(primary, 0),
     ...(labelsOf(head).length > 1 ? [difference("variant")] : []),
     ...(policies.length > 1 ? [difference("policy")] : []),
-    ...(head.tunedAxes ? [{ column: recoveries, priority: 0 }] : []),
+    ...(head.tunedAxes && hasFailures(details) ? [{ column: recoveries, priority: 0 }] : []),
     ...also.map((name) => estimate(name, candidates.length <= SMALL_STUDY_MAX ? 0 : 2)),
     ...([primary, ...also].some(countsNodesInUse) ? [] : [nodesColumn(details, candidates)]),
     ...(judged ? [{ column: resultColumn(judged, riskNotes), priority: 0 }] : []),
@@ -149,7 +149,7 @@ function nodesColumn({ head, summary }: StudyDetails, candidates: readonly Named
   const cells = summaryRowsOf(name, summary, candidates).map((row) => ({
     text: row?.mean == null ? NONE : closeAmountText(row.mean, row.unit),
   }));
-  const includesFailure = isOf(NODES_IN_USE, name) && summary.rows.some(({ metric }) => metric === "rto");
+  const includesFailure = isOf(NODES_IN_USE, name) && hasFailures({ summary });
   const comparesPolicies = head.policies.length > 1 || head.tunedAxes !== undefined;
   const column = {
     ...meanColumn(name, []),
@@ -157,6 +157,11 @@ function nodesColumn({ head, summary }: StudyDetails, candidates: readonly Named
     ...(includesFailure && { notes: ["The nodes in use are a mean that includes the failure."] }),
   };
   return { column, priority: includesFailure && !comparesPolicies ? Infinity : 0, width: 6 };
+}
+
+/** A run with a failure has the metric `rto`, even if no Service was affected. */
+function hasFailures({ summary }: Pick<StudyDetails, "summary">): boolean {
+  return summary.rows.some(({ metric }) => metric === "rto");
 }
 
 function summaryRowsOf(

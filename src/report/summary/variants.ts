@@ -22,6 +22,7 @@ import {
   nearestSentence,
   riskSentence,
   slowerSentence,
+  TESTED,
   unfairSentence,
 } from "./choice-text.js";
 import { layoutSentences } from "./layouts.js";
@@ -73,7 +74,7 @@ export function studyAnswer(
       ? [`${rival.name} has the better mean under ${rival.wins} of the ${rival.circumstances} circumstances.`]
       : []),
   ];
-  const ruling = variantSentences(choice, rankings[0]);
+  const ruling = variantSentences(choice, rankings[0], judgements);
   const { chosen, passes } = choice;
   const cautions = passes && choice.steps.length > 0 ? cautionSentences(choice) : [];
   const unfair = lenientPolicies.map(unfairSentence);
@@ -180,7 +181,11 @@ function withTuning(
 }
 
 /** Returns nothing if the ranking can speak for itself, because none of its leaders fails a requirement. */
-function variantSentences(choice: VariantChoice, ranking: Ranking | undefined): string[] {
+function variantSentences(
+  choice: VariantChoice,
+  ranking: Ranking | undefined,
+  judgements: ReadonlyMap<string, Judgement>,
+): string[] {
   const { chosen, passes, ranked, steps } = choice;
   if (ranking === undefined || ranked.length < 2) return [];
   const faults = new Map(
@@ -197,7 +202,10 @@ function variantSentences(choice: VariantChoice, ranking: Ranking | undefined): 
       nearestSentence(choice, chosen, "variant"),
       `With ${chosen[0]}, the ${phraseOf(ranking)} is ${meanOf(chosen[0])}.`,
     ];
-  const [merit, fault] = REQUIREMENTS[faults.get(leader?.name ?? "") ?? "placement"];
+  const requirement = faults.get(leader?.name ?? "") ?? "placement";
+  const [met, fault] = REQUIREMENTS[requirement];
+  const hasUntested = chosen.some((name) => judgements.get(name)?.result === "untested");
+  const merit = requirement === "objectives" && hasUntested ? met + TESTED : met;
   const isBaselineTied =
     chosen.length > 1 && ranking.rows.some((row) => row.isBaseline && chosen.includes(row.name));
   return [

@@ -54,7 +54,8 @@ describe("a study whose failures take turns", () => {
     const { code, stdout } = await run("run", "study.yaml", "--no-challenge", "--out", "whole");
     expect(code).toBe(1);
     expect(stdout).toContain("horizon=3m: under fatal, availability of service/default/web");
-    expect(stdout).toMatch(/^3m +fatal +1 +50/m);
+    expect(stdout.replace(/\s+/g, " ")).toContain("meet every objective that was tested");
+    expect(stdout).toMatch(/^3m +fatal +50/m);
     const verdicts = workspace.read("whole/objectives.csv").trim().split("\n");
     expect(verdicts.map((row) => row.split(",")).map((row) => [row[0], row[8], row[12]])).toEqual([
       ["variant", "met", "failure"],
@@ -70,7 +71,7 @@ describe("a study whose failures take turns", () => {
 
   it("does not take the difference between its failures for random variation", async () => {
     const { stdout } = await run("run", "until.yaml", "--details", "--no-challenge", "--out", "until");
-    expect(stdout).toContain("1 variant, 1 policy, 20 runs");
+    expect(stdout).toContain("1 variant of study in 20 runs");
   });
 });
 
