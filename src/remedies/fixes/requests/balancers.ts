@@ -68,7 +68,10 @@ export const HEALTH_CHECKS = fixOf(
     return {
       summary: `a load balancer with health checks in ${listText(names)}${behind}`,
       edits: files.set(["network"], { entryPoints: entries.toSpliced(index, 1, ...added) }),
-      assumes,
+      assumes:
+        index === 0 && isInOneSite && names.length > 1
+          ? `${assumes}, and its hosts share a network`
+          : assumes,
       caveats: [UNPRICED, "The clients must use the new address."],
     };
   }),
