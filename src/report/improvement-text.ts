@@ -44,7 +44,7 @@ export function triedText(improvements: Improvements): string {
     return `${helpful.length} of ${counted(count, "change")} ${helpful.length === 1 ? "helps" : "help"}${stopped}`;
   return stoppedBy !== null || notTried.length > 0
     ? `no change was simulated${stopped}`
-    : "no diagnosed cause has a remedy to simulate";
+    : "the diagnosis names no change to try";
 }
 
 /** Returns a sentence, or "" if every failure meets the objectives with some change. */

@@ -13,7 +13,7 @@ afterAll(() => workspace.remove());
 const NEVER_TRIED: FixName = "weakerReplication";
 
 it.each(
-  FIX_NAMES.filter((fix) => fix !== NEVER_TRIED),
+  FIX_NAMES.filter((fix) => fix !== NEVER_TRIED && fix !== "adviceOnly"),
 )("every proposal of %s passes the guard, and its files compile", async (fix) => {
   const place = (index: number, position: number): string => `alternative ${index}, proposal ${position}`;
   const unreached = new Set(

@@ -541,6 +541,8 @@ export const FIX_CASES: Readonly<Record<FixName, Cases>> = {
     }),
   },
   sharedDomain: ofKinds(ALL_KINDS, { pod: apartFrom(selector("web")) }),
+
+  adviceOnly: {},
 };
 
 export const FIX_NAMES = Object.keys(FIX_CASES) as FixName[];

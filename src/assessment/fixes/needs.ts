@@ -27,8 +27,8 @@ import type { FailureOutcome } from "../../outages/types.js";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { needsFor, needsForLatePods } from "../../remedies/list/list.js";
 import { lossOf, storeThatLost } from "../../remedies/list/losses.js";
-import { FIX_RANKS, listed, type Need } from "../../remedies/list/remedy.js";
 import { isMissed } from "../judgement/judge.js";
+import { FIX_RANKS, listed, type Need, needOf } from "../../remedies/list/remedy.js";
 import type { VersionResults } from "../version-results.js";
 
 export interface HarmToFix {
@@ -221,8 +221,6 @@ function dataNeeds(
   return losses.flatMap((loss) => {
     const store = storeThatLost(loss.store, whole, (name) => rpoOf(name)?.value);
     const [, remedies] = lossOf(store, rpoOf(store)?.censored === true, run, whole);
-    return listed(remedies).flatMap((remedy) =>
-      remedy.fix ? { fix: remedy.fix, subject: remedy.subject ?? store } : [],
-    );
+    return listed(remedies).flatMap((remedy) => needOf(remedy, store));
   });
 }

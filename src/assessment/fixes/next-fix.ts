@@ -28,7 +28,9 @@
  * flaw is replicas for `api`. The candidates add, in this order: replicas for `web` and `api`; tolerations for `web`; nodes.
  */
 
-import type { ChangeSet, OnObstacle } from "../../remedies/fixes/change-set.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { inapplicableAdvice } from "../../remedies/fixes/advice-only.js";
+import { ChangeSet, type OnObstacle } from "../../remedies/fixes/change-set.js";
 import type { Alternative, DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.js";
@@ -121,7 +123,7 @@ export class FixChooser {
     yield* later.filter(({ isUnsafe }) => isUnsafe);
   }
 
-  #changesFor(
+  *#changesFor(
     base: ChangeSet,
     flaw: Flaw,
     related: readonly Flaw[],
@@ -137,7 +139,8 @@ export class FixChooser {
       );
     const relatedNeeds = related.map(allowedNeedsOf);
     const onObstacle: OnObstacle = (obstacle) => untried.push({ flawKey: this.#target.key, obstacle });
-    return possibleChanges(base, allowedNeedsOf(flaw), relatedNeeds, onObstacle);
+    yield* possibleChanges(base, allowedNeedsOf(flaw), relatedNeeds, onObstacle);
+    for (const need of silentAdvice(base, flaw.needs(), onlyFix)) onObstacle(inapplicableAdvice(need));
   }
 
   #hasBlockedOperation(candidate: ChangeSet): boolean {
@@ -180,6 +183,28 @@ function* possibleChanges(
   }
 }
 
+/** Returns a need for each advice whose fixes give neither a change nor an obstacle, with or without the earlier changes. */
+function silentAdvice(
+  base: ChangeSet,
+  needs: readonly DiagnosedNeed[],
+  onlyFix: FixName | undefined,
+): DiagnosedNeed[] {
+  const versions = [base, new ChangeSet(base.files.original)];
+  const hasAnswer = (need: DiagnosedNeed): boolean =>
+    base.moves.some(({ wanted }) => wanted.fix === need.fix) ||
+    FIXES[need.fix].alternatives.some((alternative) =>
+      versions.some((version) => {
+        const obstacles: string[] = [];
+        return version.with(need, alternative, (text) => obstacles.push(text)) || obstacles.length > 0;
+      }),
+    );
+  return [...groupedBy(needs, ({ advice }) => advice)].flatMap(([advice, alternatives]) => {
+    const [first] = alternatives;
+    const isWanted = advice !== undefined && first !== undefined && first.fix === (onlyFix ?? first.fix);
+    return isWanted && !alternatives.some(hasAnswer) ? first : [];
+  });
+}
+
 /** An amount, such as more nodes, is not repeated for other objects, because the first one may be enough for all. */
 function needsOfOtherObjects(
   { fix, subject }: DiagnosedNeed,
@@ -209,5 +234,5 @@ function distinctNeeds(needs: readonly DiagnosedNeed[]): DiagnosedNeed[] {
 
 /** Whether both ask for the same fix to the same object, whatever their causes. */
 export function isSameNeed(a: DiagnosedNeed, b: DiagnosedNeed): boolean {
-  return a.fix === b.fix && a.subject === b.subject;
+  return a.fix === b.fix && a.subject === b.subject && a.notSimulatedBecause === b.notSimulatedBecause;
 }

@@ -2,6 +2,7 @@
 import type { FixName } from "../list/remedy.js";
 import { candidatesOf } from "../workloads/candidates.js";
 import { dropMinDomains, honorTaints, requireSpread } from "../workloads/placement.js";
+import { ADVICE_ONLY } from "./advice-only.js";
 import { REPLACE_ARBITER } from "./arbiter.js";
 import { MORE_BANDWIDTH } from "./by-hand/bandwidth.js";
 import { OWNED_POD } from "./by-hand/bare-pod.js";
@@ -219,6 +220,8 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
 
   nodes: MORE_NODES,
   sharedDomain: ofManifests(...candidatesOf("sharedDomain")),
+
+  adviceOnly: ADVICE_ONLY,
 };
 
 function withInstancesApart({ alternatives }: Fix): Fix {

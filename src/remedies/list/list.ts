@@ -8,8 +8,8 @@ import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
 import { CAUSE_REMEDIES } from "./causes.js";
 import { externalAdvice } from "./external.js";
 import type { RunCauses } from "./quorum.js";
-import { fix, listed, type Need, type Remedies, textOf, type Words } from "./remedy.js";
 import { replacementRemedies, soonerEviction } from "./replacements.js";
+import { fix, listed, type Need, needOf, type Remedies, textOf, type Words } from "./remedy.js";
 import { leaveCluster } from "./requests.js";
 import { ROOT_REMEDIES } from "./roots.js";
 
@@ -27,12 +27,12 @@ export function adviceFor(diagnosis: Diagnosed, causes: RunCauses = []): string 
 export function needsFor(diagnosis: Diagnosed, causes: RunCauses = []): Need[] {
   const { object, chain, cause } = diagnosis;
   const words = wordsOf(diagnosis, causes);
-  const needs = (remedies: Remedies, root?: Root): Need[] =>
-    listed(remedies).flatMap(({ fix: name, subject = object }) =>
-      name ? { fix: name, subject, ...(cause && "fromUs" in cause && { cause }), ...(root && { root }) } : [],
-    );
+  const needs = (remedies: Remedies, root?: Root, isAdvised = false): Need[] =>
+    listed(remedies)
+      .flatMap((remedy) => needOf(remedy, object, isAdvised))
+      .map((need) => ({ ...need, ...(cause && "fromUs" in cause && { cause }), ...(root && { root }) }));
   return [
-    ...needs(partsOf(diagnosis, words), chain.at(-1)),
+    ...needs(partsOf(diagnosis, words), chain.at(-1), true),
     ...chain
       .slice(0, -1)
       .toReversed()
@@ -52,9 +52,7 @@ export function adviceForLatePods(expiry: Expiry, causes: RunCauses = []): strin
 export function needsForLatePods(expiry: Expiry, causes: RunCauses = []): Need[] {
   const { object, wait } = expiry;
   if (wait) return needsFor({ ...wait, object, field: undefined }, causes);
-  return listed(replacementRemedies(expiry)).flatMap(({ fix: name }) =>
-    name ? { fix: name, subject: object } : [],
-  );
+  return listed(replacementRemedies(expiry)).flatMap((remedy) => needOf(remedy, object));
 }
 
 /** Each part is needed, whereas the remedies within one are alternatives. */

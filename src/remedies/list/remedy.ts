@@ -150,6 +150,9 @@ export const FIX_RANKS = {
   nodes: 2,
   // It gives up a guarantee that the manifest asks for.
   sharedDomain: 2,
+
+  // It changes nothing, and only reports why a remedy has no fix.
+  adviceOnly: 9,
 } as const;
 
 export type FixName = keyof typeof FIX_RANKS;
@@ -163,6 +166,8 @@ export interface Remedy {
   readonly subject?: string;
   /** Why the model cannot express a remedy without a fix, as a clause. */
   readonly notSimulatedBecause?: string;
+  /** The text of an earlier remedy that stands for this one too (`worded`). */
+  readonly sharedText?: string;
 }
 
 /** A fix that one object needs. It is plain data. */
@@ -174,6 +179,10 @@ export interface Need {
   readonly cause?: CauseRow;
   readonly root?: Root;
   readonly risk?: RiskNeed["risk"];
+  /** The words in which a report advises it. They are absent if only the search tries it. */
+  readonly advice?: string;
+  /** For the fix `adviceOnly`. */
+  readonly notSimulatedBecause?: string;
 }
 
 /** Alternatives, the mildest first. A text stands for a remedy without a fix, and "" for none. */
@@ -200,10 +209,23 @@ export function textOf(remedies: Remedies): string {
     .join(", or ");
 }
 
+/** Returns the need for a remedy, unless it has neither a fix nor a reason. `subject` is the diagnosed object. */
+export function needOf(remedy: Remedy, subject: string, isAdvised = true): Need[] {
+  const { text, sharedText = text, notSimulatedBecause } = remedy;
+  const advice = isAdvised && sharedText !== "" && { advice: sharedText };
+  if (remedy.fix !== undefined) return [{ fix: remedy.fix, subject: remedy.subject ?? subject, ...advice }];
+  return advice && notSimulatedBecause
+    ? [{ fix: "adviceOnly", subject, ...advice, notSimulatedBecause }]
+    : [];
+}
+
 /** Returns the same fixes with one text for all of them. */
 export function worded(text: string, remedies: Remedies): Remedy[] {
   const [first, ...others] = listed(remedies).filter((one) => one.fix !== undefined);
-  return listed([first ? { ...first, text } : text, others.map((one) => ({ ...one, text: "" }))]);
+  return listed([
+    first ? { ...first, text, sharedText: text } : text,
+    others.map((other) => ({ ...other, text: "", sharedText: text })),
+  ]);
 }
 
 /** What an entry of the list knows about a diagnosis. */

@@ -1,0 +1,33 @@
+/** Says why an advice was not simulated, so that `--try-fixes` never passes over one in silence. */
+import { present } from "../../base/assert.js";
+import type { FixName, Need } from "../list/remedy.js";
+import { fixOf } from "./fix.js";
+
+/** It stands for a remedy without a fix, whose reason thus reaches the report like any other obstacle. */
+export const ADVICE_ONLY = fixOf(({ advice, notSimulatedBecause }) => ({
+  obstacle: `${quoted(advice)}, because ${present(notSimulatedBecause, "a remedy without a fix has a reason")}.`,
+}));
+
+/** What a fix is limited to, as a clause. The other fixes edit one setting wherever they find it. */
+const LIMITS: Partial<Record<FixName, string>> = {
+  runbookStep:
+    "Seatrial adds only a documented step that the runbook for a lost centre, site or cluster lacks",
+  parallelSteps: "Seatrial divides only a runbook with slow steps for several independent stores",
+  restart: "Seatrial restarts only Deployments with rolling updates and without data",
+  spread: "Seatrial knows no stricter spread that it can write for these pods",
+  replicas: "Seatrial adds at most a third replica, and only to a workload whose manifest it can edit",
+  members: "Seatrial grows a store to at most 7 members, and only if it can edit its manifest",
+  unpin: "Seatrial removes only a pin to one region, zone or node, from a manifest that it can edit",
+};
+
+/** The obstacle of an advice none of whose fixes has a proposal for these files. */
+export function inapplicableAdvice({ fix, advice }: Need): string {
+  const limit = LIMITS[fix] ?? "the files have no such setting that Seatrial can change further";
+  return `${quoted(advice)}, because ${limit}.`;
+}
+
+/** An advice is a clause, or else full sentences. */
+function quoted(advice: string | undefined): string {
+  const text = present(advice, "only an advice is reported").replace(/\.$/, "");
+  return `"${text.charAt(0).toUpperCase()}${text.slice(1)}"`;
+}
