@@ -59,6 +59,14 @@ export interface ProblemFacts {
   readonly severity: Severity;
 }
 
+export interface MissingObject {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** Set if only this entry of a ConfigMap or Secret is missing. */
+  readonly key?: string;
+}
+
 export interface DoubtedPart {
   /** The workloads or Services whose objectives it can decide. The default is all of them. */
   readonly subjects?: readonly string[];
@@ -66,6 +74,8 @@ export interface DoubtedPart {
   readonly clusters?: readonly string[];
   /** What they lack, such as "Secret shop/db". */
   readonly lacks?: string;
+  /** The objects behind `lacks`, if pods need them. */
+  readonly missing?: readonly MissingObject[];
   /** The cloud provider of a load balancer that is not simulated. */
   readonly provider?: string;
 }

@@ -1,7 +1,6 @@
 /** A fix that edits the question stops the search with an internal error, so each one must pass the same guard here. */
 import { afterAll, expect, it } from "vitest";
 import { FIXES } from "../../src/remedies/fixes/table.js";
-import type { FixName } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
 import { FIX_CASES, FIX_NAMES } from "./fix-cases.js";
 import { candidatesIn } from "./situations.js";
@@ -10,10 +9,10 @@ import { DB, scenario, spilo } from "./store-designs.js";
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-const NEVER_TRIED: FixName = "weakerReplication";
+const NEVER_TRIED = "weakerReplication";
 
 it.each(
-  FIX_NAMES.filter((fix) => fix !== NEVER_TRIED && fix !== "adviceOnly"),
+  FIX_NAMES.filter((fix) => fix !== NEVER_TRIED),
 )("every proposal of %s passes the guard, and its files compile", async (fix) => {
   const place = (index: number, position: number): string => `alternative ${index}, proposal ${position}`;
   const unreached = new Set(

@@ -11,6 +11,7 @@ import * as entry from "./entry-designs.js";
 import { ONE_POD_CASES } from "./one-pod-cases.js";
 import { zonesOf } from "./operated-clusters.js";
 import { REQUEST_FIX_CASES } from "./request-designs.js";
+import type { ROOT_DESIGNS } from "./root-designs.js";
 import type { Asked } from "./situations.js";
 import * as store from "./store-designs.js";
 import {
@@ -187,7 +188,10 @@ const disaster = (subject: string, steps: readonly object[], spec?: object): Fix
 
 const SLOW_CHECK = { check: { every: "30s" } };
 
-export const FIX_CASES: Readonly<Record<FixName, Cases>> = {
+/** root-fixes.test.ts simulates the others, whose proposals read the root of a real diagnosis. */
+export type ListedFix = Exclude<FixName, keyof typeof ROOT_DESIGNS | "adviceOnly">;
+
+export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
   // Workloads
   replicas: {
     "one pod": design(DESIGNS.singleReplica),
@@ -541,8 +545,6 @@ export const FIX_CASES: Readonly<Record<FixName, Cases>> = {
     }),
   },
   sharedDomain: ofKinds(ALL_KINDS, { pod: apartFrom(selector("web")) }),
-
-  adviceOnly: {},
 };
 
-export const FIX_NAMES = Object.keys(FIX_CASES) as FixName[];
+export const FIX_NAMES = Object.keys(FIX_CASES) as ListedFix[];

@@ -3,10 +3,10 @@ import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { updateSteps } from "../../src/remedies/fixes/manual-steps.js";
 import { FIXES } from "../../src/remedies/fixes/table.js";
-import type { FixName } from "../../src/remedies/list/remedy.js";
+
 import { manifestKey } from "../../src/remedies/manifests/edits.js";
 import { Workspace } from "../app/cli/harness.js";
-import { FIX_CASES } from "./fix-cases.js";
+import { FIX_CASES, type ListedFix } from "./fix-cases.js";
 import { candidatesIn, openedIn } from "./situations.js";
 import { ofKind, scenarioOf } from "./workload-scenarios.js";
 
@@ -14,7 +14,7 @@ const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 /** Returns the first alternative that applies. */
-async function firstOf(fix: FixName, title: string) {
+async function firstOf(fix: ListedFix, title: string) {
   const { scenario, ...asked } = present(FIX_CASES[fix][title], "the case exists");
   const { candidates, wanted } = await candidatesIn(workspace, scenario, { fix, ...asked });
   return { ...present(candidates[0], "the fix applies"), wanted };
@@ -25,7 +25,7 @@ const NEW_CLASS = /^Before .* delete StorageClass data, .* refuses to update its
 const MORE_REPLICAS = /^Before .* numberOfReplicas to 2 .* StorageClass data/;
 const NOT_WITH_ONE = /^Do not .*pod-deletion-policy .* StorageClass data/;
 
-it.each<[FixName, string, RegExp[]]>([
+it.each<[ListedFix, string, RegExp[]]>([
   [
     "claim",
     "an emptyDir",

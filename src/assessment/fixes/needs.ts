@@ -27,8 +27,8 @@ import type { FailureOutcome } from "../../outages/types.js";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { needsFor, needsForLatePods } from "../../remedies/list/list.js";
 import { lossOf, storeThatLost } from "../../remedies/list/losses.js";
-import { isMissed } from "../judgement/judge.js";
 import { FIX_RANKS, listed, type Need, needOf } from "../../remedies/list/remedy.js";
+import { isMissed } from "../judgement/judge.js";
 import type { VersionResults } from "../version-results.js";
 
 export interface HarmToFix {
@@ -45,6 +45,11 @@ const FAILED_FRACTION_MIN = 0.02;
 
 /** The fixes that shorten a timer share one rank, which no other fix has. */
 const TIMER_RANK = FIX_RANKS.tolerations;
+
+const ETCD_NEEDS: readonly Need[] = [
+  { fix: "etcdLayout", subject: "etcd" },
+  { fix: "thirdPlaceForEtcd", subject: "etcd" },
+];
 
 /** A fix can occur more than once, for different causes. */
 export function needsOf(results: VersionResults, harm: HarmToFix): DiagnosedNeed[] {
@@ -136,8 +141,9 @@ function requestNeeds(run: CompactRun, subject: string | undefined, outcome?: Fa
   return [
     ...missingReplicaNeeds(run, causes),
     ...causes.flatMap((cause) => needsFor(diagnose(run, cause), allCauses)).filter((need) => !isInVain(need)),
-    ...(outcome?.noQuorum?.value ? [{ fix: "etcdLayout", subject: "etcd" } as const] : []),
+    ...(outcome?.noQuorum?.value ? ETCD_NEEDS : []),
     ...runbooks.map((runbook) => ({ fix: "parallelSteps", subject: runbook }) as const),
+    ...runbooks.map((runbook) => ({ fix: "stepOrder", subject: runbook }) as const),
   ];
 }
 

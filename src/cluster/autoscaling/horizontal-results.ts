@@ -26,13 +26,16 @@ export class HorizontalResults {
 
   constructor(model: Model, controller: HorizontalController, now: () => Micros) {
     this.#model = model;
-    this.#records = controller.scaled.map((scaled) => {
+    // A workload has one history, even if several autoscalers target it.
+    const byWorkload = new Map(controller.scaled.map((scaled) => [scaled.target.workload, scaled]));
+    this.#records = Array.from(byWorkload.values(), (scaled) => {
       const replicas = new Level(model.warmUpUs, controller.replicasOf(scaled));
       return { scaled, replicas, scalings: 0, reversals: 0, direction: 0 };
     });
-    this.#series = new SeriesRecorder(model.metrics.seriesIntervalUs, [
-      ...new Set(controller.scaled.map(({ target }) => `replicas/${target.workload}`)),
-    ]);
+    this.#series = new SeriesRecorder(
+      model.metrics.seriesIntervalUs,
+      Array.from(byWorkload.keys(), (workload) => `replicas/${workload}`),
+    );
     this.#records.forEach(({ replicas }, i) => {
       this.#series.set(i, 0, replicas.value);
     });
@@ -58,7 +61,9 @@ export class HorizontalResults {
   }
 
   #recordScaling(scaled: AutoscalerState, direction: number, to: number, nowUs: Micros): void {
-    const index = this.#records.findIndex((record) => record.scaled === scaled);
+    const index = this.#records.findIndex(
+      (record) => record.scaled.target.workload === scaled.target.workload,
+    );
     const record = this.#records[index];
     if (record === undefined) return;
     record.replicas.set(nowUs, to);

@@ -1,5 +1,6 @@
 /** Dependencies that the manifests show, but that the simulation leaves out. */
 
+import type { MissingObject } from "../../base/problem.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import type { Micros } from "../../base/units/time.js";
 import type { WarningKind } from "../../base/warnings.js";
@@ -49,6 +50,8 @@ export interface InputDoubt {
   readonly assumes: string;
   /** What the cluster lacks, such as "Secret shop/db". */
   readonly lacks?: string;
+  /** The objects behind `lacks`, if pods need them. */
+  readonly missing?: readonly MissingObject[];
   /** The cloud provider of a load balancer that is not simulated. */
   readonly provider?: string;
   /** Set if it is about one of several clusters. */

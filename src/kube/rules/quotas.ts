@@ -15,7 +15,7 @@ const ONE = 1_000_000_000n;
 const OBJECT_COUNT = "count/pods";
 
 /** Returns the quota usage of one pod, keyed by quota resource name (pkg/quota/v1/evaluator/core/pods.go). */
-function usageOf(spec: PodSpec): Record<string, Quantity> {
+export function podUsage(spec: PodSpec): Record<string, Quantity> {
   const usage: Record<string, Quantity> = { pods: ONE, [OBJECT_COUNT]: ONE };
   for (const [name, amount] of Object.entries(withOverhead(spec, amountsOf(spec, "requests")))) {
     usage[`requests.${name}`] = amount;
@@ -64,19 +64,19 @@ export class Quotas {
     for (const pod of objects) {
       if (pod.kind !== "Pod" || pod.status.phase === "Succeeded" || pod.status.phase === "Failed") continue;
       for (const { used } of matchingQuotas(uncounted, pod.spec, pod.metadata.namespace))
-        addResources(used, usageOf(pod.spec));
+        addResources(used, podUsage(pod.spec));
     }
   }
 
   /** Adds the usage of an existing pod, even if that exceeds a quota. */
   take(spec: PodSpec, namespace: string): void {
-    for (const { used } of matchingQuotas(this.#quotas, spec, namespace)) addResources(used, usageOf(spec));
+    for (const { used } of matchingQuotas(this.#quotas, spec, namespace)) addResources(used, podUsage(spec));
   }
 
   /** Subtracts the usage of a pod that no longer runs. Its object still counts towards `count/pods`. */
   release(spec: PodSpec, namespace: string): void {
     for (const { used } of matchingQuotas(this.#quotas, spec, namespace)) {
-      for (const [name, amount] of Object.entries(usageOf(spec)))
+      for (const [name, amount] of Object.entries(podUsage(spec)))
         if (name !== OBJECT_COUNT) used[name] = (used[name] ?? 0n) - amount;
     }
   }
@@ -94,7 +94,7 @@ export class Quotas {
   create(spec: PodSpec, namespace: string, count: number): QuotaAnswer {
     const own = matchingQuotas(this.#quotas, spec, namespace);
     if (own.length === 0) return { pods: count, reason: undefined };
-    const usage = usageOf(spec);
+    const usage = podUsage(spec);
     for (let pods = 0; pods < count; pods++) {
       for (const { quota, used } of own) {
         const reason = missingResourcesMessage(quota, spec) ?? exceededMessage(quota, used, usage);

@@ -13,6 +13,9 @@ const LIMITS: Partial<Record<FixName, string>> = {
   runbookStep:
     "Seatrial adds only a documented step that the runbook for a lost centre, site or cluster lacks",
   parallelSteps: "Seatrial divides only a runbook with slow steps for several independent stores",
+  stepOrder: "Seatrial knows no better order of the steps of this runbook",
+  thirdPlace:
+    "Seatrial adds a place only for the loss of a whole centre or site, and for pods that are not pinned",
   restart: "Seatrial restarts only Deployments with rolling updates and without data",
   spread: "Seatrial knows no stricter spread that it can write for these pods",
   replicas: "Seatrial adds at most a third replica, and only to a workload whose manifest it can edit",

@@ -6,6 +6,7 @@ import { nameText } from "../../base/words.js";
 import { mean } from "../../engine/variates.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { durationUs, fullReference } from "../../scenario/scalars.js";
+import { itemsAt } from "../workloads/remedy.js";
 import type { EditedFiles } from "./files.js";
 import { fixOf, type Proposal } from "./fix.js";
 import { changeTo, sparedCentres } from "./store.js";
@@ -139,8 +140,10 @@ function backupInterval(skipped: number): Proposal {
   };
 }
 
+/** Returns the path of the subject's item in `spec.data`. */
 export function itemOf(files: EditedFiles, subject: string): YamlPath | undefined {
-  const index =
-    files.opened.parsed.scenario.spec.data?.findIndex(({ of }) => fullReference(of) === subject) ?? -1;
+  const index = itemsAt(files.field([]), ["data"]).findIndex(
+    ({ of }) => fullReference(String(of)) === subject,
+  );
   return index < 0 ? undefined : ["data", index];
 }

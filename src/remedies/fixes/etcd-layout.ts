@@ -9,6 +9,7 @@ import type { Model } from "../../cluster/model/model.js";
 import { hasRoute } from "../../topology/routing.js";
 import { changeOf, fixOf, type Proposal, type Situation } from "./fix.js";
 import { scenarioOnlyStep, withManualSteps } from "./manual-steps.js";
+import { centresOf } from "./nodes.js";
 
 /** etcd's FAQ advises against more members. */
 const MEMBERS_MAX = 7;
@@ -45,8 +46,11 @@ function otherLayout({ files, model }: Situation, cluster: ClusterModel): Return
     among.filter((reach) => hasQuorum(layout, reach)).length;
   const added = (layout: Layout): number =>
     layout.reduce((sum, count, id) => sum + Math.max(0, count - (current[id] ?? 0)), 0);
+  const written = centresOf(files).map(({ centre }) => centre);
   const usable = centres
     .filter(({ id }) => cluster.centres.includes(id) && !model.network.standby?.includes(id))
+    // The simulated model can have a centre from a change that was dropped since.
+    .filter(({ name }) => written.length === 0 || written.includes(name))
     .slice(0, CENTRES_MAX);
   const [best] = [voters.length, voters.length + 1 + (voters.length % 2)]
     .filter((size) => size <= MEMBERS_MAX)

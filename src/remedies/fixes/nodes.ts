@@ -4,6 +4,7 @@ import { counted } from "../../base/text-table.js";
 import { placeText, termFor } from "../../base/topology-terms.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { NodePoolInput } from "../../scenario/schema/topology.js";
+import { itemsAt } from "../workloads/remedy.js";
 import type { EditedFiles } from "./files.js";
 import { type Fix, fixOf, type Proposal, type Situation } from "./fix.js";
 import { BEFORE, scenarioOnlyStep } from "./manual-steps.js";
@@ -115,10 +116,12 @@ function poolIn(files: EditedFiles, subject: string) {
 export function centresOf(
   files: EditedFiles,
 ): { centre: string; path: YamlPath; pools: readonly NodePoolInput[] }[] {
-  return (files.opened.parsed.scenario.spec.topology?.sites ?? []).flatMap(({ centres }, site) =>
-    centres.map(({ name }, centre) => {
+  // An earlier change can have added a site or a centre.
+  const itemsOf = (path: YamlPath) => itemsAt(files.field(path), []);
+  return itemsOf(["topology", "sites"]).flatMap((_, site) =>
+    itemsOf(["topology", "sites", site, "centres"]).map(({ name }, centre) => {
       const path = ["topology", "sites", site, "centres", centre, "nodePools"];
-      return { centre: name, path, pools: (files.field(path) ?? []) as NodePoolInput[] };
+      return { centre: String(name), path, pools: (files.field(path) ?? []) as NodePoolInput[] };
     }),
   );
 }

@@ -1,5 +1,6 @@
 /** A fix changes the design, and never the question. This lists the fields that state the question, so that a fix which edits one is a fault. */
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
+import { parseQuantity } from "../../base/units/quantity.js";
 import { formatPath } from "../../kube/read/field.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
@@ -53,9 +54,7 @@ const DESIGN_FIELDS: Readonly<Record<string, (entry: Mapping) => readonly string
 
 /** Returns the first field of the question that the edits change, or undefined. */
 export function changedQuestion(before: EditedFiles, edits: readonly Edit[]): string | undefined {
-  const requests = edits.find(
-    (edit) => edit.op !== "create" && edit.path.includes("resources") && edit.path.some(isContainers),
-  );
+  const requests = edits.find((edit) => lowersResources(before, edit));
   if (requests !== undefined) return `the resources of ${requests.object}`;
   const [old, now] = [renamed(before.field([]), renamesIn(edits)), before.with(edits).field([])];
   const changed = QUESTION.flatMap((pattern) => pathsIn(old, pattern)).find(
@@ -73,6 +72,16 @@ function questionAt(data: unknown, path: YamlPath): unknown {
     // What is left of an entry that a fix has added for such a field only names its workload.
     return members.length === 1 && "of" in entry ? [] : Object.fromEntries(members);
   });
+}
+
+/** A pod that asks for less fits more easily, whatever it needs. One that asks for more does not make the question easier. */
+function lowersResources(before: EditedFiles, edit: Edit): boolean {
+  if (edit.op === "create" || !edit.path.includes("resources") || !edit.path.some(isContainers)) return false;
+  const amount = edit.op === "set" ? parseQuantity(String(edit.value)) : undefined;
+  const old = parseQuantity(
+    String(valueAt(before.manifests().written.get(edit.object)?.manifest, edit.path)),
+  );
+  return amount === undefined || (old !== undefined && amount < old);
 }
 
 function isContainers(step: string | number): boolean {

@@ -114,13 +114,17 @@ export function phaseOf(step: StepInput): (typeof PHASES)[number] {
   return step.restoreData ? "restore" : step.relaxReplication ? "relax" : "takeover";
 }
 
+/** A step may need those of a lower rank. */
+export function rankOf(step: StepInput): number {
+  return PHASES.indexOf(phaseOf(step));
+}
+
 /** A fence joins those at the start. Any other step follows the last one that it may need, and precedes the way back. */
 function placeOf(step: StepInput, all: readonly StepInput[]): number {
   const end = all.findIndex(startsWayBack);
   const steps = end < 0 ? all : all.slice(0, end);
   const isWait = ({ wait, waitUntil }: StepInput): boolean => (wait ?? waitUntil?.finished) !== undefined;
   const first = steps.findIndex((one) => !one.fence && !isWait(one));
-  const rankOf = (one: StepInput): number => PHASES.indexOf(phaseOf(one));
   const isNeeded = (one: StepInput): boolean =>
     one.fence ? storeIn(one) === storeIn(step) : !isWait(one) && rankOf(one) <= rankOf(step);
   return first < 0 ? steps.length : Math.max(first, step.fence ? 0 : steps.findLastIndex(isNeeded) + 1);
@@ -137,10 +141,10 @@ function isSameStep(a: StepInput, b: StepInput): boolean {
   return kinds[0] === kinds[1] && storeIn(a) === storeIn(b) && isSameCluster;
 }
 
-function startsWayBack({ waitUntil }: StepInput): boolean {
+export function startsWayBack({ waitUntil }: StepInput): boolean {
   return waitUntil?.reachable !== undefined;
 }
 
-function kindOf({ duration: _, cluster: __, ...action }: StepInput): string {
+export function kindOf({ duration: _, cluster: __, ...action }: StepInput): string {
   return Object.keys(action).join();
 }

@@ -24,12 +24,14 @@ const TOPOLOGY_KEYS: Partial<Record<FailureTarget["kind"], string>> = {
   site: LABEL_REGION,
 };
 
+export const STRICTEST_SPREAD = ownPods("Ignore");
+
 export const SPREAD: Fix = {
   alternatives: [
     [allMembers],
     [ownPods("preferred")],
     [ownPods("Honor")],
-    [ownPods("Ignore"), skipTaintedZones],
+    [STRICTEST_SPREAD, skipTaintedZones],
   ],
 };
 

@@ -144,7 +144,7 @@ function ruleEdits(files: EditedFiles, { application, stated, targets }: Store, 
 }
 
 /** Returns the path of the application's last rule, or that of a new one. */
-function ruleOf(files: EditedFiles, { members }: ApplicationModel): (string | number)[] {
+export function ruleOf(files: EditedFiles, { members }: ApplicationModel): (string | number)[] {
   const rules = [files.field(["applications", "rules"]) ?? []].flat();
   const own = rules.findLastIndex((rule) =>
     [valueAt(rule, ["of"])]

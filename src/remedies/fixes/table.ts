@@ -2,6 +2,10 @@
 import type { FixName } from "../list/remedy.js";
 import { candidatesOf } from "../workloads/candidates.js";
 import { dropMinDomains, honorTaints, requireSpread } from "../workloads/placement.js";
+import { MISSING_OBJECTS } from "./admission/missing-objects.js";
+import { NO_BARE_PRIORITY, POD_SECURITY } from "./admission/pod-admission.js";
+import { HIGHER_QUOTA } from "./admission/quota.js";
+import { IGNORE_WEBHOOK, WEBHOOK_REPLICAS } from "./admission/webhook-outage.js";
 import { ADVICE_ONLY } from "./advice-only.js";
 import { REPLACE_ARBITER } from "./arbiter.js";
 import { MORE_BANDWIDTH } from "./by-hand/bandwidth.js";
@@ -22,6 +26,13 @@ import {
 } from "./containers/lifecycle.js";
 import { ON_DEMAND_NODES } from "./containers/on-demand.js";
 import { PATIENT_LIVENESS, PATIENT_READINESS, STARTUP_PROBE } from "./containers/probes.js";
+import {
+  ETCD_COMPACTION,
+  HIGHER_IN_FLIGHT_LIMITS,
+  LARGER_ETCD_QUOTA,
+  LONGER_ELECTION_TIMEOUT,
+  MORE_INSTANCES,
+} from "./control-plane/settings.js";
 import { BACKUP_INTERVAL, BACKUP_PLACE, SYNC_STANDBY } from "./data.js";
 import { API_LOAD_BALANCER, AUTOMATIC_FAILBACK, CROSS_ZONE, MORE_ENTRY_PLACES } from "./entry-places.js";
 import { FASTER_CHECKS, SHORTER_TTL } from "./entry-timers.js";
@@ -43,6 +54,7 @@ import { PARALLEL_STEPS } from "./parallel-steps.js";
 import { REROUTING, SERVICE_CHECK } from "./partitions.js";
 import { CONNECTION_LIFETIME, DNS_TTL, PLACED_REPLICAS, SEMI_SYNC, STANDBY } from "./placed-stores.js";
 import { DAEMON_PRIORITY, GAP_PRIORITY, PRIORITY } from "./priority.js";
+import { THIRD_PLACE, THIRD_PLACE_FOR_ETCD } from "./quorum/third-member.js";
 import { MAX_REPLICAS, SPARE_REPLICAS } from "./replicas.js";
 import {
   CONFIRMED_WRITES,
@@ -75,10 +87,43 @@ import { ALL_ZONES, ofBackend, READY_ENDPOINTS, SERVICE_SELECTOR, TARGET_PORT } 
 import { LEAVE_SLOW_NETWORK } from "./requests/slow-network.js";
 import { RESTART_AFTER_REPAIR } from "./restart.js";
 import { RUNBOOK_STEP } from "./runbook-step.js";
+import { DELETE_LOST_NODES, RECOVER_ETCD_SPACE, ROLLBACK } from "./runbooks/new-runbooks.js";
+import { STEP_ORDER } from "./runbooks/step-order.js";
+import { SURGE_UPGRADE } from "./runbooks/surge-upgrade.js";
+import { DNS_REPLICAS, FULL_STANDBY, LARGER_DISKS, ONE_AUTOSCALER } from "./scheduling/capacity-settings.js";
+import { LARGER_NODES } from "./scheduling/larger-nodes.js";
+import {
+  LONGER_BACK_OFF,
+  LONGER_PROVISION_TIME,
+  SHORTER_PROVISION_TIME,
+  ZONAL_GROUPS,
+} from "./scheduling/node-autoscaler.js";
+import { PREFER_NODES, PREFER_PODS, SCHEDULE_ANYWAY, TOLERATE_TAINT } from "./scheduling/node-rules.js";
+import {
+  EXEMPT_FROM_DESCHEDULER,
+  MISSING_STORAGE_CLASS,
+  NODE_LOCAL_DNS,
+} from "./scheduling/other-controllers.js";
+import {
+  ENOUGH_RESOURCES,
+  HIGHER_CPU_LIMIT,
+  HIGHER_CPU_REQUEST,
+  MISSING_REQUESTS,
+  RESOURCE_LIMIT,
+} from "./scheduling/resources.js";
+import {
+  DAEMONS_WITHOUT_SURGE,
+  FORBID_OVERLAP,
+  LONGER_TOLERATIONS,
+  ROLLING_UPDATE,
+  SELECT_ALL_PODS,
+} from "./scheduling/workload-settings.js";
 import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.js";
 import { KEEP_AWAY, SPREAD } from "./spread.js";
 import { ANY_SERVER_NODE, NEAR_STORAGE } from "./storage-places.js";
 import { STRICT_REPLICATION } from "./strict-replication.js";
+import { AUTOMATIC_FAILOVER } from "./stores/automatic-failover.js";
+import { BACKUP_AND_RESTORE } from "./stores/backup.js";
 import { TENANT_POOL } from "./tenant-pool.js";
 import { SHORTER_GRACE_PERIOD, SHORTER_TOLERATIONS } from "./timers.js";
 import { CLAIM, LATE_BINDING, LONGHORN_FAILOVER, LONGHORN_RELEASE, LONGHORN_REPLICAS } from "./volumes.js";
@@ -204,6 +249,62 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   entryPlaces: MORE_ENTRY_PLACES,
   automaticFailback: AUTOMATIC_FAILBACK,
   apiLoadBalancer: API_LOAD_BALANCER,
+
+  // Quorums and recovery
+  thirdPlace: THIRD_PLACE,
+  thirdPlaceForEtcd: THIRD_PLACE_FOR_ETCD,
+  automaticFailover: AUTOMATIC_FAILOVER,
+  backupAndRestore: BACKUP_AND_RESTORE,
+
+  // Admission
+  podSecurity: POD_SECURITY,
+  noBarePriority: NO_BARE_PRIORITY,
+  higherQuota: HIGHER_QUOTA,
+  missingObjects: MISSING_OBJECTS,
+  webhookReplicas: WEBHOOK_REPLICAS,
+  ignoreWebhook: IGNORE_WEBHOOK,
+
+  // Scheduling and resources
+  tolerateTaint: TOLERATE_TAINT,
+  preferNodes: PREFER_NODES,
+  preferPods: PREFER_PODS,
+  scheduleAnyway: SCHEDULE_ANYWAY,
+  zonalGroups: ZONAL_GROUPS,
+  longerProvisionTime: LONGER_PROVISION_TIME,
+  shorterProvisionTime: SHORTER_PROVISION_TIME,
+  longerBackOff: LONGER_BACK_OFF,
+  largerNodes: LARGER_NODES,
+  largerDisks: LARGER_DISKS,
+  fullStandby: FULL_STANDBY,
+  dnsReplicas: DNS_REPLICAS,
+  oneAutoscaler: ONE_AUTOSCALER,
+  enoughResources: ENOUGH_RESOURCES,
+  resourceLimit: RESOURCE_LIMIT,
+  cpuLimit: HIGHER_CPU_LIMIT,
+  cpuRequest: HIGHER_CPU_REQUEST,
+  missingRequests: MISSING_REQUESTS,
+  longerTolerations: LONGER_TOLERATIONS,
+  forbidOverlap: FORBID_OVERLAP,
+  daemonsWithoutSurge: DAEMONS_WITHOUT_SURGE,
+  rollingUpdate: ROLLING_UPDATE,
+  selectAllPods: SELECT_ALL_PODS,
+  exemptFromDescheduler: EXEMPT_FROM_DESCHEDULER,
+  nodeLocalDns: NODE_LOCAL_DNS,
+  missingStorageClass: MISSING_STORAGE_CLASS,
+
+  // Operations
+  stepOrder: STEP_ORDER,
+  rollback: ROLLBACK,
+  deleteLostNodes: DELETE_LOST_NODES,
+  surgeUpgrade: SURGE_UPGRADE,
+
+  // The control plane
+  recoverEtcdSpace: RECOVER_ETCD_SPACE,
+  etcdQuota: LARGER_ETCD_QUOTA,
+  etcdCompaction: ETCD_COMPACTION,
+  electionTimeout: LONGER_ELECTION_TIMEOUT,
+  inFlightLimits: HIGHER_IN_FLIGHT_LIMITS,
+  moreInstances: MORE_INSTANCES,
 
   // A plan's second answer
   tenantPool: TENANT_POOL,

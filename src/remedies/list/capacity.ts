@@ -5,7 +5,7 @@ import { moreNodesHelp } from "../../outages/diagnosis/rejections.js";
 import type { Root } from "../../outages/diagnosis/types.js";
 import { spareReplicas } from "./pods.js";
 import { pendingAdvice } from "./rejections.js";
-import { fix, type Remedies, type Words } from "./remedy.js";
+import { type FixName, fix, notSimulated, type Remedies, type Words, worded } from "./remedy.js";
 
 /** By the harm that `spec.requirements` does not allow. */
 export const REQUIREMENT_REMEDIES = {
@@ -19,6 +19,19 @@ export const REQUIREMENT_REMEDIES = {
 
 const POOL_RULES: readonly ReasonCode[] = ["nodeSelector", "taint", "nodeDown"];
 
+/** The fixes for a reason besides `unblock`, which removes pins and makes a spread milder. */
+const RELAXATIONS: Partial<Record<ReasonCode, readonly FixName[]>> = {
+  taint: ["tolerateTaint"],
+  nodeSelector: ["preferNodes"],
+  affinity: ["preferPods"],
+  spread: ["scheduleAnyway"],
+  label: ["scheduleAnyway"],
+  cordon: ["surgeUpgrade", "nodes"],
+  volumeZone: ["replicatedStore", "spanningStorage", "nodes"],
+  noVolume: ["nodes"],
+  claim: ["missingStorageClass"],
+};
+
 export function pendingPods(root: Extract<Root, { kind: "rejected" }>, words: Words): Remedies {
   const [advice, codes] = [pendingAdvice(root), root.reasons.map(({ code }) => code)];
   const failsRequests = words.service !== undefined;
@@ -29,19 +42,35 @@ export function pendingPods(root: Extract<Root, { kind: "rejected" }>, words: Wo
         ? `give ${words.object} a higher priority than ${subjectText(holder.of)}`
         : "";
     // A spread frees no capacity, but lets more pods survive.
-    return [fix("priority", priority), failsRequests ? fix("spread") : "", fix("nodes", advice)];
+    return [
+      fix("priority", priority),
+      failsRequests ? fix("spread") : "",
+      worded(advice, [root.isTooLarge ? fix("largerNodes") : "", fix("nodes")]),
+    ];
   }
   if (moreNodesHelp(root))
-    return [fix("nodes", advice), codes.includes("antiAffinity") ? fix("sharedDomain") : ""];
+    return worded(advice, [
+      fix("nodes"),
+      codes.includes("antiAffinity") ? fix("sharedDomain") : "",
+      root.isTooLarge ? fix("largerNodes") : "",
+    ]);
+  if (codes.includes("gate"))
+    return notSimulated(
+      advice,
+      "the model has no controller that removes this gate, and the pods must not start without it",
+    );
+  const relaxations = codes.map((code) => RELAXATIONS[code]?.map((name) => fix(name)) ?? "");
   // A rule that names no place asks for a kind of node, which the surviving places can get too.
   if (!root.isByLocation && codes.every((code) => POOL_RULES.includes(code))) {
     const isLost = failsRequests && root.ownNodes === "down";
-    return fix("nodes", isLost ? `add nodes elsewhere that ${words.object} accepts` : advice);
+    return worded(isLost ? `add nodes elsewhere that ${words.object} accepts` : advice, [
+      fix("nodes"),
+      relaxations,
+    ]);
   }
   // A replacement comes minutes after the loss, and the survivors are overloaded until then.
   return [
     failsRequests && words.effect === "overload" ? spareReplicas(words) : "",
-    fix("unblock", advice),
-    codes.includes("resource") ? fix("nodes") : "",
+    worded(advice, [fix("unblock"), codes.includes("resource") ? fix("nodes") : "", relaxations]),
   ];
 }

@@ -208,7 +208,7 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
   starting: none,
   unschedulable: none,
   noScheduler: none,
-  missingObject: none,
+  missingObject: () => fix("missingObjects", "create the objects that its pods need in every cluster"),
   notCreated: none,
   preempted: none,
   rollout: (words) => {
@@ -294,7 +294,7 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
   unknown: none,
 };
 
-function none(): string {
+function none(): Remedies {
   return "";
 }
 

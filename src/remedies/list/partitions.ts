@@ -1,6 +1,6 @@
 /** What to change if Kafka's partitions refuse writes. The run has calculated the remedy for the brokers that it lost. */
 import type { CauseFacts } from "../../base/metrics/cause-facts.js";
-import { fix, type Remedies } from "./remedy.js";
+import { fix, type Remedies, worded } from "./remedy.js";
 
 /** The brokers' settings for their internal topics. */
 const FACTOR_SETTINGS = new Map([
@@ -9,10 +9,16 @@ const FACTOR_SETTINGS = new Map([
 ]);
 
 export function partitionRemedies(facts: CauseFacts): Remedies {
-  const isSetting =
-    facts.partitions?.remedy && facts.outage !== "silentFollower" && facts.outage !== "membersCutOff";
-  if (isSetting) return fix("partitions", partitionAdvice(facts));
-  return facts.outage === "membersCutOff" ? fix("rerouting", partitionAdvice(facts)) : partitionAdvice(facts);
+  const advice = partitionAdvice(facts);
+  if (facts.outage === "silentFollower") return fix("retries", advice);
+  if (facts.outage === "membersCutOff") return fix("rerouting", advice);
+  if (facts.partitions?.remedy) return fix("partitions", advice);
+  const brokers = facts.partitions?.of;
+  return worded(advice, [
+    fix("spread", "", brokers),
+    fix("members", "", brokers),
+    fix("thirdPlace", "", brokers),
+  ]);
 }
 
 export function partitionAdvice({ partitions, outage }: CauseFacts): string {

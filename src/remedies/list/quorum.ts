@@ -3,6 +3,7 @@ import type { PlacementCause } from "../../base/metrics/cause-facts.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { subjectText } from "../../base/words.js";
+import { fix, type Remedies, worded } from "./remedy.js";
 
 /** The causes of all failed requests of the run. */
 export type RunCauses = readonly Pick<Cause, "object" | "facts">[];
@@ -18,6 +19,13 @@ export function quorumAdvice(of: string, causes: RunCauses): string {
   return limit
     ? moreMembersAdvice(limit, subjectText(of))
     : `place ${members} so that a quorum survives this failure`;
+}
+
+export function etcdQuorum(causes: RunCauses): Remedies {
+  return worded(quorumAdvice("etcd", causes), [
+    fix("etcdLayout", "", "etcd"),
+    fix("thirdPlaceForEtcd", "", "etcd"),
+  ]);
 }
 
 export function moreMembersAdvice(

@@ -3,6 +3,7 @@
  * `--try-fixes` simulates (remedies/fixes). This folder imports no fix, so a report does not load the code that edits files.
  */
 
+import { present } from "../../base/assert.js";
 import type { CauseFacts, Safeguard } from "../../base/metrics/cause-facts.js";
 import type { CauseRow, Effect } from "../../base/metrics/causes.js";
 import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
@@ -134,6 +135,62 @@ export const FIX_RANKS = {
   automaticFailback: 0,
   apiLoadBalancer: 0,
 
+  // Quorums and recovery
+  thirdPlace: 2,
+  thirdPlaceForEtcd: 2,
+  automaticFailover: 0,
+  backupAndRestore: 0,
+
+  // Admission
+  podSecurity: 0,
+  noBarePriority: 0,
+  higherQuota: 0,
+  missingObjects: 0,
+  webhookReplicas: 0,
+  ignoreWebhook: 2,
+
+  // Scheduling and resources
+  tolerateTaint: 0,
+  preferNodes: 2,
+  preferPods: 0,
+  scheduleAnyway: 2,
+  zonalGroups: 0,
+  longerProvisionTime: 0,
+  shorterProvisionTime: 0,
+  longerBackOff: 0,
+  largerNodes: 2,
+  largerDisks: 2,
+  fullStandby: 2,
+  dnsReplicas: 0,
+  oneAutoscaler: 0,
+  enoughResources: 0,
+  resourceLimit: 0,
+  cpuLimit: 0,
+  cpuRequest: 0,
+  missingRequests: 0,
+  longerTolerations: 0,
+  forbidOverlap: 0,
+  daemonsWithoutSurge: 0,
+  rollingUpdate: 0,
+  selectAllPods: 0,
+  exemptFromDescheduler: 0,
+  nodeLocalDns: 0,
+  missingStorageClass: 0,
+
+  // Operations
+  stepOrder: 0,
+  rollback: 0,
+  deleteLostNodes: 0,
+  surgeUpgrade: 0,
+
+  // The control plane
+  recoverEtcdSpace: 0,
+  etcdQuota: 0,
+  etcdCompaction: 0,
+  electionTimeout: 0,
+  inFlightLimits: 0,
+  moreInstances: 0,
+
   // A plan's second answer (savings.ts)
   tenantPool: 0,
   packing: 0,
@@ -157,17 +214,23 @@ export const FIX_RANKS = {
 
 export type FixName = keyof typeof FIX_RANKS;
 
-export interface Remedy {
+/** Whatever Seatrial advises, it either simulates or says why it cannot. */
+export type Remedy = SimulatedRemedy | UnsimulatedRemedy;
+
+export interface SimulatedRemedy {
   /** An imperative clause. It is "" for a remedy so far down the list that only the search tries it. */
   readonly text: string;
-  /** It is absent if the change cannot be simulated. */
-  readonly fix?: FixName;
+  readonly fix: FixName;
   /** What the fix changes, if that is not the diagnosed object. */
   readonly subject?: string;
-  /** Why the model cannot express a remedy without a fix, as a clause. */
-  readonly notSimulatedBecause?: string;
   /** The text of an earlier remedy that stands for this one too (`worded`). */
   readonly sharedText?: string;
+}
+
+interface UnsimulatedRemedy {
+  readonly text: string;
+  /** Why the model cannot express it, or why it would change the question, as a clause. */
+  readonly notSimulatedBecause: string;
 }
 
 /** A fix that one object needs. It is plain data. */
@@ -185,10 +248,10 @@ export interface Need {
   readonly notSimulatedBecause?: string;
 }
 
-/** Alternatives, the mildest first. A text stands for a remedy without a fix, and "" for none. */
-export type Remedies = string | Remedy | readonly Remedies[];
+/** Alternatives, the mildest first. "" stands for none. */
+export type Remedies = "" | Remedy | readonly Remedies[];
 
-export function fix(name: FixName, text = "", subject?: string): Remedy {
+export function fix(name: FixName, text = "", subject?: string): SimulatedRemedy {
   return { text, fix: name, ...(subject !== undefined && { subject }) };
 }
 
@@ -198,7 +261,7 @@ export function notSimulated(text: string, because: string): Remedy {
 }
 
 export function listed(remedies: Remedies): Remedy[] {
-  if (typeof remedies === "string") return remedies === "" ? [] : [{ text: remedies }];
+  if (remedies === "") return [];
   return "text" in remedies ? [remedies] : remedies.flatMap(listed);
 }
 
@@ -209,23 +272,25 @@ export function textOf(remedies: Remedies): string {
     .join(", or ");
 }
 
-/** Returns the need for a remedy, unless it has neither a fix nor a reason. `subject` is the diagnosed object. */
+/** Returns the need for a remedy. `subject` is the diagnosed object. One without a fix matters only if it is advised. */
 export function needOf(remedy: Remedy, subject: string, isAdvised = true): Need[] {
-  const { text, sharedText = text, notSimulatedBecause } = remedy;
-  const advice = isAdvised && sharedText !== "" && { advice: sharedText };
-  if (remedy.fix !== undefined) return [{ fix: remedy.fix, subject: remedy.subject ?? subject, ...advice }];
-  return advice && notSimulatedBecause
-    ? [{ fix: "adviceOnly", subject, ...advice, notSimulatedBecause }]
-    : [];
+  if (!("fix" in remedy)) {
+    const { text: advice, notSimulatedBecause } = remedy;
+    return isAdvised && advice !== "" ? [{ fix: "adviceOnly", subject, advice, notSimulatedBecause }] : [];
+  }
+  const { text, sharedText: advice = text } = remedy;
+  return [
+    { fix: remedy.fix, subject: remedy.subject ?? subject, ...(isAdvised && advice !== "" && { advice }) },
+  ];
 }
 
-/** Returns the same fixes with one text for all of them. */
+/** Returns the same fixes with one text for all of them. If there is no fix, the text gets the first reason. */
 export function worded(text: string, remedies: Remedies): Remedy[] {
-  const [first, ...others] = listed(remedies).filter((one) => one.fix !== undefined);
-  return listed([
-    first ? { ...first, text, sharedText: text } : text,
-    others.map((other) => ({ ...other, text: "", sharedText: text })),
-  ]);
+  const all = listed(remedies);
+  const fixes = all.filter((remedy) => "fix" in remedy);
+  if (fixes.length > 0)
+    return fixes.map((remedy, index) => ({ ...remedy, text: index === 0 ? text : "", sharedText: text }));
+  return text === "" ? [] : [{ ...present(all[0], "a text stands for a remedy"), text }];
 }
 
 /** What an entry of the list knows about a diagnosis. */

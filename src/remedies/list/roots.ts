@@ -9,8 +9,17 @@ import { pendingPods } from "./capacity.js";
 import { CAUSE_REMEDIES } from "./causes.js";
 import { standbyRegionText } from "./external.js";
 import { protect, SPREAD, secondReplica, thenReplicate } from "./pods.js";
-import { moreMembersAdvice, quorumAdvice } from "./quorum.js";
-import { fix, type Remedies, type Remedy, textOf, unlessSet, type Words, worded } from "./remedy.js";
+import { etcdQuorum, moreMembersAdvice } from "./quorum.js";
+import {
+  fix,
+  notSimulated,
+  type Remedies,
+  type Remedy,
+  textOf,
+  unlessSet,
+  type Words,
+  worded,
+} from "./remedy.js";
 import { keepLocal, moveUsers, retry } from "./requests.js";
 import { STATE_REMEDIES } from "./states.js";
 import { lateBinding } from "./storage.js";
@@ -23,14 +32,25 @@ const RECOVERY_STEPS: Readonly<Record<RecoveryStep, (object: string) => string>>
   forceNewCluster: () => "restores etcd from a surviving member once the others are fenced",
 };
 
+const OTHER_CLUSTERS =
+  "other clusters need other failures, runbooks and objectives, which is another question; seatrial plan compares such designs";
+
 /** What helps a store whose product has no step for a loss. */
 const WITHOUT_RUNBOOK: Readonly<Record<keyof Recoveries, (words: Words) => Remedies>> = {
-  primary: ({ object }) => `give ${object} an automatic failover to a replica that survives this failure`,
+  primary: ({ object }) =>
+    worded(`give ${object} an automatic failover to a replica that survives this failure`, [
+      fix("automaticFailover"),
+      fix("spread"),
+      fix("members"),
+    ]),
   quorum: ({ object, facts }) => [
-    `run the members of ${object} in at least three sites`,
-    facts.recoveries?.cluster ? `give it a standby cluster${standbyRegionText(facts.storeTrait)}` : "",
+    fix("thirdPlace", `run the members of ${object} in at least three sites`),
+    facts.recoveries?.cluster
+      ? notSimulated(`give it a standby cluster${standbyRegionText(facts.storeTrait)}`, OTHER_CLUSTERS)
+      : "",
   ],
-  cluster: ({ object }) => `run the members of ${object} in one cluster over at least three sites`,
+  cluster: ({ object }) =>
+    notSimulated(`run the members of ${object} in one cluster over at least three sites`, OTHER_CLUSTERS),
   replica: ({ object, facts }) => [
     facts.storeTrait === "allConfirm"
       ? fix("fewerConfirmations", `let fewer replicas of ${object} confirm each write`)
@@ -44,18 +64,24 @@ export const ROOT_REMEDIES: {
 } = {
   ...STATE_REMEDIES,
   oneReplica: (_, words) => (words.facts.eviction ? protect(words) : secondReplica(words)),
-  lastPod: (_, words) => `remove what keeps ${words.object} from having all its pods`,
   orderedWait: (_, words) => CAUSE_REMEDIES.orderedStart(words),
+  lastPod: (_, words) =>
+    worded(`remove what keeps ${words.object} from having all its pods`, [fix("unblock"), fix("nodes")]),
   neverReady: ({ lastHealthyPod }, words) => {
-    const undo = textOf(STATE_REMEDIES.brokenRevision({ kind: "brokenRevision" }, words));
-    if (lastHealthyPod === "rolledOut") return `${undo}; also, ${textOf(CAUSE_REMEDIES.rollout(words))}`;
+    const undo = STATE_REMEDIES.brokenRevision({ kind: "brokenRevision" }, words);
+    const and = (prevention: Remedies) =>
+      worded(`${textOf(undo)}; also, ${textOf(prevention)}`, [prevention, undo]);
+    if (lastHealthyPod === "rolledOut") return and(CAUSE_REMEDIES.rollout(words));
     return lastHealthyPod === "evicted"
-      ? `${undo}; also, make sure that a PodDisruptionBudget keeps one pod Ready`
+      ? and(fix("budget", "make sure that a PodDisruptionBudget keeps one pod Ready"))
       : undo;
   },
   evictedWhileCutOff: (_, { object }) =>
-    `let ${object} tolerate node.kubernetes.io/unreachable for longer than a partition lasts (tolerationSeconds)`,
-  nowhereElse: () => fix("nodes", "add nodes that do not fail together with these"),
+    fix(
+      "longerTolerations",
+      `let ${object} tolerate node.kubernetes.io/unreachable for longer than a partition lasts (tolerationSeconds)`,
+    ),
+  nowhereElse: () => [fix("nodes", "add nodes that do not fail together with these"), fix("thirdPlace")],
   pinned: (root, words) => thenReplicate(unpin(root, words), words),
   drawnTogether: (_, words) =>
     words.facts.replicas === 1
@@ -63,21 +89,34 @@ export const ROOT_REMEDIES: {
       : fix("unpin", `remove the pod affinity of ${words.object}, and spread its pods with ${SPREAD}`),
   noNewNode: ({ groupToSplit }) =>
     groupToSplit
-      ? `replace node group ${groupToSplit} with one node group for each zone`
+      ? fix("zonalGroups", `replace node group ${groupToSplit} with one node group for each zone`)
       : fix("nodes", "remove what keeps the autoscaler from adding a node, or lower the requests"),
-  sharedClaim: () => "give each replica its own claim and replicate the data, or use a ReadWriteMany volume",
+  sharedClaim: () =>
+    worded("give each replica its own claim and replicate the data, or use a ReadWriteMany volume", [
+      fix("spanningStorage"),
+      fix("replicatedStore"),
+    ]),
   lostApiEndpoint: () =>
     fix(
       "apiLoadBalancer",
       "put a load balancer or a virtual IP in front of the API servers, and make it kubeadm's controlPlaneEndpoint",
     ),
   onePodService: ({ service }) =>
-    `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,
+    fix(
+      "selectAllPods",
+      `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,
+    ),
   noFailover: (_, { object, facts }) =>
     facts.hasCopies
-      ? `give ${object} a serving rule with a failover (applications.rules) in place of its copies, which nothing promotes`
+      ? fix(
+          "automaticFailover",
+          `give ${object} a serving rule with a failover (applications.rules) in place of its copies, which nothing promotes`,
+        )
       : [
-          "add automatic failover, for example with an operator, Patroni or Sentinel",
+          fix(
+            "automaticFailover",
+            "add automatic failover, for example with an operator, Patroni or Sentinel",
+          ),
           (facts.recoveries ?? USUAL_RECOVERIES).primary
             ? fix("runbookStep", unlessSet(facts, "promoteReplica", "a runbook with promoteReplica"))
             : "",
@@ -98,37 +137,66 @@ export const ROOT_REMEDIES: {
   ],
   usersCutOff: moveUsers,
   reducedCluster: ({ cluster, isPlanned }) =>
-    fix(
-      "runbookStep",
+    worded(
       `${
         isPlanned
           ? `let the runbook reach scaleUp before users reach cluster ${cluster}`
           : `add a runbook step that scales up cluster ${cluster} (scaleUp)`
       }, or raise its replicas in spec.clusters`,
+      [fix(isPlanned ? "stepOrder" : "runbookStep"), fix("fullStandby")],
     ),
   needsRunbook: ({ step, isPlanned, atEnd }, words) => {
     const { object, facts } = words;
     if (!isPlanned && step === "relaxReplication" && facts.storeTrait === "arbiter")
       return fix("dataMember", `replace the arbiter of ${object} with a member that holds data`);
     if (!isPlanned && facts.outage === "noCopy")
-      return `keep a backup of ${object} (backup in spec.data), and add a runbook step that restores it (restoreData)`;
+      return fix(
+        "backupAndRestore",
+        `keep a backup of ${object} (backup in spec.data), and add a runbook step that restores it (restoreData)`,
+      );
     // A restore is slow and loses writes, so a layout that needs none comes first.
     const isLastResort = step === "restoreData" && facts.recoveries?.quorum === step;
     const layout = isLastResort ? WITHOUT_RUNBOOK.quorum(words) : "";
     const member = step === "relaxReplication" ? WITHOUT_RUNBOOK.replica(words) : "";
     const add = (text: string) => fix("runbookStep", text, step === "forceNewCluster" ? "etcd" : undefined);
     if (!isPlanned)
-      return [layout, member, add(`add a runbook step that ${RECOVERY_STEPS[step](object)} (${step})`)];
-    if (atEnd === "working") return "raise the horizon, because the run ended before the runbook was done";
-    if (atEnd === "refused") return `remove the reason for which the step ${step} was refused`;
+      return [
+        layout,
+        member,
+        add(`add a runbook step that ${RECOVERY_STEPS[step](object)} (${step})`),
+        withoutPeople(step),
+      ];
+    if (atEnd === "working")
+      return [
+        notSimulated(
+          "raise the horizon, because the run ended before the runbook was done",
+          "the horizon is a part of the question",
+        ),
+        fix("stepOrder"),
+      ];
+    if (atEnd === "refused")
+      return worded(`remove the reason for which the step ${step} was refused`, [
+        fix("stepOrder"),
+        add(""),
+        member,
+        step === "restoreData" ? fix("backupPlace") : "",
+      ]);
     return atEnd === "notReached"
       ? [
           worded("", member),
           add(
             `check the runbook's trigger, its earlier steps and the horizon, because it did not reach ${step}`,
           ),
+          fix("stepOrder"),
         ]
-      : [layout, `let the runbook reach ${step} sooner, with an earlier decision or fewer steps before it`];
+      : [
+          layout,
+          fix(
+            "stepOrder",
+            `let the runbook reach ${step} sooner, with an earlier decision or fewer steps before it`,
+          ),
+          withoutPeople(step),
+        ];
   },
   noProcedure: ({ lacks }, words) => WITHOUT_RUNBOOK[lacks](words),
   operatorLost: () => "",
@@ -152,37 +220,44 @@ export const ROOT_REMEDIES: {
         // A selector can be what confines the members to fewer than three places.
         (root.over?.count ?? 3) < 3 ? fix("unpin") : [],
         root.over?.domain === "site" ? [] : fix("members"),
+        root.over?.domain === "node" && root.over.count < 3 ? fix("nodes") : fix("thirdPlace"),
       ],
     ),
   maxReplicas: ({ autoscaler }) =>
     fix("maxReplicas", `raise the maxReplicas of HorizontalPodAutoscaler ${nameText(autoscaler)}`),
   rejected: (root, words) => [lateBinding(root), pendingPods(root, words)],
   cordoned: ({ nodes }) =>
-    nodes === 1
-      ? "run kubectl uncordon; before a drain, add a node, for example with maxSurge"
-      : "run kubectl uncordon; in an upgrade, drain fewer nodes at a time, or add nodes first with maxSurge",
+    worded(
+      nodes === 1
+        ? "run kubectl uncordon; before a drain, add a node, for example with maxSurge"
+        : "run kubectl uncordon; in an upgrade, drain fewer nodes at a time, or add nodes first with maxSurge",
+      [fix("surgeUpgrade"), fix("nodes")],
+    ),
   blockedDrain: ({ budgets, nodes }, { object }) =>
     worded(
       `${nodes.length > 1 ? "drain one node at a time, " : ""}add nodes first with maxSurge, let PodDisruptionBudget ${listText(budgets.map(({ of }) => nameText(of)))} allow a disruption, or protect ${object} with a budget of its own`,
-      [fix("budget"), fix("nodes")],
+      [fix("budget"), fix("surgeUpgrade"), fix("nodes")],
     ),
   notAdmitted: ({ rejection }) =>
     rejection.by === "priority"
-      ? "replace the priority with the name of a PriorityClass"
-      : `change the pods so that they meet the level ${rejection.level}`,
+      ? fix("noBarePriority", "replace the priority with the name of a PriorityClass")
+      : fix("podSecurity", `change the pods so that they meet the level ${rejection.level}`),
   overQuota: () =>
-    "give the pods the requests and limits that the ResourceQuota admits or, if it is used up, raise it",
+    worded(
+      "give the pods the requests and limits that the ResourceQuota admits or, if it is used up, raise it",
+      [fix("higherQuota"), fix("missingRequests")],
+    ),
   webhook: ({ blocksItself }) =>
     blocksItself
       ? fix(
           "exemptWebhook",
           "exempt the webhook's own pods with a namespaceSelector, because it blocks their replacement, and spread them over nodes",
         )
-      : "keep the webhook available, or set its failurePolicy to Ignore",
-  noLeader: (_, { facts, causes }) => [
-    facts.isControlPlaneManaged ? "" : fix("etcdLayout", quorumAdvice("etcd", causes), "etcd"),
-    retry(facts),
-  ],
+      : [
+          fix("webhookReplicas", "keep the webhook available"),
+          fix("ignoreWebhook", "set its failurePolicy to Ignore"),
+        ],
+  noLeader: (_, { facts, causes }) => [facts.isControlPlaneManaged ? "" : etcdQuorum(causes), retry(facts)],
   evicted: (root, words) => {
     const { object } = words;
     if (root.by === "scheduler")
@@ -195,7 +270,10 @@ export const ROOT_REMEDIES: {
     if ("nodePool" in root) {
       const pool = `NodePool ${root.nodePool}`;
       if (root.forcedAfterUs !== undefined)
-        return `let the pods of ${object} be evicted one at a time, or raise the terminationGracePeriod of ${pool}`;
+        return worded(
+          `let the pods of ${object} be evicted one at a time, or raise the terminationGracePeriod of ${pool}`,
+          [fix("unblockDrain"), fix("budget")],
+        );
       return root.by === "drift"
         ? protect(words)
         : protectAnd(words, `; a longer expireAfter of ${pool} only makes this rarer`);
@@ -207,15 +285,29 @@ export const ROOT_REMEDIES: {
         words,
         `; or annotate its pods with cluster-autoscaler.kubernetes.io/safe-to-evict: "false"`,
       );
-    const exempt = `exempt ${object} with the labelSelector of the DefaultEvictor`;
+    const exempt = fix(
+      "exemptFromDescheduler",
+      `exempt ${object} with the labelSelector of the DefaultEvictor`,
+    );
     const { threshold } = root;
     // Such a pod overloads whichever node it gets, so further replicas would only be evicted in turn.
     if (threshold !== undefined && threshold.podRequests > threshold.target)
-      return `raise targetThresholds for ${threshold.resource} above the ${percentText(threshold.nodeRequests / 100)} of its node, or ${exempt}`;
+      return worded(
+        `raise targetThresholds for ${threshold.resource} above the ${percentText(threshold.nodeRequests / 100)} of its node, or ${exempt.text}`,
+        exempt,
+      );
     // A budget keeps the Service up, but does not end the evictions.
-    return words.effect === "direct" ? exempt : protectAnd(words, `; or ${exempt}`);
+    return words.effect === "direct"
+      ? exempt
+      : [protectAnd(words, `; or ${exempt.text}`), fix("exemptFromDescheduler")];
   },
 };
+
+/** A quorum that survives needs no runbook, so it can meet an RTO that people cannot. Only the search tries it. */
+function withoutPeople(step: RecoveryStep): Remedies {
+  if (step === "forceNewCluster") return fix("thirdPlaceForEtcd", "", "etcd");
+  return step === "forceQuorum" ? fix("thirdPlace") : "";
+}
 
 function stricterSpread(
   { topologyKey, state, needsRegions, otherMember }: Extract<Root, { kind: "notKeptApart" }>,
@@ -239,7 +331,7 @@ function spreadBoth(object: string, other: string): string {
 function unpin({ rules, isByLocation }: Extract<Root, { kind: "pinned" }>, { object }: Words): Remedy {
   if (rules.join() === "resources.requests")
     return fix("nodes", `add nodes elsewhere that can hold the pods of ${object}`);
-  if (rules.join() === "volumes") return { text: `provide volumes for ${object} elsewhere too` };
+  if (rules.join() === "volumes") return fix("nodes", `provide volumes for ${object} elsewhere too`);
   const change = `change ${listText(rules.map((rule) => NODE_RULE_TEXTS[rule]))}`;
   return isByLocation
     ? fix("unpin", `${change} so that ${object} can run elsewhere`)

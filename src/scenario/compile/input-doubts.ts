@@ -11,12 +11,13 @@ export function compileInputDoubts(problems: readonly Problem[], model: Model): 
   const doubts = problems.flatMap(({ warning, doubt = {} }): InputDoubt[] => {
     const row = warning && WARNINGS[warning];
     if (warning === undefined || row?.is !== "doubt" || row.decidedBy !== "objectives") return [];
-    const { subjects = ["cluster"], lacks, provider } = doubt;
+    const { subjects = ["cluster"], lacks, missing, provider } = doubt;
     const clusters = clustersOf(model).filter(({ name }) => doubt.clusters?.includes(name));
     const facts = {
       warning,
       subjects,
       ...(lacks !== undefined && { lacks }),
+      ...(missing !== undefined && { missing }),
       ...(provider !== undefined && { provider }),
     };
     return clusters.length === 0

@@ -27,6 +27,7 @@ import type { CompiledCluster } from "./cluster.js";
 interface Lack {
   readonly of: string;
   readonly missing: string;
+  readonly objects?: readonly NeededObject[];
 }
 
 /** `names` are those of the clusters, and `place` is the location of `spec`. */
@@ -58,17 +59,18 @@ export function warnOfMissingObjects(
         if (missing === "") continue;
         const subjects = [...new Set(group.map(({ of }) => of))];
         const message = text(missing, listText(subjects.map(nameText)));
-        const doubt = { subjects, clusters: [cluster], lacks: missing };
+        const objects = group[0]?.objects;
+        const doubt = { subjects, clusters: [cluster], lacks: missing, ...(objects && { missing: objects }) };
         addProblem(place, ["clusters", index], { message, warning, doubt }, problems);
       }
     };
     const unlikeMain = `which the manifests of cluster ${cluster} lack, unlike those of ${names[mainIndex]}`;
     warn(
       "missingObject",
-      workloads.map((workload) => ({
-        of: subjectOf(workload),
-        missing: missingText(workload, provided, inMain),
-      })),
+      workloads.map((workload) => {
+        const objects = missingObjects(workload, provided, inMain);
+        return { of: subjectOf(workload), missing: missingText(objects), objects };
+      }),
       (missing, subjects) => `the pods of ${subjects} need ${missing}, ${unlikeMain}`,
     );
     warn(
@@ -76,7 +78,7 @@ export function warnOfMissingObjects(
       written.objects
         .filter(({ kind }) => kind === "Ingress")
         .flatMap((ingress) => {
-          const missing = missingText(ingress, provided, inMain);
+          const missing = missingText(missingObjects(ingress, provided, inMain));
           return (routedServices(ingress) ?? []).map((of) => ({ of, missing }));
         }),
       (missing, subjects) => `the Ingress of ${subjects} needs ${missing} for TLS, ${unlikeMain}`,
@@ -107,25 +109,31 @@ export function warnOfMissingObjects(
 }
 
 /**
- * Lists what the workload or Ingress needs and only the main cluster provides. It is "" if there is nothing. An object can have
+ * Lists what the workload or Ingress needs and only the main cluster provides. An object can have
  * another name there, such as `db-eu` for `db-us`. It is then one of the same kind that only the main cluster's workload needs.
  */
-function missingText(
+function missingObjects(
   { kind, metadata }: KubernetesObject,
   provided: ProvidedObjects,
   inMain: ProvidedObjects,
-): string {
+): NeededObject[] {
   const needed = provided.neededBy(kind, metadata.namespace, metadata.name);
   const neededInMain = inMain.neededBy(kind, metadata.namespace, metadata.name);
   const onlyHere = needed.filter((object) => !neededInMain.map(idOf).includes(idOf(object)));
   const onlyInMain = neededInMain.filter((object) => !needed.map(idOf).includes(idOf(object)));
   const hasCounterpart = (object: NeededObject): boolean =>
     onlyHere.includes(object) && onlyInMain.some((other) => other.kind === object.kind && inMain.has(other));
-  const missing = needed
-    .filter((object) => inMain.has(object) || hasCounterpart(object))
-    .filter((object) => !provided.has(object) && !provided.hasOwnerOf(object, inMain))
-    // An object that is missing as a whole stands for its entries.
-    .filter(({ key, ...whole }) => key === undefined || provided.has(whole));
+  return (
+    needed
+      .filter((object) => inMain.has(object) || hasCounterpart(object))
+      .filter((object) => !provided.has(object) && !provided.hasOwnerOf(object, inMain))
+      // An object that is missing as a whole stands for its entries.
+      .filter(({ key, ...whole }) => key === undefined || provided.has(whole))
+  );
+}
+
+/** It is "" if nothing is missing. */
+function missingText(missing: readonly NeededObject[]): string {
   return missing.length === 0 ? "" : listText([...new Set(missing.map(objectText))]);
 }
 

@@ -1,0 +1,91 @@
+/** Fixes for pods that the API server rejects because of their own fields. */
+import { parseSubject } from "../../../base/metrics/subject.js";
+import { valueAt, withValue } from "../../../base/units/plain-data.js";
+import { nameText } from "../../../base/words.js";
+import { podSecurityOf } from "../../../kube/read/kinds/pod-security.js";
+import { TEMPLATE } from "../../../kube/read/operators/field-paths.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import { questionFor } from "../../safety.js";
+import { itemsAt } from "../../workloads/remedy.js";
+import { fixOf, type Proposal, type Situation } from "../fix.js";
+import { updateSteps } from "../manual-steps.js";
+import { editableObject } from "./cluster-objects.js";
+
+const ENFORCE = "pod-security.kubernetes.io/enforce";
+
+export const POD_SECURITY = fixOf(restrictedContext, lowerLevel);
+
+export const NO_BARE_PRIORITY = fixOf((situation) => {
+  const { files, subject } = situation;
+  const workload = editableObject(situation, subject);
+  if (workload === undefined || "obstacle" in workload) return workload;
+  const edits = workload.set(TEMPLATE, { priority: undefined });
+  return {
+    of: nameText(subject) + workload.inCluster,
+    summary: "remove priority",
+    edits,
+    caveats: ["The pods then have the priority of their PriorityClass, or else the default one."],
+    manualSteps: updateSteps(files, edits),
+  };
+});
+
+/** It applies only if the pods need nothing else that the level forbids, such as a hostPath. */
+function restrictedContext(situation: Situation): ReturnType<Proposal> {
+  const { files, subject } = situation;
+  const workload = editableObject(situation, subject);
+  if (workload === undefined || "obstacle" in workload) return workload;
+  const pod = valueAt(workload.manifest, TEMPLATE);
+  const hasProfile = valueAt(pod, ["securityContext", "seccompProfile"]) !== undefined;
+  const settings: [YamlPath, Mapping][] = [
+    [
+      ["securityContext"],
+      { runAsNonRoot: true, ...(!hasProfile && { seccompProfile: { type: "RuntimeDefault" } }) },
+    ],
+    ...["initContainers", "containers"].flatMap((list) =>
+      itemsAt(pod, [list]).flatMap((_, index): [YamlPath, Mapping][] => [
+        [[list, index, "securityContext"], { allowPrivilegeEscalation: false }],
+        [[list, index, "securityContext", "capabilities"], { drop: ["ALL"] }],
+      ]),
+    ),
+  ];
+  let edited = pod;
+  for (const [path, members] of settings)
+    for (const [key, value] of Object.entries(members)) edited = withValue(edited, [...path, key], value);
+  if (pod === undefined || podSecurityOf(edited)?.level !== "restricted") return undefined;
+  const edits = settings.flatMap(([path, members]) => workload.set([...TEMPLATE, ...path], members));
+  return {
+    of: nameText(subject) + workload.inCluster,
+    summary: "a securityContext for the level restricted",
+    edits,
+    caveats: ["The containers then run without root and without capabilities."],
+    questions: [
+      {
+        text: `Do the images of ${nameText(subject)} run without root and without capabilities?`,
+        detail:
+          "The kubelet starts an image under runAsNonRoot only if it or runAsUser names a numeric user other than 0.",
+      },
+    ],
+    manualSteps: updateSteps(files, edits),
+  };
+}
+
+function lowerLevel(situation: Situation): ReturnType<Proposal> {
+  const { namespace: name = "default" } = parseSubject(situation.subject);
+  const workload = editableObject(situation, situation.subject);
+  const namespace = editableObject(situation, `namespace/${name}`);
+  if (workload === undefined || "obstacle" in workload) return workload;
+  if (namespace === undefined || "obstacle" in namespace) return namespace;
+  const { level = "baseline" } = podSecurityOf(valueAt(workload.manifest, TEMPLATE)) ?? {};
+  const enforced = valueAt(namespace.manifest, ["metadata", "labels", ENFORCE]);
+  if (enforced === undefined || enforced === "privileged" || level === "restricted") return undefined;
+  return {
+    of: `namespace ${name}${namespace.inCluster}`,
+    summary: `Pod Security level ${enforced} -> ${level}`,
+    edits: namespace.set(["metadata", "labels"], { [ENFORCE]: level }),
+    caveats: ["Every pod of the namespace may then use what that level allows."],
+    questions: [
+      questionFor(`May namespace ${name} admit ${level} pods?`, `It enforces the level ${enforced}.`, true),
+    ],
+  };
+}

@@ -1,0 +1,56 @@
+/** Fixes for an admission webhook that rejects the pods of other workloads while it is down. */
+import { podWebhooks } from "../../../kube/rules/pod-webhooks.js";
+import { manifestKey } from "../../manifests/edits.js";
+import { questionFor } from "../../safety.js";
+import { candidatesOf } from "../../workloads/candidates.js";
+import { itemsAt, setMembers } from "../../workloads/remedy.js";
+import { type Fix, fixOf, type Proposal, type Situation } from "../fix.js";
+import { OWN_MANIFESTS, ofManifests } from "../workloads.js";
+
+export const WEBHOOK_REPLICAS: Fix = {
+  alternatives: ofManifests(...candidatesOf("replicas", "spread")).alternatives.map(
+    ([first, ...others]) => [ofBackend(first), ...others.map(ofBackend)],
+  ),
+};
+
+export const IGNORE_WEBHOOK = fixOf((situation) => {
+  const { files } = situation;
+  const found = webhookIn(situation);
+  if (found === undefined) return undefined;
+  if (!files.canEditManifests) return OWN_MANIFESTS;
+  const { configuration, webhook, isMutating } = found;
+  const key = manifestKey(
+    "admissionregistration.k8s.io",
+    configuration.kind,
+    "",
+    configuration.metadata.name,
+  );
+  const source = files.manifests().written.get(key);
+  const index = itemsAt(source?.manifest, ["webhooks"]).findIndex(({ name }) => name === webhook.name);
+  if (source === undefined || index < 0) return undefined;
+  const omission = isMutating ? "without what it would add to them" : "without its check";
+  return {
+    of: webhook.name,
+    summary: "failurePolicy Fail -> Ignore",
+    edits: setMembers(source, ["webhooks", index], { failurePolicy: "Ignore" }),
+    caveats: [`While the webhook is down, pods are admitted ${omission}.`],
+    questions: [questionFor(`May pods start ${omission}?`, "Its failurePolicy forbids that.", true)],
+  };
+});
+
+function webhookIn({ model, root }: Situation) {
+  return podWebhooks(model.objects).find(
+    ({ webhook }) => root?.kind === "webhook" && webhook.name === root.webhook,
+  );
+}
+
+/** Makes the proposal for the workload that serves the webhook, and not for the one whose pods it rejects. */
+function ofBackend(proposal: Proposal): Proposal {
+  return (situation) => {
+    const { service } = webhookIn(situation) ?? {};
+    const [subject] = service
+      ? situation.files.manifests().backendsOf([`service/${service.namespace}/${service.name}`])
+      : [];
+    return subject === undefined ? undefined : proposal({ ...situation, subject });
+  };
+}

@@ -1,0 +1,155 @@
+/**
+ * Raises the requests and limits of containers. The work and the memory of the pods stay as the scenario states them, so this
+ * does not make the question easier, as a lower request would.
+ */
+import { valueAt } from "../../../base/units/plain-data.js";
+import {
+  formatQuantity,
+  fromMilli,
+  parseQuantity,
+  type Quantity,
+  wholeValue,
+} from "../../../base/units/quantity.js";
+import { quantityOf } from "../../../scenario/scalars.js";
+import { ifChanged, itemsAt, type Remedy, setMembers } from "../../workloads/remedy.js";
+import { fixOf, type Proposal } from "../fix.js";
+import { ofWorkload } from "../workloads.js";
+
+type Resource = "cpu" | "memory" | "ephemeral-storage";
+type Bound = "requests" | "limits";
+
+const MIB = 2 ** 20;
+/** A pod that is killed at its limit has not shown its whole use, so the second step is a large one. */
+const HEADROOM_FACTORS = [1.25, 2];
+const CPU_FACTORS = [2n, 4n];
+/** The requests of a container that has none. They are those of a small sidecar. */
+const ASSUMED_REQUESTS: Readonly<Record<string, string>> = { cpu: "100m", memory: "128Mi" };
+
+export const ENOUGH_RESOURCES = fixOf(...HEADROOM_FACTORS.map(coveringUse));
+
+/** A pod without a limit that keeps growing is then killed by itself, before its node runs out. */
+export const RESOURCE_LIMIT = fixOf((situation) => {
+  const { root } = situation;
+  if (root?.kind !== "shortage" || root.holder === undefined) return undefined;
+  const { requestBytes, usedBytes } = root.holder;
+  const limit = mebibytes(Math.max(requestBytes, usedBytes / 2));
+  const cost = "The pods are then killed whenever they reach that limit.";
+  return ofWorkload(raising(root.resource, { limits: (old) => old ?? quantityOf(limit) }, cost))(situation);
+});
+
+export const HIGHER_CPU_LIMIT = fixOf(
+  ...CPU_FACTORS.map((factor) =>
+    ofWorkload(
+      raising(
+        "cpu",
+        { limits: (old) => old && old * factor },
+        "The pods can then take more CPU from their neighbours.",
+      ),
+    ),
+  ),
+);
+
+export const HIGHER_CPU_REQUEST = fixOf(
+  ...CPU_FACTORS.map((factor) =>
+    ofWorkload(
+      raising(
+        "cpu",
+        { requests: (old) => (old ?? fromMilli(500)) * factor },
+        "Fewer pods then fit on a node.",
+      ),
+    ),
+  ),
+);
+
+export const MISSING_REQUESTS = fixOf((situation) => {
+  const { root } = situation;
+  const wanted = Object.entries(ASSUMED_REQUESTS).filter(
+    ([name]) => root?.kind !== "noRequest" || name === root.resource,
+  );
+  const amounts = wanted.map(([name, amount]) => `${amount} of ${name}`).join(" and ");
+  const change = ofWorkload(({ source, paths: { pod } }) => {
+    if (source === undefined || pod === undefined) return undefined;
+    const edits = ["initContainers", "containers"].flatMap((list) =>
+      itemsAt(source.manifest, [...pod, list]).flatMap(({ resources }, index) => {
+        // A request defaults to the limit.
+        const lacking = wanted.filter(([name]) =>
+          ["requests", "limits"].every((bound) => valueAt(resources, [bound, name]) === undefined),
+        );
+        return setMembers(
+          source,
+          [...pod, list, index, "resources", "requests"],
+          Object.fromEntries(lacking),
+        );
+      }),
+    );
+    return ifChanged({
+      summary: "a request for every container",
+      edits,
+      caveat: "Fewer pods then fit on a node.",
+      question: undefined,
+    });
+  })(situation);
+  return change && "edits" in change ? { ...change, assumes: `such a container needs ${amounts}` } : change;
+});
+
+function coveringUse(factor: number): Proposal {
+  return (situation) => {
+    const { root } = situation;
+    if (root?.kind !== "shortage" || root.holder === undefined || root.limit?.field === "emptyDir.sizeLimit")
+      return undefined;
+    const needed = quantityOf(mebibytes(factor * root.holder.usedBytes));
+    return ofWorkload(raising(root.resource, { requests: () => needed }, "Fewer pods then fit on a node."))(
+      situation,
+    );
+  };
+}
+
+function mebibytes(bytes: number): string {
+  return `${Math.ceil(bytes / MIB)}Mi`;
+}
+
+/** It changes the container that requests the most. A limit follows a request that would exceed it. */
+function raising(
+  resource: Resource,
+  changes: Partial<Record<Bound, (old: Quantity | undefined) => Quantity | undefined>>,
+  caveat: string,
+): Remedy {
+  return ({ source, paths: { pod } }) => {
+    if (source === undefined || pod === undefined) return undefined;
+    const [largest] = itemsAt(source.manifest, [...pod, "containers"])
+      .map(({ resources }, index) => {
+        const [requests, limits] = ["requests", "limits"].map((bound) =>
+          parseQuantity(String(valueAt(resources, [bound, resource]))),
+        );
+        return { index, resources, requests: requests ?? limits, limits };
+      })
+      .sort((a, b) => Number((b.requests ?? 0n) - (a.requests ?? 0n)));
+    if (largest === undefined) return undefined;
+    const request = changes.requests?.(largest.requests);
+    const wanted = {
+      requests: request,
+      limits: changes.limits?.(largest.limits) ?? (largest.limits && request),
+    };
+    const raised = (["requests", "limits"] as const).flatMap((bound) => {
+      const amount = wanted[bound];
+      if (amount === undefined || amount <= (largest[bound] ?? 0n)) return [];
+      return {
+        bound,
+        old: valueAt(largest.resources, [bound, resource]) ?? "none",
+        text: quantityText(resource, amount),
+      };
+    });
+    return ifChanged({
+      summary: raised.map(({ bound, old, text }) => `${bound}.${resource} ${old} -> ${text}`).join(", "),
+      edits: raised.flatMap(({ bound, text }) =>
+        setMembers(source, [...pod, "containers", largest.index, "resources", bound], { [resource]: text }),
+      ),
+      caveat,
+      question: undefined,
+    });
+  };
+}
+
+function quantityText(resource: Resource, amount: Quantity): string {
+  return resource === "cpu" ? formatQuantity(amount) : mebibytes(wholeValue(amount));
+}
