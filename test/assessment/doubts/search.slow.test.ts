@@ -171,6 +171,20 @@ describe.each(Object.keys(DOUBTS) as SimplificationName[])("the doubt %s", (name
   });
 });
 
+describe("a search for fixes", () => {
+  limitSamples(2);
+
+  it.each([
+    ["hungConnections", "deadConnectionTimeout"],
+    ["deletedPrimary", "smartShutdownTimeout"],
+  ] as const)("finds a change with which the doubt %s does no harm", async (name, field) => {
+    const { setup, tight } = present(DOUBTFUL[name], "every doubt has a case");
+    const { answer } = await judged(specOf({ ...setup, ...tight }), { tryFixes: true });
+    expect(answer.improvements?.solution?.label).toBe("PASS");
+    expect(answer.improvements?.editedFields).toContain(field);
+  });
+});
+
 describe("calls that the manifests suggest", () => {
   limitSamples(15);
 
