@@ -50,7 +50,6 @@ export const ONE_POD_CASES = {
     "a StatefulSet": caseOf(ONE_MEMBER, store.DB),
     "an emptyDir": caseOf(deployment(store.container("example/wiki:1"), VOLUMES["an emptyDir"]), DEPLOYMENT),
   },
-  nodeFencing: { "a claim": caseOf(FILES, DEPLOYMENT) },
   moreStorageZones: { "a mirror": caseOf(ONE_MEMBER, CLASS, MIRRORED) },
   nearStorage: {
     "a mirror": {

@@ -69,7 +69,11 @@ export async function removeOrAccept<Evidence extends FixEvidence>(
 
   const candidatesAtStart = search.candidatesLeft;
   let { removed, partialGain } = await bothPasses();
-  if (removed === undefined && search.keysWithWorkByHand.has(target.key)) {
+  if (
+    removed === undefined &&
+    search.keysWithWorkByHand.has(target.key) &&
+    !awaitsUnsafeFix(search, start, target)
+  ) {
     // The attempts to do without work by hand may have used up the budget. They count only if that work fails too.
     const candidatesAfterPatches = search.candidatesLeft;
     search.candidatesLeft = candidatesAtStart;
@@ -90,6 +94,12 @@ export async function removeOrAccept<Evidence extends FixEvidence>(
     for (const move of addedMoves) search.neededByChallenge.set(move, scopeOfFlaws);
   }
   return result;
+}
+
+/** With `--unsafe-fixes`, a patch can have an unsafe change, so work by hand waits until phase 4 has tried that. */
+function awaitsUnsafeFix(search: FixSearchState, { candidate }: FixTrial, { key }: Flaw): boolean {
+  const { unsafeFixes = false } = candidate.files.opened.options;
+  return unsafeFixes && !search.allowsUnsafe && search.keysWithUnsafeFix.has(key);
 }
 
 /** Selects the flaws that the changes after `start` have added or made larger. */

@@ -10,8 +10,8 @@
  * returns its *flaws*: whatever stands between it and a PASS (flaws.ts). The search has four phases:
  * 1. Find the flaws of the current candidate, which starts as the unchanged files.
  * 2. Remove the worst flaw (removal.ts). This adds one change at a time, and takes back those that lead nowhere
- *    (backtracking.ts). **Which fix is tried next is decided in next-fix.ts.** A flaw that nothing removes is *accepted*,
- *    and no longer counts. The phase repeats until no flaw counts.
+ *    (backtracking.ts). **Which fix is tried next is decided in next-fix.ts.** Work by hand comes last. A flaw that nothing removes
+ *    is *accepted*, and no longer counts. The phase repeats until no flaw counts.
  * 3. Confirm the candidate (confirmation.ts): try other seeds, drop every change that is not needed (pruning.ts), and assess
  *    the rest fully. If that shows a new flaw, return to phase 2. Otherwise the candidate is the answer.
  * 4. So far, no change was *unsafe*, which means that the manifests speak against it (remedies/safety.ts). If such a change
@@ -65,7 +65,7 @@ export type FixGoal = "pass" | "gain";
 export interface FixSearchResult<Evidence extends FixEvidence> {
   /** The answers, each with its last trial. The goal `pass` has at most one. The unchanged files are never listed. */
   readonly chosen: readonly FixTrial<Evidence>[];
-  /** The answer of phase 4, if it has an unsafe change. */
+  /** The answer of phase 4, if it has an unsafe change, or work by hand that `--unsafe-fixes` has put off until then. */
   readonly unsafe?: FixTrial<Evidence> | undefined;
   /** Every trial, in the order in which they were made. */
   readonly trials: readonly FixTrial<Evidence>[];
@@ -126,7 +126,7 @@ async function removeAllFlaws<Evidence extends FixEvidence>(
   }
 }
 
-/** Phase 4. Returns undefined if no unsafe change was left out, or if the result has none. */
+/** Phase 4. Returns undefined if no unsafe change was left out, or if the result has nothing that needed this phase. */
 async function continueWithUnsafeChanges<Evidence extends FixEvidence>(
   search: FixSearchState<Evidence>,
   safe: ChangeSet,
@@ -138,7 +138,8 @@ async function continueWithUnsafeChanges<Evidence extends FixEvidence>(
   search.allowsUnsafe = true;
   search.candidatesLeft = Math.max(search.candidatesLeft, Math.min(candidatesMax, UNSAFE_CANDIDATES_MIN));
   const trial = await removeAllFlaws(search, safe);
-  return trial.candidate.isPatchable() ? undefined : trial;
+  const hasWaited = safe.files.opened.options.unsafeFixes === true && trial.candidate.hasWorkByHand(safe);
+  return trial.candidate.isPatchable() && !hasWaited ? undefined : trial;
 }
 
 /** Returns the flaws that any of the `trials` has shown for the candidate, each with its latest size. */

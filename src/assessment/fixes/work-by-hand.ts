@@ -11,8 +11,10 @@
  */
 
 import { present } from "../../base/assert.js";
+import { nameText } from "../../base/words.js";
 import type { ChangeSet, ShownChange } from "../../remedies/fixes/change-set.js";
 import type { Effect } from "../../remedies/improvements/types.js";
+import { harmKindOf } from "../judgement/harm-kind.js";
 import { REASONS } from "../judgement/reasons.js";
 import { fails } from "../label.js";
 import { effectsBetween } from "./effects.js";
@@ -76,12 +78,19 @@ async function harmlessPatch(patchable: ChangeSet, log: TrialLog<ScenarioEvidenc
 function isHarm(flaw: Flaw, flawsBefore: readonly Flaw[]): boolean {
   const { reason } = flaw;
   if (reason === undefined) return true;
-  return !flawsBefore.some(
-    ({ reason: known, size }) =>
-      known?.of === reason.of &&
-      harmNameOf(known) === harmNameOf(reason) &&
-      (known.kind === "atRisk" || !isClearlySmaller(size, flaw.size, flaw)),
+  const kind = harmKindOf(reason);
+  if (kind === undefined) return false;
+  // The same outage can have another reason, or be that of a Service instead of its workload.
+  const known = flawsBefore.filter(
+    ({ reason: earlier }) =>
+      earlier &&
+      nameText(earlier.of) === nameText(reason.of) &&
+      (earlier.kind === "atRisk" || harmKindOf(earlier) === kind),
   );
+  const alike = known.filter(({ reason: earlier }) => earlier && harmNameOf(earlier) === harmNameOf(reason));
+  const isLarger = ({ size, reason: earlier }: Flaw): boolean =>
+    earlier?.kind !== "atRisk" && isClearlySmaller(size, flaw.size, flaw);
+  return known.length === 0 || (alike.length > 0 && alike.every(isLarger));
 }
 
 async function measured(

@@ -10,12 +10,12 @@ import { ADVICE_ONLY } from "./advice-only.js";
 import { REPLACE_ARBITER } from "./arbiter.js";
 import { MORE_BANDWIDTH } from "./by-hand/bandwidth.js";
 import { OWNED_POD } from "./by-hand/bare-pod.js";
-import { NODE_FENCING } from "./by-hand/node-fencing.js";
+import { OUT_OF_SERVICE } from "./by-hand/node-fencing.js";
 import { PLACED_FAILOVER, SHORTER_LAG } from "./by-hand/placed-times.js";
 import { REPLICATED_STORE } from "./by-hand/replicated-store.js";
 import { MORE_STORAGE_ZONES, SPANNING_STORAGE } from "./by-hand/spanning-storage.js";
 import { MORE_ADDRESSES } from "./containers/addresses.js";
-import { OUT_OF_SERVICE, SAME_NODE } from "./containers/attached-volumes.js";
+import { SAME_NODE } from "./containers/attached-volumes.js";
 import { PARALLEL_IMAGE_PULLS, PRE_PULLED_IMAGES, REGISTRY_MIRROR } from "./containers/images.js";
 import {
   DISTINCT_PORTS,
@@ -228,7 +228,6 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   anyServerNode: ANY_SERVER_NODE,
   strictReplication: STRICT_REPLICATION,
   replicatedStore: REPLICATED_STORE,
-  nodeFencing: NODE_FENCING,
   spanningStorage: SPANNING_STORAGE,
   moreStorageZones: MORE_STORAGE_ZONES,
   ownedPod: OWNED_POD,

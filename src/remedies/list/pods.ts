@@ -7,7 +7,7 @@ import { longhornAdvice } from "./storage.js";
 export const SPREAD = "topologySpreadConstraints";
 
 /** A store that cannot be replicated can restart elsewhere, if its volume is there and the lost node releases it. */
-const ONE_POD_STORE = [fix("replicatedStore"), fix("spanningStorage"), fix("nodeFencing")];
+const ONE_POD_STORE = [fix("replicatedStore"), fix("spanningStorage"), fix("outOfService")];
 
 export function lostPods(words: Words): Remedies {
   const { effect, facts } = words;

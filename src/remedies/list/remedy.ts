@@ -113,7 +113,6 @@ export const FIX_RANKS = {
   anyServerNode: 0,
   strictReplication: 0,
   replicatedStore: 0,
-  nodeFencing: 0,
   spanningStorage: 0,
   moreStorageZones: 0,
   ownedPod: 0,

@@ -73,7 +73,7 @@ export function longhornAdvice(trait: StoreTrait | undefined, workload: string):
         "longhornRelease",
         `release the volume of ${workload} from a lost node, with Longhorn's node-down-pod-deletion-policy: delete-both-statefulset-and-deployment-pod or the step outOfService`,
       ),
-      fix("nodeFencing"),
+      fix("outOfService"),
     ];
   return trait === "releasedVolume"
     ? fix(

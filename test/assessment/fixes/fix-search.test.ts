@@ -60,7 +60,12 @@ function fakeFix(name: FixName): Fix {
 }
 
 /** Each flaw has a failure of its own, with the same name. */
-async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax = Infinity) {
+async function searchWith(
+  rule: Rule,
+  goal: "pass" | "gain" = "pass",
+  trialsMax = Infinity,
+  unsafeFixes = false,
+) {
   for (const name of NAMES) vi.spyOn(FIXES, name, "get").mockReturnValue(fakeFix(name));
   const asked: FixTrialScope[] = [];
   const evaluate = async ({ files }: ChangeSet, scope: FixTrialScope) => {
@@ -83,7 +88,7 @@ async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax 
       uncoveredHarms: flaws.filter(({ isUncovered }) => isUncovered),
     };
   };
-  const original = new ChangeSet(new EditedFiles(opened));
+  const original = new ChangeSet(new EditedFiles({ ...opened, options: { ...opened.options, unsafeFixes } }));
   const result = await searchFixes(original, evaluate, goal);
   const unsolved = flawsOf(result.chosen.at(-1)?.candidate ?? original, result.trials);
   const all = result.chosen.map(({ candidate }) => candidate.shown().map(changeText));
@@ -122,6 +127,18 @@ describe("work by hand", () => {
     ]);
     expect(changes).toEqual(["By hand for sqlite: members", "By hand for standby: spread"]);
     expect(chosen[0]?.candidate.withoutWorkByHand().moves).toEqual([]);
+  });
+
+  it.each([
+    ["replicas singleton", "singleton: replicas"],
+    ["spread web", "By hand for sqlite: members"],
+  ])("waits for the unsafe changes that the user allows, if %s would do", async (enough, expected) => {
+    const rule: Rule = (count) => [
+      !count("members sqlite") &&
+        !count(enough) && { key: "a", needs: ["members sqlite", "replicas singleton"] },
+    ];
+    const { unsafe } = await searchWith(rule, "pass", Infinity, true);
+    expect(unsafe?.candidate.shown().map(changeText)).toEqual([expected]);
   });
 
   it("is among the gains", async () => {

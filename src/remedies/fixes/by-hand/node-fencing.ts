@@ -5,41 +5,56 @@
  */
 
 import { durationText } from "../../../base/units/duration-text.js";
+import { formatDuration, MINUTE, SECOND } from "../../../base/units/time.js";
 import { durationUs } from "../../../scenario/scalars.js";
 import { hasClaimTemplate, whyVolumeIsExclusive } from "../../manifests/replication.js";
 import { itemsAt } from "../../workloads/remedy.js";
 import { fixOf } from "../fix.js";
 
-const NAME = "node-fencing";
-const NOT_READY_FOR = "10s";
-const POWER_OFF = "20s";
+const ACTOR = "fence-lost-nodes";
 /** The pods are deleted and their volumes detached by then, and the taint must not keep pods off the repaired node. */
 const TAINTED_FOR = "1m";
 
-export const NODE_FENCING = fixOf(({ files, model, subject }) => {
+/** The time for which a node is NotReady, and the time to power it off. */
+const USUAL = { waitUs: MINUTE, powerOffUs: MINUTE };
+/** For an RTO that the usual times and the start of the new pod would miss. */
+const FAST = { waitUs: 10 * SECOND, powerOffUs: 20 * SECOND };
+const USUAL_RTO_MIN = 5 * MINUTE;
+
+export const OUT_OF_SERVICE = fixOf(({ files, model, subject, cause }) => {
   const target = files.manifests().target(subject);
+  const hasVolume = target && (hasClaimTemplate(target) || whyVolumeIsExclusive(target) !== undefined);
   // A pod without a volume has milder remedies, such as shorter tolerations.
-  if (target && !hasClaimTemplate(target) && whyVolumeIsExclusive(target) === undefined) return undefined;
+  if (!hasVolume && cause?.kind !== "volume") return undefined;
   const actors = itemsAt(files.field(["actors"]), []);
-  if (actors.some(({ name }) => String(name).startsWith(NAME))) return undefined;
+  if (actors.some(({ name }) => String(name).startsWith(ACTOR))) return undefined;
+  const isUrgent = files.opened.parsed.scenario.spec.objectives?.some(
+    ({ metric, atMost }) =>
+      metric === "rto" && typeof atMost === "string" && durationUs(atMost) < USUAL_RTO_MIN,
+  );
+  const { waitUs, powerOffUs } = isUrgent ? FAST : USUAL;
   const actor = {
-    name: NAME,
-    when: { nodeNotReadyFor: NOT_READY_FOR },
-    after: POWER_OFF,
+    name: ACTOR,
+    when: { nodeNotReadyFor: formatDuration(waitUs) },
+    after: formatDuration(powerOffUs),
     do: [{ outOfService: "observed" }, { wait: TAINTED_FOR }, { inService: "observed" }],
   };
-  const added = model.clusters?.map(({ name }) => ({ ...actor, name: `${NAME}-${name}`, cluster: name })) ?? [
-    actor,
-  ];
+  const added = model.clusters?.map(({ name }) => ({
+    ...actor,
+    name: `${ACTOR}-${name}`,
+    cluster: name,
+  })) ?? [actor];
   return {
     summary: "power off lost nodes and taint them out-of-service, automatically",
-    topic: NAME,
-    edits: added.flatMap((members, index) => files.set(["actors", actors.length + index], members)),
+    topic: ACTOR,
+    edits: added.flatMap((members, offset) => files.set(["actors", actors.length + offset], members)),
     isWorkByHand: true,
-    assumes: `it takes ${durationText(durationUs(NOT_READY_FOR) + durationUs(POWER_OFF))} from NotReady`,
-    caveats: ["A node is then also powered off after a short loss of its connection."],
+    assumes: `it takes ${durationText(waitUs + powerOffUs)} from NotReady`,
+    caveats: [
+      `A node is then also powered off if it is only cut off, once it is NotReady for ${durationText(waitUs)}.`,
+    ],
     manualSteps: [
-      "Install an operator that fences nodes through their provider or their management controller, and then sets the taint node.kubernetes.io/out-of-service. On a node that still runs, the taint can damage data.",
+      "Install an operator that powers nodes off through their provider or their management controller, and then sets the taint node.kubernetes.io/out-of-service. On a node that still runs, the taint can corrupt its volumes.",
     ],
   };
 });

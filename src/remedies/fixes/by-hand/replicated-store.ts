@@ -15,7 +15,7 @@ import { cachesOf } from "../../../cluster/model/data.js";
 import type { Volume } from "../../../kube/api/pods.js";
 import { defaultClassOf } from "../../../kube/api/storage.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well-known.js";
-import { type Mapping, spread } from "../../../kube/read/operators/manifest.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.js";
 import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.js";
 import { PATRONI } from "../../../scenario/applications/profiles/patroni.js";
@@ -23,6 +23,7 @@ import type { Edit, WrittenObject } from "../../manifests/edits.js";
 import { applicationOf } from "../../manifests/replication.js";
 import { type FixTarget, servicesOf } from "../../manifests/targets.js";
 import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.js";
+import { withConstraint } from "../../workloads/spread-constraints.js";
 import { failuresBehind, fixOf, type Situation } from "../fix.js";
 import { domainCount } from "../spread.js";
 import { withKind } from "./other-kind.js";
@@ -202,11 +203,7 @@ function constraintsFor(situation: Situation, target: FixTarget): Mapping[] {
   );
   return [...(losesSite ? [LABEL_REGION] : []), LABEL_ZONE, LABEL_HOSTNAME]
     .filter((key) => domainCount(situation, key) > 1)
-    .map((key) => ({
-      ...spread({}, key, "DoNotSchedule"),
-      labelSelector: selectorOf(target),
-      nodeTaintsPolicy: "Honor",
-    }));
+    .reduce<Mapping[]>((all, key) => withConstraint(target, all, key, "Honor", selectorOf(target)), []);
 }
 
 /** The clients of PostgreSQL do not look for the primary, so each Service selects its label. */

@@ -5,29 +5,7 @@ import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.js";
 import { fixOf } from "../fix.js";
 import { ofWorkload } from "../workloads.js";
 
-const ACTOR = "fence-lost-nodes";
-/** The time for which a node is NotReady, and again the time to power it off. */
-const FENCING = "1m";
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
-
-/** The taint is safe only on a node that is off ("Non-graceful node shutdown handling" in the Kubernetes documentation). */
-export const OUT_OF_SERVICE = fixOf(({ files }) => {
-  const actors = itemsAt(files.field([]), ["actors"]);
-  if (actors.some(({ name }) => name === ACTOR)) return undefined;
-  return {
-    summary: "automation that powers a lost node off and taints it out-of-service",
-    topic: ACTOR,
-    edits: files.set(["actors", actors.length], {
-      name: ACTOR,
-      when: { nodeNotReadyFor: FENCING },
-      after: FENCING,
-      do: [{ outOfService: "observed" }],
-    }),
-    isWorkByHand: true,
-    assumes: `it starts when a node has been NotReady for ${FENCING}, and takes ${FENCING}`,
-    caveats: ["The taint on a node that still runs can corrupt its volumes. Remove it after the repair."],
-  };
-});
 
 /** Pods on one node can share a ReadWriteOnce volume. */
 export const SAME_NODE = fixOf(
