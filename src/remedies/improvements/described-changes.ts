@@ -15,7 +15,7 @@ export function describedChanges(changes: readonly Change[], files: EditedFiles)
     manualSteps,
     ...(unblocks && { unblocks }),
     ...(assumes !== undefined && { assumes }),
-    ...(change.isWorkByHand && { isWorkByHand: true }),
+    ...(change.isWorkByHand && { isWorkByHand: true, ...(change.of !== undefined && { of: change.of }) }),
   }));
 }
 

@@ -24,6 +24,8 @@ import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
 /** A screen has room for this many changes, and for more if the tables leave it. */
 const CHANGES_MIN = 4;
+/** The objects of further work by hand take two lines at most. */
+const OBJECTS_MAX = 4;
 /** The first two sentences have the verdict with the changes, and its cause or condition. */
 const REMAINING_RANKS = [0, 0, 0.15, 0.15];
 /** improvements.csv has all. */
@@ -109,30 +111,44 @@ function changeSection(changes: readonly SolutionChange[], width: number): Secti
   return [...brief, { rank: 0.1, lines: listLines(changes, changes.length, width, "steps") }];
 }
 
-/** Lists the first `count` changes, and says which questions and manual steps it leaves out. */
+/**
+ * Lists `count` changes, and says which questions and manual steps it leaves out. The patch does not make the work by hand, so its
+ * first change is always among them, and the objects of the others are named.
+ */
 function listLines(
   changes: readonly SolutionChange[],
   count: number,
   width: number,
   depth: NoteDepth,
 ): string[] {
-  const hidden = changes.slice(count);
-  const asking = hidden.filter(({ questions }) => questions.length > 0).length;
-  const byHand = hidden.filter(({ isWorkByHand }) => isWorkByHand).length;
-  const numbers = changes.flatMap(({ manualSteps, isWorkByHand }, index) =>
-    manualSteps.length > 0 && !isWorkByHand ? `${index + 1}` : [],
-  );
-  const omitted = [
-    hidden.length > 0 &&
-      `… and ${hidden.length} more${asking > 0 ? `, ${asking} with a question` : ""}${byHand > 0 ? `, ${byHand} by hand` : ""} (--details)`,
-    depth === "questions" &&
-      numbers.length > 0 &&
-      `${numbers.length === 1 ? "Change" : "Changes"} ${listText(numbers)} also ${numbers.length === 1 ? "needs" : "need"} steps by hand (--details).`,
-  ];
+  const patched = changes.filter(({ isWorkByHand }) => !isWorkByHand);
+  const byHand = changes.filter(({ isWorkByHand }) => isWorkByHand);
+  const byHandCount = Math.min(byHand.length, Math.max(1, count - patched.length));
+  const patchedCount = count - byHandCount;
+  const linesOf = (shown: readonly SolutionChange[]): string[] =>
+    shown.flatMap((change) => changeLines(change, changes.indexOf(change), width, depth));
+  const indented = (text: string): string[] => wrapped(text, width - 2).map((line) => `  ${line}`);
+  const numbers = patched.flatMap(({ manualSteps }, index) => (manualSteps.length > 0 ? `${index + 1}` : []));
+  const steps =
+    depth === "questions" && numbers.length > 0
+      ? `${numbers.length === 1 ? "Change" : "Changes"} ${listText(numbers)} also ${numbers.length === 1 ? "needs" : "need"} steps by hand (--details).`
+      : "";
   return [
-    ...changes.slice(0, count).flatMap((change, index) => changeLines(change, index, width, depth)),
-    ...omitted.flatMap((text) => wrapped(text || "", width - 2).map((line) => `  ${line}`)),
+    ...linesOf(patched.slice(0, patchedCount)),
+    ...indented(hiddenText(patched.slice(patchedCount))),
+    ...linesOf(byHand.slice(0, byHandCount)),
+    ...indented(hiddenText(byHand.slice(byHandCount))),
+    ...indented(steps),
   ];
+}
+
+/** Returns "" if no change is hidden. */
+function hiddenText(hidden: readonly SolutionChange[]): string {
+  if (hidden.length === 0) return "";
+  const asking = hidden.filter(({ questions }) => questions.length > 0).length;
+  const objects = hidden.flatMap(({ of }) => of ?? []);
+  const work = `${hidden[0]?.isWorkByHand ? " by hand" : ""}${objects.length > 0 ? `, for ${listText(objects, OBJECTS_MAX)}` : ""}`;
+  return `… and ${hidden.length} more${work}${asking > 0 ? `, ${asking} with a question` : ""} (--details)`;
 }
 
 /** The place stands at the right margin of the last line, or below it. */
