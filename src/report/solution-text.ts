@@ -136,8 +136,8 @@ export function solutionParts(
       assumedSentence(solution),
     ],
     "By hand": [
-      ...solution.changes.flatMap((change, index) => [
-        ...simulatedSentences(change).map((text) => `Change ${index + 1}: ${text}`),
+      ...solution.changes.flatMap((change) => [
+        ...simulatedSentences(change).map((text) => `${change.text}. ${text}`),
         ...change.manualSteps,
       ]),
       ...byHandSentences(solution),

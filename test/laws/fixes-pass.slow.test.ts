@@ -74,10 +74,12 @@ testLaw("a fix that is said to give a PASS does so with a new seed, and needs ea
     write(files);
     const { improvements } = await answerOf("scenario.yaml", "--seed", "own", "--try-fixes", "--out", "out");
     if (improvements?.solution?.label !== "PASS") return { isDecided: false, violations: [] };
-    const { changes } = present(improvements.solution, "it was checked");
+    const { changes, patch } = present(improvements.solution, "it was checked");
     const violations = [];
-    execFileSync("git", ["apply", "out/fixes.patch"], { cwd: workspace.folder });
-    for (const file of ["scenario.yaml", "out/fixed.yaml"]) {
+    if (patch) execFileSync("git", ["apply", "out/fixes.patch"], { cwd: workspace.folder });
+    // No PASS is promised from a patch that lacks work by hand.
+    const isPatchWhole = changes.every(({ isWorkByHand }) => !isWorkByHand);
+    for (const file of [...(isPatchWhole ? ["scenario.yaml"] : []), "out/fixed.yaml"]) {
       const { verdict } = await answerOf(file, "--seed", `new ${file}`, "--out", "again");
       if (verdict.status !== "pass")
         violations.push({ file, changes: changes.map(({ text }) => text), verdict: verdict.text });

@@ -121,9 +121,9 @@ import {
 import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.js";
 import { KEEP_AWAY, SPREAD } from "./spread.js";
 import { ANY_SERVER_NODE, NEAR_STORAGE } from "./storage-places.js";
-import { STRICT_REPLICATION } from "./strict-replication.js";
 import { AUTOMATIC_FAILOVER } from "./stores/automatic-failover.js";
 import { BACKUP_AND_RESTORE } from "./stores/backup.js";
+import { STRICT_REPLICATION } from "./strict-replication.js";
 import { TENANT_POOL } from "./tenant-pool.js";
 import { SHORTER_GRACE_PERIOD, SHORTER_TOLERATIONS } from "./timers.js";
 import { CLAIM, LATE_BINDING, LONGHORN_FAILOVER, LONGHORN_RELEASE, LONGHORN_REPLICAS } from "./volumes.js";

@@ -403,7 +403,7 @@ describe("the search for gains", () => {
 describe("a fix that changes the question", () => {
   it.each([
     [[], { horizon: "1h" }, "horizon"],
-    [["workload"], { calls: [] }, "workload.calls"],
+    [["workload"], { calls: [{ from: "deployment/web", to: "db" }] }, "workload.calls"],
   ])("is a fault, also below %j", (path, members, field) => {
     const proposal: Proposal = ({ files }) => ({ summary: "", edits: files.set(path, members), caveats: [] });
     const candidate = new ChangeSet(new EditedFiles(opened));
