@@ -86,13 +86,13 @@ describe.skipIf(NO_BROWSER)("the report in a browser", () => {
     expect(await page.innerText(".recovery")).toMatch(/Downtime a year.*Expected availability of web: 99/s);
     expect(await page.locator(".brief-objectives tbody tr").count()).toBe(1);
     await page.getByText("Details: findings").click();
-    const services = page.locator("section[aria-label=Services]");
-    expect(await services.innerText()).toContain("not recovered");
+    const causes = page.locator(".run-causes");
+    expect(await causes.innerText()).toContain("the end of the run");
 
     await page.click(".recovery button:text-is('brief')");
     expect(await page.innerText(".screen-timeline")).toContain("Range of 2 runs of brief");
     expect(await page.innerText(".top-bar option:checked")).toMatch(/^Run \d+: brief/);
-    expect(await services.innerText()).not.toContain("not recovered");
+    expect(await causes.innerText()).not.toContain("the end of the run");
     await page.getByText("Show all rows").click();
     expect(await page.locator(".recovery tbody").count()).toBe(14);
     expect(await cutTables(page)).toEqual([]);
