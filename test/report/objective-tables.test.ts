@@ -48,7 +48,7 @@ function summaryWith(margins: Partly<Margin>[], fields: Partly<Summary> = {}): S
 describe("the table of objectives", () => {
   it("says where a value was reached if that fits, explains a doubt, or was asked for", () => {
     const saysWhere = (width: number, fields: Partial<ObjectiveResult> = {}, showAll = false) =>
-      linesOf(objectiveSection([{ ...MET, ...fields }], "study", width, showAll))
+      linesOf(objectiveSection([{ ...MET, ...fields }], width, showAll))
         .join()
         .includes("zone-a");
     expect([
@@ -65,7 +65,7 @@ describe("the table of objectives", () => {
   });
 
   it("shares a narrow screen between two columns", () => {
-    expect(linesOf(objectiveSection([MET], "comparison", 39, false))).toEqual([
+    expect(linesOf(objectiveSection([MET], 39, true))).toEqual([
       "OBJECTIVE        REACHED         RESULT",
       "RTO of the web   50s under       met",
       "  shop           zone-a",
@@ -74,15 +74,15 @@ describe("the table of objectives", () => {
 
   it("always has a row, and counts the others", () => {
     expect(
-      linesOf(objectiveSection([MET, MET, { ...MET, status: "warn" }, MET], "study", 80, false), 0).slice(2),
+      linesOf(objectiveSection([MET, MET, { ...MET, status: "warn" }, MET], 80, false), 0).slice(2),
     ).toEqual(["… and 3 more objectives: met or warning (--details)"]);
   });
 
   it("is left out if the verdict states the only objective", () => {
     const stated = { ...MET, isStated: true } as const;
-    expect(objectiveSection([stated], "study", 80, false)).toEqual([]);
-    expect(objectiveSection([stated], "study", 80, true)).toEqual([]);
-    expect(linesOf(objectiveSection([stated, MET], "study", 80, false))).toHaveLength(3);
+    expect(objectiveSection([stated], 80, false)).toEqual([]);
+    expect(objectiveSection([stated], 80, true)).toEqual([]);
+    expect(linesOf(objectiveSection([stated, MET], 80, false))).toHaveLength(3);
   });
 
   it("is followed by all times to spare in the details", () => {

@@ -28,7 +28,7 @@ export function detailParagraphs(summary: Summary, layout: ScreenLayout, above: 
   return [
     // Without a solution, the changes that were tried are part of the next step.
     improvements?.solution ? improvementLines(improvements, layout.width, true) : [],
-    worstRunLines(summary, layout),
+    worstRunLines(summary, layout, said),
     listLines("More reasons for the WARN:", reasons, layout),
     listLines("Risks of other placements:", risks, layout),
     listLines("Why requests failed, and each cause's part of them:", causes, layout),
@@ -78,7 +78,11 @@ function listLines(title: string, items: readonly DetailItem[], layout: ScreenLa
 }
 
 /** The stages of the slowest recovery, and the command that repeats the worst run. */
-function worstRunLines({ worstRun, recovery, runs }: Summary, { width, program }: ScreenLayout): Line[] {
+function worstRunLines(
+  { worstRun, recovery, runs }: Summary,
+  { width, program }: ScreenLayout,
+  said: string,
+): Line[] {
   if (worstRun === null) return [];
   const { replication, service, failure, incident, command, isChosen, state } = worstRun;
   // The timeline of a runbook has the stages already.
@@ -86,7 +90,9 @@ function worstRunLines({ worstRun, recovery, runs }: Summary, { width, program }
     (outcome) => outcome.failure === (failure ?? outcome.failure),
   );
   const timed = worstRun.stages.map(({ stage, seconds }) => ({ stage, durationUs: seconds * SECOND }));
-  const stages = hasTimeline || timed.length === 0 ? [] : shownStages(timed);
+  const [only, second] = worstRun.stages;
+  const isInCause = only && !second && said.includes(`${durationText(only.seconds * SECOND)} ${only.text}`);
+  const stages = hasTimeline || isInCause || timed.length === 0 ? [] : shownStages(timed);
   const run = runs === 1 ? "" : ` (${isChosen ? chosenRunClause(state) : `replication ${replication}`})`;
   const replay = command === null || runs === 1 ? [] : commandLines(withProgram(command, program), width);
   const heading = (text: string): Line[] => styledLines(wrapped(text, proseWidth(width), "  "), "bold");

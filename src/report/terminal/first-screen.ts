@@ -112,7 +112,7 @@ function tableSections(
     (objective) => objective.status === "warn" || margins.every(({ result }) => result !== objective),
   );
   const reached = summary.improvements?.solution?.reached;
-  const objectiveTable = objectiveSection(withoutMargins, "study", line, showAll, reached);
+  const objectiveTable = objectiveSection(withoutMargins, line, showAll, reached);
   const bounds = margins.length > 0 ? marginSection(margins, line, showAll) : objectiveTable;
   const rules = isolation.length === 0 ? [] : whole(1, isolation);
   const table = summary.recovery;

@@ -10,27 +10,23 @@ import { growing, type Section } from "./screen.js";
 import { type Line, STATUS_STYLES, styledLines } from "./styles.js";
 import { wrapped } from "./wrap.js";
 
-/** The rank of each row, for {@link growing}. In a comparison, the ranking is the answer. */
-const RANKS = {
-  study: [0, 0.3, 0.3, 0.3, 2, 2, 3, 3, 6, 6],
-  comparison: [2, 3, 3, 8, 8, 8, 8, 8],
-};
+/** The rank of each row, for {@link growing}. */
+const RANKS = [0, 0.3, 0.3, 0.3, 2, 2, 3, 3, 6, 6];
 const GAP = "  ";
 
 export function objectiveSection(
   objectives: readonly ObjectiveResult[],
-  kind: keyof typeof RANKS,
   width: number,
   showAll: boolean,
   fixed: Solution["reached"] = [],
 ): Section {
   if (fixed.length === 0 && objectives.length === 1 && objectives[0]?.isStated) return [];
-  return growing(RANKS[kind], objectives.length, showAll, (count) => {
+  return growing(RANKS, objectives.length, showAll, (count) => {
     const [shown, hidden] = [objectives.slice(0, count), objectives.slice(count)];
     const full = tableLines(shown, fixed, width, ({ measured }) => measured);
     // The table of failures says where a value was reached, but nothing else says why a result is uncertain.
     const lines =
-      showAll || kind === "comparison" || full.length === count + 1
+      showAll || full.length === count + 1
         ? full
         : tableLines(shown, fixed, width, (one) =>
             (one.status === "warn" || one.isUndecided) && !one.untested && !one.isSimplified && !one.atRisk

@@ -135,7 +135,7 @@ export function openingSections(
     whole(0, verdictLines(verdict, WIDTH)),
     noteSection(RANKS.remarks, remarks, program),
     noteSection(RANKS.notes, notes, program),
-    whole(0, doubtLines(judgement, { folder: plan.folder, program, width: WIDTH, showAll: false })),
+    whole(0, doubtLines(judgement, { folder: plan.folder, program, width: WIDTH })),
     riskSection(plan, program),
   ];
 }
@@ -154,12 +154,12 @@ function riskSection(
   program: string | undefined,
 ): Section {
   const groups = riskGroups(placements?.risks ?? []);
-  const layout = { folder, program, width: WIDTH, showAll: false };
+  const layout = { folder, program, width: WIDTH };
   return growing(RANKS.risks, groups.length, false, (count) => {
     const shown = groups.slice(0, count).flatMap(({ risks }) => risks);
     const hidden = groups.slice(count).flatMap(({ risks }) => risks).length;
     return [
-      ...riskLines(shown, "", layout),
+      ...riskLines(shown, layout),
       ...(hidden > 0 ? [`The report has ${counted(hidden, "more risk")}.`] : []),
     ];
   });

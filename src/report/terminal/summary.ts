@@ -1,4 +1,4 @@
-/** Renders a verdict, and a reason with its advice. */
+/** Renders a verdict. */
 
 import { STATUS_LABELS } from "../summary/prose.js";
 import type { Headline } from "../summary/types.js";
@@ -17,13 +17,5 @@ export function verdictLines(
   return [
     ...labelledLines(label, { text: headline, style: "bold" }, line),
     ...labelledLines({ text: " ".repeat(label.text.length) }, { text: detail }, line),
-  ];
-}
-
-/** A reason, followed by the sentences that say what to change, each on a line of its own. */
-export function explanationLines([reason = "", ...advice]: readonly string[], width: number): Line[] {
-  return [
-    ...wrapped(reason, width, "  "),
-    ...advice.flatMap((text) => labelledLines({ text: "  " }, { text }, width)),
   ];
 }

@@ -36,7 +36,7 @@ profiles:
     // This placement uses no randomness, so both replications are identical.
     expect(stderr).toMatch(/^warning: .*replication.*\n$/);
     for (const policy of ["WorstFit", "LeastMemory", "most-allocated"])
-      expect(stdout).toMatch(new RegExp(`^${policy} +[23]\\b`, "m"));
+      expect(stdout).toMatch(new RegExp(`^${policy}(?: ✓)? +[23]\\b`, "m"));
     expect(
       stdout
         .match(/^Pending pods at.*†$/gm)
