@@ -87,12 +87,12 @@ describe.skipIf(NO_BROWSER)("the report in a browser", () => {
     expect(await page.locator(".brief-objectives tbody tr").count()).toBe(1);
     await page.getByText("Details: findings").click();
     const causes = page.locator(".run-causes");
-    expect(await causes.innerText()).toContain("the end of the run");
+    expect(await causes.innerText()).toContain("to the end");
 
     await page.click(".recovery button:text-is('brief')");
     expect(await page.innerText(".screen-timeline")).toContain("Range of 2 runs of brief");
     expect(await page.innerText(".top-bar option:checked")).toMatch(/^Run \d+: brief/);
-    expect(await causes.innerText()).not.toContain("the end of the run");
+    expect(await causes.innerText()).not.toContain("to the end");
     await page.getByText("Show all rows").click();
     expect(await page.locator(".recovery tbody").count()).toBe(14);
     expect(await cutTables(page)).toEqual([]);

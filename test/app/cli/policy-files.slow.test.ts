@@ -47,7 +47,7 @@ profiles:
     // Two equal runs rule out, with 95 % confidence, that more than 1 - √0.05 of all runs differ.
     expect(footnote).toMatch(/\b78\s%/);
     expect(footnote).toMatchSnapshot();
-    expect(stdout).toMatch(/^Written to compared: manifest\.json, /m);
+    expect(stdout).toMatch(/^Also in compared: manifest\.json, /m);
     expect(stdout).toMatch(/^paired difference from WorstFit +LeastMemory +most-allocated$/m);
     const nodes = (policy: string) =>
       new Set(
