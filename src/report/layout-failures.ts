@@ -45,7 +45,7 @@ function interestOf(cells: readonly LayoutCell[]): number {
 export const AVOIDED_MAX = 2;
 
 /** Returns the failures that rule out the worst layouts, which the verdict names. */
-export function decidingFailures({ chosen: [best], steps }: LayoutRanking): string[] {
+function decidingFailures({ chosen: [best], steps }: LayoutRanking): string[] {
   const failures = steps.flatMap(({ merit, removed }) =>
     removed.toReversed().flatMap((layout) => decidingCell(layout, best, merit)?.failure ?? []),
   );

@@ -21,7 +21,6 @@ import { designName, moneyText, monthly } from "../designs/words.js";
 import { NONE } from "../terminal/estimates.js";
 import { type OfferedColumn, withinFirstScreen } from "./column-budget.js";
 import { REQUEST_LATENCY_NOTE } from "./layouts.js";
-import { REPAIR_NOTE } from "./metric-columns.js";
 import { type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.js";
 import type { ComparisonCell, ComparisonTable, ComparisonView } from "./types.js";
 
@@ -39,19 +38,16 @@ export function designsComparison(
   { verdict, judgement, remarks, notes, reasons, method, assumptions }: DesignAnswer,
   reader: ComparisonReader = {},
 ): ComparisonView {
-  const table = tableOf(plan);
-  const hidesLatency = table.columns.some(({ id, isDetail }) => id === "requestLatency" && isDetail);
   return {
     question: "",
     verdict,
     caveats: [],
     simulated: [{ text: method, rank: 1 }],
-    table,
+    table: tableOf(plan),
     reasons: [
       [
         ...remarks.map((note, index) => ({ ...note, rank: RANKS.remarks[index] })),
         ...rankedNotes(notes, RANKS.notes),
-        ...rankedNotes([hidesLatency ? latencyText(plan) : ""], [1]),
       ],
       [
         ...doubtNotesOf({ judgement }, reader),
@@ -66,12 +62,14 @@ export function designsComparison(
   };
 }
 
-/** Returns "" if the answer is as fast as today's design. */
-function latencyText({ best, designs: [today] }: DesignPlan): string {
+/** Returns nothing if the answer is as fast as today's design. */
+function latencySentences({ best, designs: [today] }: DesignPlan): string[] {
   const [chosen, before] = [best, today].map((rated) => slowestService(rated?.trials ?? [])?.ms);
   if (chosen === undefined || before === undefined || addedLatencyText(chosen) === addedLatencyText(before))
-    return "";
-  return `The request latency of the answer is ${addedLatencyText(chosen)}, against ${addedLatencyText(before)} today.`;
+    return [];
+  return [
+    `The request latency of the answer is ${addedLatencyText(chosen)}, against ${addedLatencyText(before)} today.`,
+  ];
 }
 
 function tableOf(plan: DesignPlan): ComparisonTable {
@@ -90,12 +88,11 @@ function tableOf(plan: DesignPlan): ComparisonTable {
     (rated) => rated.nodes && String(sumOf(Object.values(rated.nodes.standing), (count) => count)),
   );
   const price = columnOf("price", "Price a month", (rated) => rated.nodes && moneyText(monthly(rated), plan));
-  const recoveries = failureColumns(plan).map((failures) => ({
-    ...columnOf(`failure:${failures.title}`, capitalised(failures.title), (rated) =>
+  const recoveries = failureColumns(plan).map((failures) =>
+    columnOf(`failure:${failures.title}`, capitalised(failures.title), (rated) =>
       timeText(rated, failures, plan),
     ),
-    notes: designs.some((rated) => recoveryIn(rated, failures, plan) === Infinity) ? [REPAIR_NOTE] : [],
-  }));
+  );
   const latencies = [
     {
       ...columnOf("requestLatency", "Request latency", ({ trials }) =>
@@ -118,6 +115,8 @@ function tableOf(plan: DesignPlan): ComparisonTable {
     },
   ];
   const namesWidth = Math.max(...designs.map(({ design }) => designName(design, plan).length));
+  const columns = withinFirstScreen(offered, namesWidth);
+  const hidesLatency = columns.some(({ id, isDetail }) => id === "requestLatency" && isDetail);
   return {
     noun: ["design", "designs"],
     // The dearer designs that fail can be left out where space is short.
@@ -129,8 +128,11 @@ function tableOf(plan: DesignPlan): ComparisonTable {
         rated.result === "passes" ||
         (rated.nodes !== undefined && rated.price <= (best?.price ?? Infinity)),
     })),
-    columns: withinFirstScreen(offered, namesWidth),
-    notes: ["Times are the longest recovery (RTO) in any run."],
+    columns,
+    notes: [
+      "Times are the longest recovery (RTO) in any run.",
+      ...(hidesLatency ? latencySentences(plan) : []),
+    ],
     file: PLAN_FILES.designs,
   };
 }

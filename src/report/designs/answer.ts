@@ -199,5 +199,5 @@ function methodText({ designs, best, placements }: DesignPlan): string {
   const further = conditionText(placements)
     ? `but failed ${refutingCircumstance(placements)}`
     : "also on a new seed";
-  return `The answer passed ${countText(runs, "run")}, ${further}.${designs.length > 1 ? ` Of the other designs, ${others}` : ""}`;
+  return `The answer passed ${countText(runs, "run")}, ${further}.${designs.length > 1 ? ` Of the others, ${others}` : ""}`;
 }

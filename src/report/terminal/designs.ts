@@ -17,7 +17,7 @@ import { wrapped } from "./wrap.js";
 /** The ranks of the successive items of each section. The report has what does not fit. */
 const RANKS = {
   unhelpfulFixes: 2.7,
-  alternatives: [1, 6, 8],
+  alternatives: [0.9, 6, 8],
   changes: [0.5, 0.5, 0.5, 0.5, 0.5, 1, 1, 2],
 };
 

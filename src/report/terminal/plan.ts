@@ -126,7 +126,7 @@ function tenantsSection(
 }
 
 /** The verdict and what qualifies it, for a plan of nodes or of layouts. */
-export function openingSections(
+function openingSections(
   { verdict, judgement, remarks, notes }: PlanOpening,
   plan: Pick<CapacityPlan, "placements" | "folder">,
   program: string | undefined,
@@ -239,7 +239,7 @@ export function paragraphLines(notes: readonly Note[], program: string | undefin
   return lines;
 }
 
-export function assumptionLines(assumptions: readonly string[], count: number): string[] {
+function assumptionLines(assumptions: readonly string[], count: number): string[] {
   const more = count < assumptions.length ? ` (${assumptions.length - count} more in the report)` : "";
   const items = assumptions.slice(0, count).flatMap(itemLines);
   return [`Assumed${more}:`, ...items];

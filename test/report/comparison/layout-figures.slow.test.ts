@@ -168,7 +168,8 @@ function checkScreen(audit: ScreenAudit, csv: (file: string) => CsvRow[], input:
   audit.sentence(`lack them: (?:${failure})(?:, (?:${failure}))* and ${AMOUNT} more`, () => [
     distinct(recovery, "failure").length - shared.length - 3,
   ]);
-  audit.sentence(String.raw`\w+\.yaml:\d+`, () => []);
+  // A fix names settings and their line, and the count is that of the notes of --details. Neither is a result.
+  audit.sentence(String.raw`replicas \d -> \d|\w+\.yaml:\d+|--details has \d+ further`, () => []);
   audit.ignoreNames(distinct(recovery, "failure"));
 }
 
