@@ -2,12 +2,13 @@
 import { namePattern } from "../../base/name-pattern.js";
 import { SECOND } from "../../base/units/time.js";
 import { keepsQuorum } from "../../cluster/applications/rules/quorum.js";
+import { hasOneCluster, primaryCluster } from "../../scenario/designs/arrangement.js";
+import { runbooksOf } from "../../scenario/designs/runbooks.js";
+import { isQuorum, replicasIn, type StoreChoice } from "../../scenario/designs/stores.js";
 import type { DesignBasis } from "./basis.js";
-import { type Design, hasOneCluster, primaryCluster } from "./design.js";
+import type { Design } from "./design.js";
 import { type Goal, isAmong, type PlaceLoss } from "./goal.js";
 import type { Bounds, DesignMiss } from "./misses.js";
-import { runbooksOf } from "./runbooks.js";
-import { isQuorum, replicasIn, type StoreChoice } from "./stores.js";
 
 /** Counts the quorums and the copies that each lost centre or site leaves. */
 export function certainMisses(design: Design, basis: DesignBasis, goal: Goal, bounds: Bounds): DesignMiss[] {

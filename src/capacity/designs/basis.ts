@@ -5,15 +5,13 @@ import { type Assumption, unconditional } from "../../base/assumption.js";
 import type { InputMessage } from "../../base/problem.js";
 import { assumptionPhrases } from "../../base/released-assumptions.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import { mean } from "../../engine/variates.js";
 import { stopOnErrors } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { PriceList } from "../../kube/machines/prices.js";
 import { Problems } from "../../kube/read/problems.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { type DesignInput, designInputOf, sizesOf } from "../../scenario/designs/input.js";
+import { storesOf } from "../../scenario/designs/stores.js";
 import { ownPriceOf } from "../../scenario/procurement.js";
-import { fullReference } from "../../scenario/scalars.js";
 import type { LayoutsInput } from "../../scenario/schema/layouts.js";
 import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../../scenario/schema/topology.js";
@@ -22,23 +20,13 @@ import { currencyOf, pricesOf } from "../machine-choice.js";
 import type { PlanOptions } from "../plan-options.js";
 import { groupOf, isControlPlanePool, type LocatedPool, poolsOf, searchPools } from "../pools.js";
 import { withScenario } from "../variant.js";
-import { checkChoices, checkScenario } from "./input-checks.js";
-import { type DesignStore, storesOf } from "./stores.js";
-import { type Times, timesOf } from "./times.js";
+import { checkChoices, checkScenario, checkStoreChoices } from "./input-checks.js";
 
-export interface DesignBasis {
+export interface DesignBasis extends DesignInput {
   readonly opened: OpenedScenario<PlanOptions>;
-  /** Today's design. */
-  readonly model: Model;
   readonly choices: LayoutsInput;
-  readonly homeSite: string;
-  /** The centres of the home site, and those of all other sites from the nearest. */
-  readonly home: readonly string[];
-  readonly remote: readonly string[];
   /** The pools of worker nodes. A centre that lacks a kind of node has a copy of another centre's pool, without nodes. */
   readonly pools: readonly LocatedPool[];
-  /** The replicas of each workload at its full size. */
-  readonly sizes: ReadonlyMap<string, number>;
   /** The hourly price of a node, by `centre/pool`. It includes today's control plane nodes. */
   readonly prices: Readonly<Record<string, number>>;
   readonly currency: string;
@@ -49,8 +37,6 @@ export interface DesignBasis {
   readonly controlPlanePrice: number | undefined;
   /** False for a managed control plane. */
   readonly hasEtcd: boolean;
-  readonly stores: readonly DesignStore[];
-  readonly times: Times;
   readonly warnings: readonly InputMessage[];
 }
 
@@ -66,7 +52,8 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Desig
   const [own, pools, sizes] = [poolsOf(scenario), workerPools(scenario), sizesOf(model, spec)];
   checkScenario(spec, model, { sizes, pools: pools.map(({ name }) => name) }, place, problems);
   checkChoices(choices, model, placeBelow(place, "plan", "layouts"), problems);
-  const stores = storesOf(model, choices, placeBelow(place, "plan", "layouts", "stores"), problems);
+  const stores = storesOf(model, choices);
+  checkStoreChoices(choices, stores, model, placeBelow(place, "plan", "layouts", "stores"), problems);
   const prices = Object.fromEntries(
     [...own, ...pools].map(({ name, pool }) => [name, ownPriceOf(pool, spec.topology?.procurement) ?? 0]),
   );
@@ -84,21 +71,16 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Desig
   const sites = model.topology.sites.map(({ name }) => name).sort((a, b) => nodesIn(b) - nodesIn(a));
   const homeSite = choices.home ?? present(sites[0], "there is a site");
   return {
+    ...designInputOf(spec, model, homeSite, stores),
     opened,
-    model,
     choices,
-    homeSite,
-    ...centresAround(homeSite, model),
     pools,
-    sizes,
     prices,
     currency: spec.topology?.currency ?? "",
     priceDoubts: assumptionPhrases(list?.assumptions ?? []),
     assumptions: unconditional(compiled.assumptions),
     controlPlanePrice,
     hasEtcd: controlPlane.etcd.members.length > 0,
-    stores,
-    times: timesOf(spec),
     warnings: [...warnings, ...priceWarnings],
   };
 }
@@ -130,30 +112,6 @@ function withPrices(
   const spec = withPools(scenario.spec, pools);
   const topology = { ...spec.topology, currency: currencyOf(opened, priced, list) || undefined };
   return withScenario(opened, { ...scenario, spec: { ...spec, topology } });
-}
-
-function centresAround(homeSite: string, { topology }: Model): Pick<DesignBasis, "home" | "remote"> {
-  const home = topology.centres.filter(({ site }) => topology.sites[site]?.name === homeSite);
-  const distanceUs = (centre: number): number =>
-    Math.min(
-      ...topology.links.flatMap(({ from, to, oneWayUs }) =>
-        to === centre && home.some(({ id }) => id === from) ? mean(oneWayUs) : [],
-      ),
-    );
-  const remote = topology.centres
-    .filter((one) => !home.includes(one))
-    .sort((a, b) => distanceUs(a.id) - distanceUs(b.id));
-  return { home: home.map(({ name }) => name), remote: remote.map(({ name }) => name) };
-}
-
-/** The objects of several clusters have the sizes of the manifests, without the overrides. */
-function sizesOf({ objects }: Model, { workload }: ScenarioSpec): Map<string, number> {
-  const overridden = (of: string) =>
-    workload?.overrides?.findLast((one) => one.replicas !== undefined && fullReference(one.of) === of)
-      ?.replicas;
-  return new Map(
-    objects.filter(isScalable).map((one) => [subjectOf(one), overridden(subjectOf(one)) ?? one.replicas]),
-  );
 }
 
 /** Returns the spec with exactly these pools. */

@@ -9,14 +9,16 @@ import { canPerform } from "../../cluster/applications/rules/recovery-steps.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { Counts } from "../../placement/pools/counts.js";
+import { hasOneCluster, inTurn, primaryCluster, recoversHome } from "../../scenario/designs/arrangement.js";
+import { effectiveReplication, replicationOf } from "../../scenario/designs/replication.js";
+import { type DesignStore, replicasIn, type StoreChoice, spreadOver } from "../../scenario/designs/stores.js";
+import { guaranteeingChoice } from "../../scenario/designs/synchronous.js";
 import { REQUEST_TIME_METRICS, WRITE_TIME_METRICS } from "../../scenario/objectives.js";
-import { LAYOUTS, type Layout, REPLICATIONS, type ReplicationChoice } from "../../scenario/schema/layouts.js";
+import { LAYOUTS, type Layout, REPLICATIONS } from "../../scenario/schema/layouts.js";
 import type { DesignBasis } from "./basis.js";
-import { type Design, hasOneCluster, primaryCluster, TODAY } from "./design.js";
-import { type Goal, recoversHome } from "./goal.js";
+import { type Design, TODAY } from "./design.js";
+import type { Goal } from "./goal.js";
 import { liftedRules } from "./lifted-rules.js";
-import { confirmationsFor, hasLiveStandby, isSyncAcross, replicationOf } from "./replication.js";
-import { type DesignStore, replicasIn, type StoreChoice } from "./stores.js";
 
 /** Why a layout has no design. */
 export type LayoutOmission =
@@ -137,11 +139,6 @@ function quorumCentres({ home, remote }: DesignBasis): string[] {
   return [...home, ...remote].slice(0, Math.max(3, home.length + 1));
 }
 
-function inTurn(members: number, centres: readonly string[]): Counts {
-  const countAt = (index: number): number => Math.ceil((members - index) / centres.length);
-  return Object.fromEntries(centres.slice(0, members).map((centre, index) => [centre, countAt(index)]));
-}
-
 /** Stores that have the same objectives get the same kind of choice. Otherwise each store would multiply the designs. */
 function storeChoices(layout: Layout, basis: DesignBasis, { objectives }: Goal): StoreChoice[][] {
   const objectivesOn = ({ of, application }: DesignStore): number[] =>
@@ -186,7 +183,7 @@ function optionsOf(
   basis: DesignBasis,
 ): StoreChoice[] {
   const replications = store.fixed?.replication ?? (hasObjective ? REPLICATIONS : (["asToday"] as const));
-  return placementsOf(store, layout, basis).flatMap((placement) =>
+  const options = placementsOf(store, layout, basis).flatMap((placement) =>
     replications.flatMap((wanted): StoreChoice | [] => {
       const choice = { store, ...placement, replication: wanted };
       const replication = effectiveReplication(choice, layout, basis);
@@ -194,6 +191,11 @@ function optionsOf(
       return replication === undefined ? [] : { ...choice, replication };
     }),
   );
+  // A standby is also tried as `init --sites` writes it, which can take one more replica.
+  const isStandby = layout === "coldStandby" || layout === "warmStandby" || layout === "hotStandby";
+  return isStandby && hasObjective && !store.fixed
+    ? [...options, guaranteeingChoice(store, layout, basis)]
+    : options;
 }
 
 function placementsOf(
@@ -213,7 +215,7 @@ function placementsOf(
   const fixed = store.fixed?.centres?.filter((set) => set.every((centre) => usable.includes(centre)));
   if (fixed !== undefined && (fixed.length > 0 || hasOneCluster({ layout })))
     return fixed.map((set) => over([...new Set(set)]));
-  const atHome = [over(home.slice(0, Math.max(1, store.replicas))), over(home, 2)];
+  const atHome = [spreadOver(store, home), over(home, 2)];
   if (layout !== "stretched") return atHome;
   const fewest = [...home.slice(0, Math.max(1, store.replicas - 1)), ...basis.remote.slice(0, 1)];
   return [over(quorumCentres(basis)), over(fewest), over(pairOf(basis)), ...atHome];
@@ -236,30 +238,6 @@ function savesNoCentre(choices: readonly StoreChoice[], basis: DesignBasis): boo
     choices.some(isInPair) &&
     choices.some(({ centres = [] }) => centres.some((centre) => !pair.includes(centre)))
   );
-}
-
-/** Returns `asToday` if the choice changes nothing, and undefined if the design cannot have it. */
-function effectiveReplication(
-  choice: StoreChoice,
-  layout: Layout,
-  { home, remote }: DesignBasis,
-): ReplicationChoice | undefined {
-  const { store, centres, replicas, replication } = choice;
-  if (replication === "asToday") return replication;
-  const { serves, isAsyncOnly, isCache, replication: today } = store.application;
-  if (isSyncAcross(choice, { layout }))
-    return !hasLiveStandby(store, { layout }) || serves === "quorum" || isAsyncOnly || isCache
-      ? undefined
-      : replication;
-  if (!store.choosesSync) return undefined;
-  if (replication === "async") return today.confirmations === 0 ? "asToday" : replication;
-  if (replicas < 2) return undefined;
-  if (replication === "remote" && !centres?.some((one) => remote.includes(one))) return undefined;
-  const confirmations = confirmationsFor(choice, home);
-  if (confirmations === today.confirmations) return "asToday";
-  return confirmations === confirmationsFor({ ...choice, replication: "nearest" }, home)
-    ? "nearest"
-    : replication;
 }
 
 function distinct(choices: readonly Counts[]): Counts[] {

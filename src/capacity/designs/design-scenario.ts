@@ -1,35 +1,28 @@
-/** Builds the scenario of a design. It has the user's workload, and the design's nodes, clusters, stores and runbooks. */
+/** Builds the scenario that a plan tries. It has the user's workload, the fields from the generator of designs, and the plan's nodes. */
 
 import { formatDuration, MINUTE } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import { compileAndValidate } from "../../experiments/input/open-scenario.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { STANDALONE } from "../../scenario/applications/single-stores.js";
-import {
-  clustersPerCentre,
-  equalWeights,
-  globalServicesOf,
-  type PlacedReplicas,
-  running,
-  storesIn,
-  WARM_FRACTION,
-} from "../../scenario/cluster-layouts.js";
 import { ETCD_DEFAULTS } from "../../scenario/defaults.js";
-import { fullReference } from "../../scenario/scalars.js";
+import { hasOneCluster, isBuiltLater } from "../../scenario/designs/arrangement.js";
+import { designClusters, standbyName } from "../../scenario/designs/clusters.js";
+import {
+  designApplications,
+  designData,
+  designNetwork,
+  designOverrides,
+} from "../../scenario/designs/fields.js";
+import { actorsOf, runbooksOf } from "../../scenario/designs/runbooks.js";
+import { isRecoveryRunbook } from "../../scenario/designs/times.js";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
-import type { ClusterInput } from "../../scenario/schema/clusters.js";
 import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { OverrideInput } from "../../scenario/schema/workload.js";
 import type { LocatedPool } from "../pools.js";
 import { lossUs, withCounts, withScenario } from "../variant.js";
 import { type DesignBasis, withPools } from "./basis.js";
-import { type Design, type DesignNodes, hasOneCluster, isBuiltLater } from "./design.js";
+import type { Design, DesignNodes } from "./design.js";
 import { withRequirements } from "./design-requirements.js";
 import { withFixes } from "./fixes.js";
-import { type Goal, recoversHome } from "./goal.js";
-import { acrossClustersOf, movedPrimary, replicationOf } from "./replication.js";
-import { actorsOf, runbooksOf, standbyName } from "./runbooks.js";
-import { isRecoveryRunbook } from "./times.js";
+import type { Goal } from "./goal.js";
 
 /** The scenario has no failures, and the shortest horizon, which the trials extend. */
 export function scenarioOf(design: Design, nodes: DesignNodes, basis: DesignBasis, given: Goal): Scenario {
@@ -52,21 +45,15 @@ export function scenarioOf(design: Design, nodes: DesignNodes, basis: DesignBasi
   if (design.layout === "today") return { ...scenario, spec: withRequirements(spec, basis, goal) };
   const { placement, ...workload } = spec.workload ?? {};
   const { joining, ...topology } = spec.topology ?? {};
-  const isPlaced = (of: string): boolean =>
-    design.stores.some(({ store, centres }) => centres && store.of === fullReference(of));
-  const overrides = [
-    ...(workload.overrides ?? []).map((one) => (isPlaced(one.of) ? { ...one, centres: undefined } : one)),
-    ...storeOverrides(design),
-  ];
   const designed = {
     ...withPools({ ...spec, topology }, poolsOfDesign(design, basis)),
     controlPlane: controlPlaneOf(design, basis),
-    clusters: clustersOf(design, basis, goal),
-    network: networkOf(design, basis),
-    workload: { ...workload, overrides: overrides.length > 0 ? overrides : undefined },
-    applications: applicationsOf(design, basis),
+    clusters: designClusters(design, basis, goal),
+    network: designNetwork(design, basis),
+    workload: { ...workload, overrides: designOverrides(design, basis) },
+    applications: designApplications(design, basis),
     storage: storageOf(basis),
-    data: dataOf(design, basis),
+    data: designData(design, basis),
     actors: [
       ...(spec.actors ?? []).flatMap((actor) => keptActor(actor, design, basis)),
       ...actorsOf(design, runbooksOf(design, basis, goal), addNodesSteps(design, nodes, basis), basis),
@@ -127,124 +114,6 @@ function controlPlaneOf(
   };
 }
 
-function storeOverrides(design: Design): OverrideInput[] {
-  return design.stores.flatMap(({ store, centres, replicas }) => {
-    const own = {
-      ...(replicas !== store.replicas && { replicas }),
-      ...(centres && hasOneCluster(design) && { centres: [...centres] }),
-    };
-    return Object.keys(own).length === 0 ? [] : { of: store.of, ...own };
-  });
-}
-
-function clustersOf(design: Design, basis: DesignBasis, goal: Goal): ClusterInput[] | undefined {
-  const { layout, etcd, stores } = design;
-  const { home, remote, homeSite, model } = basis;
-  if (hasOneCluster(design)) return undefined;
-  const placed = stores.flatMap((choice): PlacedReplicas | [] => {
-    const { store, centres, replicas } = choice;
-    const standbyReplicas = acrossClustersOf(choice, design, basis)?.standbyReplicas ?? replicas;
-    return centres === undefined ? [] : { of: store.of, centres, replicas, standbyReplicas };
-  });
-  if (layout === "clusterPerCentre") {
-    // The remote clusters carry the load when the home site is lost.
-    const ofHomeSite = recoversHome(basis, goal) ? goal.capacity / remote.length : 0;
-    return clustersPerCentre([...home, ...remote], placed, (name) =>
-      remote.includes(name) ? ofHomeSite : 0,
-    );
-  }
-  const kinds = new Set(model.objects.filter(isScalable).map((one) => `${subjectOf(one).split("/")[0]}/*`));
-  const fraction = layout === "coldStandby" ? 0 : layout === "warmStandby" ? WARM_FRACTION : goal.capacity;
-  return [
-    {
-      name: homeSite,
-      centres: [homeSite],
-      ...(etcd && { controlPlane: { etcd: { members: etcd } } }),
-      ...storesIn(placed),
-    },
-    {
-      name: standbyName(basis),
-      centres: [...remote],
-      ...(layout === "backups"
-        ? { replicas: Object.fromEntries([...kinds].map((kind) => [kind, 0])) }
-        : running(fraction)),
-      ...(isBuiltLater(design) && { controlPlane: { price: 0 } }),
-      ...storesIn(placed, remote),
-    },
-  ];
-}
-
-/** Global DNS can send users to every centre that has nodes. With a standby, it prefers the home site. */
-function networkOf(design: Design, basis: DesignBasis): ScenarioSpec["network"] {
-  const { opened, homeSite, stores, model } = basis;
-  const { standby, globalServices, entryPoints, ...network } = opened.parsed.scenario.spec.network ?? {};
-  const isPlace = (name: string): boolean =>
-    [...model.topology.sites, ...model.topology.centres].some((one) => one.name === name);
-  const isAtHome = design.layout === "homeOnly" || design.layout === "witness";
-  const hasDns = entryPoints?.some(({ kind }) => kind === "dns") === true;
-  // Without any entry point, the users of one cluster move to another centre by themselves.
-  const needsDns =
-    !hasDns && (!hasOneCluster(design) || (design.layout === "stretched" && entryPoints !== undefined));
-  // Users must not return to a site whose stores are fenced.
-  const added = {
-    name: "global-dns",
-    kind: "dns",
-    ...(basis.times.decide !== undefined && { failback: "manual" as const }),
-  } as const;
-  const all = [...(needsDns ? [added] : []), ...(entryPoints ?? [])];
-  const entries = all.map((entry): (typeof all)[number] => {
-    if (entry.kind !== "dns") return entry;
-    const {
-      in: _,
-      prefer,
-      weights,
-      ...dns
-    } = { in: undefined, prefer: undefined, weights: undefined, ...entry };
-    if (isAtHome) return { ...dns, in: [homeSite] };
-    if (design.layout === "clusterPerCentre")
-      return { ...dns, weights: equalWeights(model.topology.centres.map(({ name }) => name)) };
-    if (!hasOneCluster(design)) return { ...dns, prefer: [homeSite] };
-    return {
-      ...dns,
-      ...(prefer?.every(isPlace) && { prefer }),
-      ...(weights && Object.keys(weights).every(isPlace) && { weights }),
-    };
-  });
-  return {
-    ...network,
-    ...(entries.length > 0 && { entryPoints: entries }),
-    ...(design.layout === "clusterPerCentre" &&
-      globalServicesOf(stores.map(({ application }) => application))),
-  };
-}
-
-/** Only a rule lets a database with one pod have a standby cluster, to which it is restored. */
-export function applicationsToPlace(
-  design: Design,
-  { opened, stores }: DesignBasis,
-): ScenarioSpec["applications"] {
-  const { applications } = opened.parsed.scenario.spec;
-  const rules = stores.flatMap(({ of, isStandalone }) => (isStandalone ? { of, ...STANDALONE.rule } : []));
-  return rules.length === 0 || design.layout === "today" || hasOneCluster(design)
-    ? applications
-    : { ...applications, rules: [...(applications?.rules ?? []), ...rules] };
-}
-
-/** A rule without a profile changes only the settings that it names. */
-function applicationsOf(design: Design, basis: DesignBasis): ScenarioSpec["applications"] {
-  const applications = applicationsToPlace(design, basis);
-  const rules = design.stores.flatMap((choice) => {
-    const { of } = choice.store;
-    const { setting } = replicationOf(choice, design, basis);
-    const primaryIn = movedPrimary(choice, design, basis);
-    const own = { ...(setting && { replication: setting }), ...(primaryIn && { primaryIn }) };
-    return Object.keys(own).length === 0 ? [] : { of, ...own };
-  });
-  return rules.length === 0
-    ? applications
-    : { ...applications, rules: [...(applications?.rules ?? []), ...rules] };
-}
-
 /** With an entry for each replicated class, a design in which its replicas have no known places is invalid. */
 function storageOf({ opened, model }: DesignBasis): ScenarioSpec["storage"] {
   const { storage = [] } = opened.parsed.scenario.spec;
@@ -263,28 +132,6 @@ function storageOf({ opened, model }: DesignBasis): ScenarioSpec["storage"] {
       };
     });
   return storage.length + added.length > 0 ? [...storage, ...added] : undefined;
-}
-
-function dataOf(design: Design, basis: DesignBasis): ScenarioSpec["data"] {
-  const items = [...(basis.opened.parsed.scenario.spec.data ?? [])];
-  const isItemOf = (of: string, { application }: DesignBasis["stores"][number]): boolean =>
-    application.members.some(({ workload }) => workload === fullReference(of));
-  const missing = design.stores.filter(({ store }) => !items.some(({ of }) => isItemOf(of, store)));
-  return [...items, ...missing.map(({ store }): (typeof items)[number] => ({ of: store.of }))].flatMap(
-    ({ acrossClusters: today, ...item }) => {
-      const choice = design.stores.find(({ store }) => isItemOf(item.of, store));
-      const across = choice && acrossClustersOf(choice, design, basis);
-      if (across !== undefined) {
-        const { mode, promoteAfter } = across;
-        return {
-          ...item,
-          acrossClusters: { mode, promoteAfter, lag: mode === "none" ? undefined : today?.lag },
-        };
-      }
-      if (today?.mode === "independent" && !hasOneCluster(design)) return { ...item, acrossClusters: today };
-      return Object.keys(item).length > 1 ? item : [];
-    },
-  );
 }
 
 /** The user's other operators, such as one who taints a failed node, stay. They work on the primary cluster. */

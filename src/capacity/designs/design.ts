@@ -1,18 +1,10 @@
-/** A design: a layout, with the places of etcd's members and of the stores' replicas. */
+/** A design of the search: an arrangement, with its fixes and its nodes. */
 
 import type { Counts } from "../../placement/pools/counts.js";
 import type { Move } from "../../remedies/fixes/change-set.js";
-import type { Layout } from "../../scenario/schema/layouts.js";
-import type { DesignBasis } from "./basis.js";
-import type { StoreChoice } from "./stores.js";
+import type { Arrangement } from "../../scenario/designs/arrangement.js";
 
-export interface Design {
-  readonly layout: Layout | "today";
-  /** The members of the primary cluster's etcd in each centre. It is undefined if the design does not choose them. */
-  readonly etcd: Counts | undefined;
-  readonly stores: readonly StoreChoice[];
-  /** Whether the nodes that replace the home site are added by a runbook, instead of standing by. */
-  readonly addsNodes: boolean;
+export interface Design extends Arrangement {
   /** No generated design has any. */
   readonly fixes?: readonly Move[] | undefined;
 }
@@ -27,21 +19,3 @@ export interface DesignNodes {
 }
 
 export const TODAY: Design = { layout: "today", etcd: undefined, stores: [], addsNodes: false };
-
-export function hasOneCluster({ layout }: Pick<Design, "layout">): boolean {
-  return layout === "homeOnly" || layout === "witness" || layout === "stretched";
-}
-
-/** The centres in which the primary cluster has nodes. */
-export function primaryCluster(
-  { layout }: Pick<Design, "layout">,
-  { home, remote }: DesignBasis,
-): readonly string[] {
-  if (layout === "stretched") return [...home, ...remote];
-  return layout === "clusterPerCentre" ? home.slice(0, 1) : home;
-}
-
-/** Whether the second cluster is created, with its nodes, only when the home site is lost. */
-export function isBuiltLater({ layout, addsNodes }: Design): boolean {
-  return layout === "backups" && addsNodes;
-}

@@ -12,6 +12,7 @@ import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { withStoreName } from "../../scenario/compile/checks.js";
+import type { DesignGoal } from "../../scenario/designs/arrangement.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import { compileObjectives, isOnLatency, type Objective, selectorsOf } from "../../scenario/objectives.js";
 import { fractionOf } from "../../scenario/scalars.js";
@@ -23,7 +24,7 @@ import type { DesignBasis } from "./basis.js";
 
 export type Selector = Exclude<FailureSelector, { name: string } | { cluster: string } | "anyDrain">;
 
-export interface Goal {
+export interface Goal extends DesignGoal {
   readonly source: "survive" | "objectives" | "standard";
   /** Each names its failures in `under`, except one on latency that applies to every run. */
   readonly inputs: readonly ObjectiveInput[];
@@ -34,19 +35,11 @@ export interface Goal {
   readonly recovered: readonly Selector[];
   /** The losses of centres and sites among the tested failures. */
   readonly places: readonly PlaceLoss[];
-  /** The fraction of the load that must fit on the remaining nodes when the home site is lost. */
-  readonly capacity: number;
   /** What today's design has too: Pending pods outside the default capacity, and Services that a rollout breaks. */
   readonly waiting: readonly ExceptionInput[];
 }
 
-export interface PlaceLoss extends ClassifiedFailure {
-  /** The site if it is lost as a whole, and otherwise the centre. */
-  readonly location: string;
-  readonly centres: readonly string[];
-  /** Whether a design must recover from this loss, or from the isolation of this centre. */
-  readonly needsRecovery: boolean;
-}
+export type PlaceLoss = ClassifiedFailure & DesignGoal["places"][number];
 
 /** Returns the user's objectives, in which the names of failures have become places. */
 export async function objectivesOf({ opened, model }: DesignBasis): Promise<ObjectiveInput[]> {
@@ -135,10 +128,6 @@ export function isAmong(
   failure: ClassifiedFailure,
 ): boolean {
   return selectors?.some((selector) => selects(selector, failure)) === true;
-}
-
-export function recoversHome({ homeSite }: DesignBasis, { places }: Goal): boolean {
-  return places.some(({ site, needsRecovery }) => site === homeSite && needsRecovery);
 }
 
 /** No design survives the loss of the only site, and only some have a second cluster to lose. */

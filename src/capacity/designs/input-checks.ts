@@ -1,8 +1,10 @@
 /** Refuses a scenario from which `plan --layouts` cannot make designs without dropping a part of it. */
+
 import { termFor } from "../../base/topology-terms.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Problems } from "../../kube/read/problems.js";
+import type { DesignStore } from "../../scenario/designs/stores.js";
 import { keysGiven } from "../../scenario/fields.js";
 import type { LayoutsInput } from "../../scenario/schema/layouts.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
@@ -96,5 +98,45 @@ export function checkChoices(
       );
     else if (Object.values(members).every((count) => count === 0))
       addProblem(place, ["etcd", index], { message: "expected at least one member" }, problems);
+  }
+}
+
+/** `place` is that of the user's list of stores. */
+export function checkStoreChoices(
+  { stores: fixed = [] }: LayoutsInput,
+  stores: readonly DesignStore[],
+  model: Model,
+  place: Place,
+  problems: Problems,
+): void {
+  const centres = model.topology.centres.map(({ name }) => name);
+  for (const [index, entry] of fixed.entries()) {
+    const store = stores.find((one) => one.fixed === entry);
+    const refuse = (field: string, message: string): void =>
+      addProblem(place, [index, field], { message }, problems);
+    if (store === undefined) {
+      const unknown = {
+        what: "a database or broker, each only once",
+        value: entry.of,
+        known: stores.map(({ of }) => of),
+      };
+      addUnknown(place, [index, "of"], unknown, problems);
+    }
+    for (const field of ["centres", "standbyReplicas"] as const)
+      if (store?.isPlaced === false && entry[field] !== undefined)
+        refuse(
+          field,
+          "expected a store whose members are one StatefulSet; place the others in their manifests",
+        );
+    if (store?.choosesSync === false && entry.replication !== undefined)
+      refuse("replication", "expected a store with a primary that can wait for its replicas");
+    for (const [nth, set] of (entry.centres ?? []).entries())
+      for (const value of set.filter((name) => !centres.includes(name)))
+        addUnknown(
+          place,
+          [index, "centres", nth],
+          { what: `a ${termFor("centre", model.terms)}`, value, known: centres },
+          problems,
+        );
   }
 }

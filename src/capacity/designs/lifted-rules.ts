@@ -3,11 +3,12 @@ import { clustersOf } from "../../cluster/model/clusters.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { compileExpression } from "../../policies/framework/node-selector.js";
+import { hasOneCluster } from "../../scenario/designs/arrangement.js";
+import { acrossClustersOf } from "../../scenario/designs/replication.js";
+import type { StoreChoice } from "../../scenario/designs/stores.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 import type { DesignBasis } from "./basis.js";
-import { type Design, hasOneCluster } from "./design.js";
-import { acrossClustersOf } from "./replication.js";
-import type { StoreChoice } from "./stores.js";
+import type { Design } from "./design.js";
 
 export interface LiftedRules {
   /** The centres that get a replica, although today's node affinity or node selector excludes them. */

@@ -10,6 +10,7 @@ import { compileAndValidate, openScenario } from "../../experiments/input/open-s
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { chooseByCriteria } from "../../experiments/statistics/choice.js";
+import { recoversHome } from "../../scenario/designs/arrangement.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
@@ -23,7 +24,7 @@ import type { LayoutOmission } from "./candidates.js";
 import { challenged, challengedChoice, type ScreenDesign } from "./challenged-choice.js";
 import type { Design } from "./design.js";
 import { modelOfDesign, scenarioOf } from "./design-scenario.js";
-import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from "./goal.js";
+import { type Goal, goalOf, objectivesOf, statedCapacity } from "./goal.js";
 import { type DesignImprovement, improvedAnswer, improvedNearest } from "./improvement.js";
 import { isMissed, missedObjectives } from "./misses.js";
 import { type PlannedDesign, plannedDesign } from "./planned-design.js";

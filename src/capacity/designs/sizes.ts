@@ -7,6 +7,9 @@
 import { SURVIVALS, type Survival } from "../../outages/survivals.js";
 import { type Counts, centreOfPool } from "../../placement/pools/counts.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
+import { hasOneCluster, isBuiltLater, recoversHome } from "../../scenario/designs/arrangement.js";
+import { scaleSteps } from "../../scenario/designs/clusters.js";
+import { applicationsToPlace } from "../../scenario/designs/fields.js";
 import { fractionOf } from "../../scenario/scalars.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { Planner } from "../plan.js";
@@ -17,11 +20,10 @@ import { balanced, costOf, countsOf, isMet, pointOf } from "../search/space.js";
 import { setUpPlan } from "../setup.js";
 import { withScenario } from "../variant.js";
 import type { DesignBasis } from "./basis.js";
-import { type Design, type DesignNodes, hasOneCluster, isBuiltLater, TODAY } from "./design.js";
+import { type Design, type DesignNodes, TODAY } from "./design.js";
 import { standbyClusters } from "./design-requirements.js";
-import { applicationsToPlace, poolsOfDesign, scenarioOf } from "./design-scenario.js";
-import { type Goal, recoversHome } from "./goal.js";
-import { scaleSteps } from "./runbooks.js";
+import { poolsOfDesign, scenarioOf } from "./design-scenario.js";
+import type { Goal } from "./goal.js";
 import type { DesignTrial } from "./trial.js";
 
 /** Why no nodes are enough: what the requirements show, or else how the largest counts fail. */

@@ -5,7 +5,7 @@ import { listText, nameText } from "../../base/words.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
 import { allSteps, FENCE_TIME, type RunbookPart } from "../../scenario/applications/runbook-steps.js";
-import { actorOf, TIMES } from "../../scenario/init/study/runbooks.js";
+import { actorOf, TIMES } from "../../scenario/init/study/actors.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
 import type { Topology } from "../../topology/topology.js";
@@ -68,7 +68,9 @@ export function withSteps(situation: Situation, loss: Loss, part: RunbookPart): 
   const wayBack = returns ? part.wayBack.filter(isNew) : [];
   const [successor] = loss.successors;
   if (successor === undefined || (part.steps.length > 0 ? steps : wayBack).length === 0) return undefined;
-  const own = actor ?? actorOf({ loss: { name: loss.name, successor }, steps, wayBack });
+  const own =
+    actor ??
+    actorOf({ loss: { location: loss.name, centres: loss.centres }, survivor: successor, steps, wayBack });
   const times = steps.flatMap((one) => (one.duration ? `${kindOf(one)} takes ${one.duration}` : []));
   const assumes = [...(actor ? [] : [`the decision takes ${TIMES.decide}`]), ...times].join(", ");
   const isOld = files.opened.parsed.scenario.spec.actors?.some(({ name }) => name === own.name);

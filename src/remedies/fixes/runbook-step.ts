@@ -8,7 +8,7 @@ import { clustersOf } from "../../cluster/model/clusters.js";
 import { centreAt } from "../../cluster/network/rules/locations.js";
 import { etcdPart, type RunbookPart, storePart } from "../../scenario/applications/runbook-steps.js";
 import { unmetNeed } from "../../scenario/compile/data-steps.js";
-import { TIMES } from "../../scenario/init/study/runbooks.js";
+import { TIMES } from "../../scenario/init/study/actors.js";
 import { fixOf, type Proposal, type Situation } from "./fix.js";
 import { centresAt, type Loss, lossIn, phaseOf, runbookFor, storeIn, withSteps } from "./runbook-edits.js";
 

@@ -3,12 +3,12 @@ import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { assumptionPhrases } from "../../base/released-assumptions.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import { recoversHome } from "../../capacity/designs/goal.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { currentCounts } from "../../capacity/pools.js";
 import { externalPricePerHour } from "../../cluster/model/prices.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { FENCE_TIME } from "../../scenario/applications/runbook-steps.js";
+import { recoversHome } from "../../scenario/designs/arrangement.js";
 import { fullReference } from "../../scenario/scalars.js";
 import { layoutName, omissionText } from "./words.js";
 

@@ -4,17 +4,18 @@ import type { LayoutSketch } from "../../assessment/choice/layouts/layout-sketch
 import { parseSubject } from "../../base/metrics/subject.js";
 import { sortTexts } from "../../base/units/lists.js";
 import { capitalised, countText, listText, nameText } from "../../base/words.js";
-import { type Design, hasOneCluster, isBuiltLater } from "../../capacity/designs/design.js";
+import type { Design } from "../../capacity/designs/design.js";
 import { liftedRules } from "../../capacity/designs/lifted-rules.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import { acrossClustersOf, movedPrimary, replicationOf } from "../../capacity/designs/replication.js";
-import { fencedForGood, runbooksOf } from "../../capacity/designs/runbooks.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
-import type { StoreChoice } from "../../capacity/designs/stores.js";
 import { type DesignTrial, isIntact } from "../../capacity/designs/trial.js";
 import { currentCounts } from "../../capacity/pools.js";
 import type { Model } from "../../cluster/model/model.js";
+import { hasOneCluster, isBuiltLater } from "../../scenario/designs/arrangement.js";
+import { acrossClustersOf, movedPrimary, replicationOf } from "../../scenario/designs/replication.js";
+import { fencedForGood, runbooksOf } from "../../scenario/designs/runbooks.js";
+import type { StoreChoice } from "../../scenario/designs/stores.js";
 import { sketchOf } from "../layout-sketch.js";
 
 export interface DesignChange {

@@ -204,7 +204,7 @@ function compileShared(
     ...callFields(spec, served, { traffic, load }, { network, discovery }, context),
     // The component for applications also keeps a workload from serving in a cluster that has none of its copies.
     ...(spec.data?.some(({ copies }) => copies) && { applications }),
-    ...compileData(spec, applications, { topology, loaded, place, problems }, placedStores),
+    ...compileData(spec, applications, { topology, loaded, place, problems }, placedStores, singleStores),
     ...(external && { external }),
     ...(storage.length > 0 && { storage }),
     ...compileLonghorn(

@@ -144,8 +144,11 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     const labels = others.map((one) => [one.path, fieldsOfFolder(one).map(({ label }) => label)]);
     expect(Object.fromEntries(labels)).toMatchObject({
       "slow-centre.yaml": ["Timeout", "Slowdown"],
-      "standby.yaml": [],
+      "standby.yaml": ["Replication"],
     });
+    expect(specOf({ ...async, path: "standby.yaml" }).applications?.rules?.[0]?.replication?.mode).toBe(
+      "async",
+    );
     const slow = entered(
       { ...async, path: "slow-centre.yaml" },
       { "Users: Timeout": "30", "Failure slow: Slowdown": "20" },

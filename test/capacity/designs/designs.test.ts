@@ -6,7 +6,7 @@ import { certainMisses } from "../../../src/capacity/designs/arithmetic.js";
 import type { Design } from "../../../src/capacity/designs/design.js";
 import { modelOfDesign, scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
 import { liftedRules } from "../../../src/capacity/designs/lifted-rules.js";
-import { runbooksOf } from "../../../src/capacity/designs/runbooks.js";
+import { runbooksOf } from "../../../src/scenario/designs/runbooks.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { CITY, type Company, NOT_IN_B, PG, rpo, rto, searchOf, TIMES, workload } from "./support.js";
 
@@ -216,14 +216,30 @@ describe("a generated runbook", () => {
       objects: [workload("Deployment", "postgres", 1)],
       spec: { data: [{ of, writes: "9/s", backup: { every: "1h", in: "remote", restore: "9m" } }] },
       layouts: { times: TIMES, only: [layout] },
-      objectives: [rto("1h", CITY)],
+      objectives: [rto("1h", CITY), rto("1h", "anyCentre")],
     };
-    expect((await stepsOf(company, layout)).city).toEqual(expect.arrayContaining(steps));
+    const { city, a } = await stepsOf(company, layout);
+    expect(city).toEqual(expect.arrayContaining(steps));
+    expect(a?.slice(-3)).toEqual(["cordon", "deletePods", "restoreData"]);
     const { basis, goal, search } = await open(company);
     const design = present(search.designs.at(-1), layout);
     const nodes = { standing: { "a/app": 1, "b/app": 1, "far/app": 1 }, added: {} };
     const { applications = [] } = await modelOfDesign(scenarioOf(design, nodes, basis, goal), basis);
     expect(applications.map(({ name }) => name)).toContain(of);
+  });
+
+  it("scales up no warm standby whose Deployments have one replica", async () => {
+    const company = { pods: 1, layouts: { times: TIMES }, objectives: [rto("1h", CITY)] };
+    expect((await stepsOf(company, "warmStandby")).city).toEqual(["fence 1m", "promoteReplica 1m"]);
+  });
+
+  it.each([
+    ["anyCentre", false],
+    ["anyIsolation", true],
+  ])("under %s promotes a replica of a primary that can continue alone: %s", async (under, promotes) => {
+    const applications = { rules: [{ of: PG, profile: "patroni", replication: { mode: "semiSync" } }] };
+    const company = { spec: { applications }, layouts: { times: TIMES }, objectives: [rto("1h", under)] };
+    expect((await stepsOf(company, "homeOnly")).a?.includes("promoteReplica 1m")).toBe(promotes);
   });
 
   it("has the stated time for each fence", async () => {

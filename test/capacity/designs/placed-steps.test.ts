@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
-import { placedSteps } from "../../../src/capacity/designs/placed-steps.js";
+import { placedSteps } from "../../../src/scenario/designs/placed-steps.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { CITY, rto, searchOf, TIMES } from "./support.js";
 

@@ -2,13 +2,14 @@ import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { service, workload } from "./fixtures.js";
 import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
 
 const FURTHER = ["slow-centre", "way-back", "standby", "cluster-per-centre"];
 const STUDY = studyOf(THREE_CENTRES, tableWith("patroni", "kafka", "redis-sentinel"));
 
-function opened({ files, text }: typeof STUDY, name: string, edit = (written: string) => written) {
-  const from = withTexts(NO_FILES, "", [...files, { path: "scenario.yaml", text: edit(text) }]);
+function opened({ inputs, files, text }: typeof STUDY, name: string, edit = (written: string) => written) {
+  const from = withTexts(NO_FILES, "", [...inputs, ...files, { path: "scenario.yaml", text: edit(text) }]);
   const { scenario, compiled, problems } = loadScenario(`${name}.yaml`, from);
   return {
     spec: scenario?.scenario.spec,
@@ -71,7 +72,11 @@ describe("The alternatives of a study", () => {
     expect(FURTHER.map(addedBy)).toEqual([
       ["a slow centre has 100 times the usual delay", "users give up after 3s"],
       [],
-      ["a lag of 2s between the clusters"],
+      [
+        "sync replication of patroni to 2 of its 4 members",
+        "a lag of 2s between the clusters",
+        expect.stringMatching(/^4m .* replicas$/),
+      ],
       [
         "2 stores nodes in each centre of city",
         "2 stores nodes in far",
@@ -88,5 +93,68 @@ describe("The alternatives of a study", () => {
     expect(opened(studyOf("city=a,b,c", tableWith("patroni")), "cluster-per-centre").placeholders).toEqual(
       expect.arrayContaining(["25m to decide", "1m to fence", "4m to promote a store"]),
     );
+  });
+});
+
+describe("A synchronous store in an alternative", () => {
+  const cluster = (instances: number, dataDurability: string) => ({
+    apiVersion: "postgresql.cnpg.io/v1",
+    kind: "Cluster",
+    metadata: { name: `db${instances}-${dataDurability}`, namespace: "shop" },
+    spec: {
+      instances,
+      storage: { size: "1Gi" },
+      postgresql: { synchronous: { method: "any", number: 1, dataDurability } },
+    },
+  });
+
+  const stores = [cluster(2, "required"), cluster(3, "preferred"), cluster(3, "required")];
+
+  it("waits for a replica in the other centre, and gets a spare one if it waits without a timeout", () => {
+    const { spec } = opened(studyOf(THREE_CENTRES, tableWith(), stores), "standby");
+    expect(
+      spec?.applications?.rules?.map(({ replication }) => [replication?.mode, replication?.replicas]),
+    ).toEqual([
+      ["sync", 1],
+      ["semiSync", 2],
+      ["sync", 2],
+    ]);
+    expect(spec?.workload?.overrides).toEqual([{ of: "statefulset/shop/db3-required", replicas: 4 }]);
+  });
+
+  it("does not wait for the only other cluster, and the file says so", () => {
+    const { spec } = opened(studyOf("main=a dr=b", tableWith(), stores), "standby");
+    expect(spec?.data?.map(({ acrossClusters }) => acrossClusters?.mode)).toEqual([
+      "async",
+      "async",
+      "async",
+    ]);
+    const note = spec?.assumptions?.findLast(({ field }) => field === "data")?.text;
+    expect(note).toMatch(/db2-required.*db3-preferred.*db3-required /);
+    expect(note).toMatchSnapshot();
+  });
+});
+
+describe("A store with one pod in an alternative", () => {
+  const single = (name: string) => [
+    workload("Deployment", name, 1, {
+      containers: [{ name, image: name, resources: { requests: { cpu: 1 } } }],
+    }),
+    service(name, name),
+  ];
+
+  it("is separate in each cluster if it is a cache, and otherwise empty in the standby", () => {
+    const study = studyOf(THREE_CENTRES, "name,replicas,cpu,memory\nweb,1,1,1Gi\n", [
+      ...single("redis"),
+      ...single("mysql"),
+    ]);
+    for (const name of ["standby", "cluster-per-centre"]) {
+      const { spec, messages } = opened(study, name);
+      expect(messages, name).toEqual([]);
+      expect(spec?.data?.map(({ cache, acrossClusters }) => [cache, acrossClusters?.mode])).toEqual([
+        [true, undefined],
+        [undefined, "none"],
+      ]);
+    }
   });
 });

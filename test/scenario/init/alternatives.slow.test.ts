@@ -70,6 +70,21 @@ it.each([
   expect(stages.at(-1)?.toSeconds).toBeLessThan(420);
 });
 
+it.each([
+  "centre-lost/a",
+  "centre-cut-off/a",
+])("loses no write of the standby's synchronous database under %s", async (failure) => {
+  const flags = ["--failure", failure, "--horizon", "16m", "--no-challenge", "--out", "results"];
+  const { json } = await workspace.withJson(["run", "standby.yaml", ...flags]);
+  const { objectives } = json as {
+    objectives: { objective: { metric: string }; of: string; value: number }[];
+  };
+  const rpos = objectives.filter(
+    ({ objective, of }) => objective.metric === "rpo" && of.endsWith("/patroni"),
+  );
+  expect(rpos.flatMap(({ value }) => value ?? [])).toEqual([0]);
+});
+
 it("completes the runbook and the way back of a store that the user has made asynchronous", async () => {
   const rule = "{ of: statefulset/default/patroni, replication: { mode: async, lag: 2s } }";
   const text = workspace

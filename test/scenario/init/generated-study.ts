@@ -33,5 +33,5 @@ export function studyOf(shape: string | undefined, table: string, objects: reado
   const spec: ScenarioSpec = parse(text).spec;
   const edited = (next: string) =>
     load([...inputs, ...generated.files.slice(1), { path: "scenario.yaml", text: next }]);
-  return { ...generated, text, spec, warnings, edited };
+  return { ...generated, inputs, text, spec, warnings, edited };
 }

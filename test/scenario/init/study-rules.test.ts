@@ -1,18 +1,19 @@
 /** Derives the parts of an outage study from hand-made stores. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
+import type { Model } from "../../../src/cluster/model/model.js";
 import type { ClusterFacts } from "../../../src/scenario/init/facts.js";
+import { actors, runbookUs, runbookWarnings } from "../../../src/scenario/init/study/actors.js";
 import { etcdAlternatives } from "../../../src/scenario/init/study/alternatives.js";
-import { spreadMembers } from "../../../src/scenario/init/study/infrastructure.js";
 import { objectives } from "../../../src/scenario/init/study/questions.js";
-import { actors, runbooksOf, runbookUs, runbookWarnings } from "../../../src/scenario/init/study/runbooks.js";
+import { studyRunbooks } from "../../../src/scenario/init/study/recovery.js";
 import type { Site } from "../../../src/scenario/init/study/sites.js";
 import {
   type Store,
   statelessRowWarnings,
   storeData,
   storeRules,
-  storesOf,
+  studyStores,
 } from "../../../src/scenario/init/study/stores.js";
 import { constant, DB, modelWith, type Partly, partly } from "../../hand-made.js";
 
@@ -23,17 +24,34 @@ function sitesOf(shape: string): Site[] {
 
 function store(application: Partly<Store["application"]>, fields: Partly<Store> = {}): Store {
   const members = [{ role: "member", replicas: fields.replicas ?? 3 } as const];
+  const confirmations = fields.replication?.mode === "sync" ? 1 : 0;
+  const replication = { confirmations, timeoutUs: Infinity, promoteAsync: true };
   return partly<Store>({
     of: DB,
     replicas: 3,
     replication: { mode: "async" },
-    application: { members, procedures: {}, ...application },
+    mayHaveBackup: true,
+    application: {
+      name: fields.of ?? DB,
+      members,
+      replication,
+      primaryIn: [],
+      procedures: {},
+      ...application,
+    },
     ...fields,
   });
 }
 
 function runbooks(shape: string, ...stores: Store[]) {
-  return runbooksOf(sitesOf(shape), spreadMembers(sitesOf(shape)), stores);
+  const sites = sitesOf(shape);
+  const centres = sites.flatMap((site, index) => site.centres.map((name) => ({ name, site: index })));
+  const topology = partly<Model["topology"]>({
+    sites: sites.map(({ name }) => ({ name })),
+    centres: centres.map((centre, id) => ({ ...centre, id })),
+    links: [],
+  });
+  return studyRunbooks(modelWith({ topology }), sites, stores);
 }
 
 const STEP = { requires: [] };
@@ -49,7 +67,7 @@ const SYNC = { replication: { mode: "sync" } } as const;
 
 describe("The runbooks of a study", () => {
   it("cover each site and centre that leaves a successor, the nearest first", () => {
-    expect(runbooks("ab c").map(({ loss }) => `${loss.name} > ${loss.successor}`)).toEqual([
+    expect(runbooks("ab c").map(({ loss, survivor }) => `${loss.location} > ${survivor}`)).toEqual([
       "AB > C",
       "a > b",
       "b > a",
@@ -88,10 +106,10 @@ describe("The runbooks of a study", () => {
       ["a: restoreData", "b: stuck"],
     ],
     [
-      "a backup, if neither centre has the quorum",
+      "a backup that is lost with its centre",
       "ab",
       store(RESTORED, { replicas: 4 }),
-      ["a: restoreData", "b: restoreData"],
+      ["a: restoreData", "b: stuck"],
     ],
     ["a backup, but no log of writes", "ab c", store({ ...RESTORED, serves: "quorum" }), ["AB: stuck"]],
   ])("handle a store with %s in %s", (_, shape, one, expected) => {
@@ -100,7 +118,7 @@ describe("The runbooks of a study", () => {
         ...steps.flatMap((step) => (step.fence || step.forceNewCluster ? [] : Object.keys(step)[0])),
         ...stuck.map(() => "stuck"),
       ];
-      return words.length === 0 ? [] : `${loss.name}: ${words.join(" ")}`;
+      return words.length === 0 ? [] : `${loss.location}: ${words.join(" ")}`;
     });
     expect(outlines).toEqual(expected);
   });
@@ -173,7 +191,11 @@ describe("The runbooks of a study", () => {
   });
 
   it("warn about the stores that they may not recover", () => {
-    const stores = [store(FORCED), store(OPERATED, { replicas: 2 }), store({ serves: "quorum" })];
+    const stores = [
+      store(FORCED, { of: "queue" }),
+      store(OPERATED, { replicas: 2 }),
+      store({ serves: "quorum" }, { of: "statefulset/shop/log" }),
+    ];
     const warnings = runbookWarnings(runbooks("ab c", ...stores), stores);
     expect(warnings).toEqual([expect.stringContaining("2 replicas"), expect.stringContaining("AB")]);
     expect(warnings).toMatchSnapshot();
@@ -210,7 +232,7 @@ describe("The stores of a study", () => {
         { name: DB, serves: "primary", members: [{ role: "member", replicas }], replication: {}, ...fields },
       ],
     });
-    const stores = storesOf(model, partly<ClusterFacts>({ applications: { found: [] } }), sitesOf(shape));
+    const stores = studyStores(model, partly<ClusterFacts>({ applications: { found: [] } }), sitesOf(shape));
     expect(stores).toMatchObject([{ replicas, isCache: false, replication: mode && { mode, lag: "2s" } }]);
   });
 

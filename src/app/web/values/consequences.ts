@@ -38,6 +38,17 @@ export function withStepsFor(modes: ChangedModes, spec: ScenarioSpec): ScenarioS
   return { ...spec, actors };
 }
 
+/** A design that waits for more replicas than its study must not stay synchronous when the store no longer is. */
+export function withModesFor(modes: ChangedModes, spec: ScenarioSpec): ScenarioSpec {
+  if (spec.applications?.rules === undefined) return spec;
+  const rules = spec.applications.rules.map((rule) =>
+    rule.replication && [rule.of].flat().some((of) => modes.get(of) === false)
+      ? { ...rule, replication: { mode: "async" as const } }
+      : rule,
+  );
+  return { ...spec, applications: { ...spec.applications, rules } };
+}
+
 /** A run that ends before a slower runbook would decide nothing. */
 export function withTimeToRecover(spec: ScenarioSpec, before: Model, after: Model): ScenarioSpec {
   const [oldUs, neededUs] = [endUs(before), endUs(after)];

@@ -11,7 +11,13 @@ import { MARK } from "../../../scenario/init/study/placeholder.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
 import { pathAsWritten } from "../../../scenario/spellings.js";
 import type { Entered, Folder, ValueEntries } from "../messages.js";
-import { type ChangedModes, changedModes, withStepsFor, withTimeToRecover } from "./consequences.js";
+import {
+  type ChangedModes,
+  changedModes,
+  withModesFor,
+  withStepsFor,
+  withTimeToRecover,
+} from "./consequences.js";
 import { isWithin, unchangedPaths, type ValueField, valueFields } from "./fields.js";
 import { ScenarioText } from "./scenario-text.js";
 import { writtenValue } from "./units.js";
@@ -91,7 +97,11 @@ function extendingDiffs(folder: Folder, modes: ChangedModes): string {
     .map(({ path }) => new ScenarioText({ ...folder, path }))
     .filter((file) => file.parsed().document?.baseFiles?.includes(folder.path))
     .map((file) =>
-      textDiff(file.folder.path, file.text, file.withSpec(withStepsFor(modes, file.written)).text),
+      textDiff(
+        file.folder.path,
+        file.text,
+        file.withSpec(withModesFor(modes, withStepsFor(modes, file.written))).text,
+      ),
     )
     .join("");
 }

@@ -1,7 +1,7 @@
 /** Short runbooks for states that only people can end. */
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { listText, nameText } from "../../../base/words.js";
-import { TIMES } from "../../../scenario/init/study/runbooks.js";
+import { TIMES } from "../../../scenario/init/study/actors.js";
 import type { ActorInput } from "../../../scenario/schema/actors.js";
 import { itemsAt } from "../../workloads/remedy.js";
 import type { EditedFiles } from "../files.js";

@@ -3,6 +3,7 @@ import { assert } from "../../../base/assert.js";
 import { counted } from "../../../base/text-table.js";
 import { listText } from "../../../base/words.js";
 import { LABEL_ZONE } from "../../../kube/api/well-known.js";
+import type { EtcdMembers } from "../../designs/arrangement.js";
 import type { ClusterFacts } from "../facts.js";
 import { layoutTopology, type NodePool, namedValues } from "../nodes.js";
 import { type Contribution, combined, type Guess } from "../part.js";
@@ -10,9 +11,6 @@ import { selectorGuesses } from "../parts/topology.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import { centresOf, type Site } from "./sites.js";
-
-/** The number of etcd members in each centre. */
-export type EtcdMembers = Readonly<Record<string, number>>;
 
 /** Light needs 5 µs for each kilometre of fibre, so these are 100 km and 2,000 km. */
 const ONE_WAY = { within: "500us", between: "10ms" } as const;

@@ -1,4 +1,5 @@
 /** The sites of an outage study, as the user names them. */
+import { present } from "../../../base/assert.js";
 import { NAME_PATTERN } from "../../../base/name-pattern.js";
 import { kubernetesName } from "../name.js";
 
@@ -29,6 +30,11 @@ export function parseSites(texts: readonly string[]): Site[] | { readonly errors
 
 export function centresOf(sites: readonly Site[]): string[] {
   return sites.flatMap(({ centres }) => centres);
+}
+
+/** The main site comes first. */
+export function homeOf([home]: readonly Site[]): Site {
+  return present(home, "a study has a site");
 }
 
 /** `DC 1` becomes `dc-1`, like a name in a table of services. */

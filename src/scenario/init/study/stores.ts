@@ -1,14 +1,14 @@
 /** The databases and brokers of a study: their products, their primaries and their replication. */
 
 import { listText, nameText } from "../../../base/words.js";
-import { type ApplicationModel, ROLES } from "../../../cluster/applications/rules/model.js";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { Model } from "../../../cluster/model/model.js";
-import { podSpecOf, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
 import { imageName, isNamedAfterDataStore } from "../../applications/data-stores.js";
 import { settingsOf } from "../../applications/detect.js";
 import { standaloneApplication } from "../../applications/single-stores.js";
 import { unrecognised } from "../../applications/unrecognised.js";
-import { hasRenewableClaims } from "../../compile/actors.js";
+import { designStoreOf } from "../../designs/stores.js";
 import type { StepInput } from "../../schema/actors.js";
 import type { ApplicationSettings, ApplicationsInput } from "../../schema/applications.js";
 import type { ClusterFacts } from "../facts.js";
@@ -30,8 +30,6 @@ export interface Store {
   readonly isCache: boolean;
   /** False for a database with one pod that declares no storage. With a backup, a move would lose its data. */
   readonly mayHaveBackup: boolean;
-  /** Whether it has claims that `deletePods` can create again. */
-  readonly hasClaims: boolean;
 }
 
 export const LAG = "2s";
@@ -79,9 +77,7 @@ export function statelessRowWarnings({ table = [] }: ClusterFacts): string[] {
   ];
 }
 
-export function storesOf(model: Model, facts: ClusterFacts, sites: readonly Site[]): Store[] {
-  const hasClaims = (of: string): boolean =>
-    model.objects.some((one) => subjectOf(one) === of && hasRenewableClaims(one));
+export function studyStores(model: Model, facts: ClusterFacts, sites: readonly Site[]): Store[] {
   const singles = (model.singleStores ?? []).map(
     (one): Store => ({
       of: one.of,
@@ -90,14 +86,11 @@ export function storesOf(model: Model, facts: ClusterFacts, sites: readonly Site
       replication: undefined,
       isCache: one.isCache === true,
       mayHaveBackup: one.storage !== "none",
-      hasClaims: hasClaims(one.of),
     }),
   );
   const replicated = (model.applications ?? []).map((application) => {
-    const { name: of, members, profile, serves, isAsyncOnly } = application;
-    const replicas = members
-      .filter(({ role }) => ROLES[role].votes || ROLES[role].holdsData)
-      .reduce((sum, member) => sum + member.replicas, 0);
+    const { profile, serves, isAsyncOnly } = application;
+    const { of, replicas } = designStoreOf(application, model);
     const found = facts.applications.found.find((one) =>
       one.members.some(({ workload }) => workload.subject === of),
     );
@@ -118,7 +111,6 @@ export function storesOf(model: Model, facts: ClusterFacts, sites: readonly Site
       isModeGuessed,
       isCache,
       mayHaveBackup: true,
-      hasClaims: hasClaims(of),
     };
   });
   return [...replicated, ...singles];

@@ -5,9 +5,11 @@
 
 import { formatDuration } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
+import type { Model } from "../../../cluster/model/model.js";
+import type { ScenarioFields } from "../../schema/scenario.js";
 import type { ClusterFacts } from "../facts.js";
 import { compileFields } from "../fields.js";
-import { type Contribution, combined, type Guess, type Part } from "../part.js";
+import { type Contribution, combined, type Guess, mergedFields, type Part } from "../part.js";
 import { trafficWithoutAddOnsPart } from "../parts/add-ons.js";
 import { controlPlanePart } from "../parts/control-plane.js";
 import { entryPointsPart } from "../parts/entry-points.js";
@@ -23,12 +25,13 @@ import {
   starterScenario,
 } from "../starter.js";
 import { TRIAL_US } from "../trial.js";
+import { actors, runbookUs, runbookWarnings } from "./actors.js";
 import { furtherQuestions, type Question } from "./alternatives.js";
-import { infrastructure, otherZoneWarnings, spreadMembers } from "./infrastructure.js";
+import { infrastructure, otherZoneWarnings } from "./infrastructure.js";
 import { failures, objectives } from "./questions.js";
-import { actors, runbooksOf, runbookUs, runbookWarnings, withRestarts } from "./runbooks.js";
+import { studyRunbooks } from "./recovery.js";
 import { centresOf, type Site } from "./sites.js";
-import { guessedRules, statelessRowWarnings, storeData, storeRules, storesOf } from "./stores.js";
+import { guessedRules, statelessRowWarnings, storeData, storeRules, studyStores } from "./stores.js";
 import { users } from "./users.js";
 
 const REPLACED_PARTS: readonly Part[] = [
@@ -72,13 +75,30 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     ...[...trialParts, trafficWithoutAddOnsPart].map((part) => part(facts)),
   ]);
   const spec = { ...cluster.spec, horizon: formatDuration(TRIAL_US) };
-  const model = compileFields(name, spec, objectsOf(facts)).compiled?.model;
+  const modelOf = (fields: ScenarioFields): Model | undefined =>
+    compileFields(name, fields, objectsOf(facts)).compiled?.model;
   // The caller reports the errors when it compiles the scenario.
-  if (model === undefined) return { ...cluster, spec, name, facts, warnings };
-  if (model.traffic.length === 0) return { errors: [NO_SERVICE] };
-  const stores = storesOf(model, facts, sites);
-  const runbooks = withRestarts(runbooksOf(sites, spreadMembers(sites), stores), sites, model);
+  const invalid = (fields: ScenarioFields): StarterScenario => ({
+    ...cluster,
+    spec: fields,
+    name,
+    facts,
+    warnings,
+  });
+  const plain = modelOf(spec);
+  if (plain === undefined) return invalid(spec);
+  if (plain.traffic.length === 0) return { errors: [NO_SERVICE] };
   const { rules = [], ...applications } = cluster.spec.applications ?? {};
+  const detected = studyStores(plain, facts, sites);
+  const replication = storeRules(detected, rules, sites);
+  const replicated = mergedFields({ ...spec, applications }, replication.spec ?? {});
+  const model = modelOf(replicated);
+  if (model === undefined) return invalid(replicated);
+  const stores = detected.map((store) => ({
+    ...store,
+    application: model.applications?.find(({ name }) => name === store.of) ?? store.application,
+  }));
+  const runbooks = studyRunbooks(model, sites, stores);
   const { defaultTraffic: _, ...workload } = cluster.spec.workload ?? {};
   const study = combined([
     users(facts, model, sites),
@@ -87,7 +107,7 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
       spec: { ...cluster.spec, applications, workload },
       assumptions: cluster.assumptions.filter(({ field }) => field !== "workload.defaultTraffic"),
     },
-    storeRules(stores, rules, sites),
+    replication,
     storeData(
       stores,
       runbooks.flatMap(({ steps, wayBack }) => [...steps, ...wayBack]),
@@ -102,7 +122,9 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
       },
     },
   ]);
-  const questions = furtherQuestions({ spec: study.spec, sites, stores, runbooks, objects: model.objects });
+  const whole = modelOf(study.spec);
+  if (whole === undefined) return invalid(study.spec);
+  const questions = furtherQuestions({ spec: study.spec, model: whole, sites, stores, runbooks });
   const isPlain = ({ placeholder }: Guess): number => Number(placeholder === undefined);
   return {
     ...study,

@@ -13,7 +13,7 @@ import { itemPaths, marked } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import type { Site } from "./sites.js";
 
-export const DNS_NAME = "global-dns";
+const DNS_NAME = "global-dns";
 const TTL = "45s";
 const CHECK = { every: "10s", failures: 3 } as const;
 const BUSY = "30%";

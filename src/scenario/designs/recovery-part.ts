@@ -1,23 +1,23 @@
 /** The steps of a design's runbook for one store, as far as the scenario has the times, the backup and the size for them. */
 import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
 import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
-import { type RunbookPart, storePart } from "../../scenario/applications/runbook-steps.js";
-import { unmetNeed } from "../../scenario/compile/data-steps.js";
-import type { DesignBasis } from "./basis.js";
-import type { PlaceLoss } from "./goal.js";
+import { type RunbookPart, storePart } from "../applications/runbook-steps.js";
+import { unmetNeed } from "../compile/data-steps.js";
+import type { LostPlace } from "./arrangement.js";
+import type { DesignInput } from "./input.js";
 
 /** Returns undefined if the store has no documented recovery, or if the time for it is missing. */
 export function recoveryPart(
   store: ApplicationModel,
   damage: StoreLoss,
-  { location, centres }: Pick<PlaceLoss, "location" | "centres">,
+  { location, centres }: LostPlace,
   successor: string,
-  { model: { topology }, times: { promote } }: DesignBasis,
+  { model: { topology }, times: { promote } }: DesignInput,
 ): RunbookPart | undefined {
   const hasBackup = topology.centres.some(
     ({ id, name }) => store.recovery?.backup?.centres.includes(id) && !centres.includes(name),
   );
-  const recovery = recoverySteps(store, { ...damage, hasBackup });
+  const recovery = recoverySteps(store, { hasBackup, ...damage });
   const needsPeople = recovery?.steps.some((kind) => kind !== "fence" && kind !== "restoreData");
   if (recovery === undefined || (needsPeople && promote === undefined)) return undefined;
   const { steps, wayBack } = storePart(recovery, store.name, { lost: location, successor }, promote);

@@ -2,10 +2,10 @@
 
 import { formatDuration } from "../../base/units/time.js";
 import { canPerform } from "../../cluster/applications/rules/recovery-steps.js";
-import { type Following, hasSingleStandby } from "../../scenario/cluster-layouts.js";
-import type { ApplicationSettings } from "../../scenario/schema/applications.js";
-import type { DesignBasis } from "./basis.js";
-import { type Design, hasOneCluster } from "./design.js";
+import type { ApplicationSettings } from "../schema/applications.js";
+import type { Layout, ReplicationChoice } from "../schema/layouts.js";
+import { type Arrangement, hasOneCluster } from "./arrangement.js";
+import type { DesignInput } from "./input.js";
 import { type DesignStore, replicasIn, type StoreChoice } from "./stores.js";
 
 interface ReplicationMode {
@@ -18,8 +18,19 @@ interface ReplicationMode {
   readonly setting: ApplicationSettings["replication"];
 }
 
+/** How the other clusters follow a store in the primary one. */
+export interface Following {
+  readonly mode: "async" | "sync" | "none";
+  readonly promoteAfter: string | undefined;
+  readonly standbyReplicas: number;
+}
+
 /** The replication within one cluster. */
-export function replicationOf(choice: StoreChoice, design: Design, { home }: DesignBasis): ReplicationMode {
+export function replicationOf(
+  choice: StoreChoice,
+  design: Arrangement,
+  { home }: DesignInput,
+): ReplicationMode {
   const today = choice.store.application.replication;
   const lag = formatDuration(today.lagUs);
   if (choice.replication === "async")
@@ -53,8 +64,8 @@ export function replicationOf(choice: StoreChoice, design: Design, { home }: Des
  */
 export function movedPrimary(
   { store, centres }: StoreChoice,
-  { layout }: Design,
-  { home, model }: DesignBasis,
+  { layout }: Arrangement,
+  { home, model }: DesignInput,
 ): string[] | undefined {
   const { serves, primaryIn } = store.application;
   const hasReplica = (centre = ""): boolean => centres?.includes(centre) ?? true;
@@ -70,7 +81,7 @@ export function movedPrimary(
 }
 
 /** The nearest replicas confirm, so one further away does only if all the nearer ones do too. */
-export function confirmationsFor(choice: StoreChoice, home: readonly string[]): number {
+function confirmationsFor(choice: StoreChoice, home: readonly string[]): number {
   const { centres = [], replication } = choice;
   if (replication === "remote") return replicasIn(choice, home)[1];
   return centres.length > 1 ? replicasIn(choice, centres.slice(0, 1))[1] : 1;
@@ -79,16 +90,17 @@ export function confirmationsFor(choice: StoreChoice, home: readonly string[]): 
 /** Returns undefined if the design has one cluster, and for a cache, of which each cluster has its own. */
 export function acrossClustersOf(
   choice: StoreChoice,
-  design: Design,
-  { times }: DesignBasis,
+  design: Arrangement,
+  { times }: DesignInput,
 ): Following | undefined {
-  const { application, isPlaced } = choice.store;
+  const { application, isPlaced, votes } = choice.store;
   if (hasOneCluster(design) || application.isCache) return undefined;
   const follows = hasLiveStandby(choice.store, design);
   const isHot = design.layout === "hotStandby" || design.layout === "clusterPerCentre";
   const promoteAfter = isHot && follows ? times.promoteAfter : undefined;
   const mode = !follows ? "none" : isSyncAcross(choice, design) ? "sync" : "async";
-  const isSingle = isPlaced && hasSingleStandby(application, { mode, promoteAfter });
+  // One replica is enough for a standby that confirms nothing and that people promote.
+  const isSingle = isPlaced && mode === "async" && !votes && promoteAfter === undefined;
   return {
     mode,
     promoteAfter,
@@ -98,16 +110,40 @@ export function acrossClustersOf(
 }
 
 /** A product that cannot promote a standby cluster is restored there from its backup. */
-export function hasLiveStandby({ application }: DesignStore, { layout }: Pick<Design, "layout">): boolean {
+function hasLiveStandby({ application }: DesignStore, { layout }: Pick<Arrangement, "layout">): boolean {
   return layout !== "backups" && canPerform(application, "promoteCluster");
 }
 
 /** The nearest standby cluster confirms. With a cluster in each centre, that is another one at home. */
-export function isSyncAcross(
+function isSyncAcross(
   { replication }: Pick<StoreChoice, "replication">,
-  design: Pick<Design, "layout">,
+  design: Pick<Arrangement, "layout">,
 ): boolean {
   return (
     !hasOneCluster(design) && replication === (design.layout === "clusterPerCentre" ? "nearest" : "remote")
   );
+}
+
+/** Returns `asToday` if the choice changes nothing, and undefined if the design cannot have it. */
+export function effectiveReplication(
+  choice: StoreChoice,
+  layout: Layout,
+  { home, remote }: DesignInput,
+): ReplicationChoice | undefined {
+  const { store, centres, replicas, replication } = choice;
+  if (replication === "asToday") return replication;
+  const { serves, isAsyncOnly, isCache, replication: today } = store.application;
+  if (isSyncAcross(choice, { layout }))
+    return !hasLiveStandby(store, { layout }) || serves === "quorum" || isAsyncOnly || isCache
+      ? undefined
+      : replication;
+  if (!store.choosesSync) return undefined;
+  if (replication === "async") return today.confirmations === 0 ? "asToday" : replication;
+  if (replicas < 2) return undefined;
+  if (replication === "remote" && !centres?.some((one) => remote.includes(one))) return undefined;
+  const confirmations = confirmationsFor(choice, home);
+  if (confirmations === today.confirmations) return "asToday";
+  return confirmations === confirmationsFor({ ...choice, replication: "nearest" }, home)
+    ? "nearest"
+    : replication;
 }

@@ -1,10 +1,10 @@
 /** The times that people need in the generated runbooks: those that the user states, or else those of the user's own runbooks. */
 
 import { mean } from "../../engine/variates.js";
-import { FENCE_TIME } from "../../scenario/applications/runbook-steps.js";
-import { variateUs } from "../../scenario/scalars.js";
-import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
-import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
+import { FENCE_TIME } from "../applications/runbook-steps.js";
+import { variateUs } from "../scalars.js";
+import type { ActorInput, StepInput } from "../schema/actors.js";
+import type { ScenarioFields } from "../schema/scenario.js";
 
 type Time = StepInput["duration"];
 
@@ -26,7 +26,7 @@ export function isRecoveryRunbook({ when }: ActorInput): boolean {
 }
 
 /** Of several times for one thing, the longest counts. */
-export function timesOf({ actors = [], data = [], plan }: ScenarioSpec): Times {
+export function timesOf({ actors = [], data = [], plan }: ScenarioFields): Times {
   const { times = {}, promoteAfter } = plan?.layouts ?? {};
   const triggerOf = ({ when }: ActorInput): string => (when?.unreachable ?? when?.serviceDown)?.for ?? "0s";
   const decisionUs = (actor: ActorInput): number => meanUs(triggerOf(actor)) + meanUs(actor.after);

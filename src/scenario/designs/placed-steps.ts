@@ -2,34 +2,32 @@
 import { type PlacedStoreModel, ruleOf } from "../../cluster/applications/rules/places.js";
 import { majorityOf } from "../../cluster/applications/rules/quorum.js";
 import type { StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
-import type { RunbookPart } from "../../scenario/applications/runbook-steps.js";
-import type { StepInput } from "../../scenario/schema/actors.js";
-import type { DesignBasis } from "./basis.js";
-import type { PlaceLoss } from "./goal.js";
+import type { RunbookPart } from "../applications/runbook-steps.js";
+import type { StepInput } from "../schema/actors.js";
+import type { LostPlace } from "./arrangement.js";
+import type { DesignInput } from "./input.js";
 import { recoveryPart } from "./recovery-part.js";
 import { stepsBeforeRepair } from "./times.js";
 
-type LostPlace = Pick<PlaceLoss, "location" | "centres">;
-
 /** The user's own steps for this loss are kept, because the store is the same in every design. */
-export function placedSteps(loss: LostPlace, basis: DesignBasis): RunbookPart[] {
-  return fixedStores(basis).flatMap((store) => {
-    const own = ownSteps(store.name, loss, basis);
-    return own.length > 0 ? { steps: own, wayBack: [] } : (neededSteps(store, loss, basis) ?? []);
+export function placedSteps(loss: LostPlace, input: DesignInput): RunbookPart[] {
+  return fixedStores(input).flatMap((store) => {
+    const own = ownSteps(store.name, loss, input);
+    return own.length > 0 ? { steps: own, wayBack: [] } : (neededSteps(store, loss, input) ?? []);
   });
 }
 
 /** A StorageClass without declared centres is not among them, because its replicas are on the nodes of each design. */
-export function fixedStores({ model: { placedStores = [], storage = [] } }: DesignBasis): PlacedStoreModel[] {
+export function fixedStores({ model: { placedStores = [], storage = [] } }: DesignInput): PlacedStoreModel[] {
   return placedStores.filter(({ name }) => storage.every(({ of, isShared }) => isShared || of !== name));
 }
 
-function ownSteps(of: string, loss: LostPlace, { opened, model: { topology } }: DesignBasis): StepInput[] {
+function ownSteps(of: string, loss: LostPlace, { spec, model: { topology } }: DesignInput): StepInput[] {
   const centresAt = (location: string | undefined): string[] =>
     topology.centres.flatMap(({ name, site }) =>
       [name, topology.sites[site]?.name].includes(location) ? name : [],
     );
-  const steps = (opened.parsed.scenario.spec.actors ?? [])
+  const steps = (spec.actors ?? [])
     .filter(({ when }) => centresAt(when?.unreachable?.location).join() === loss.centres.join())
     .flatMap(stepsBeforeRepair)
     .filter((step) => targetOf(step)?.of === of);
@@ -44,11 +42,11 @@ function targetOf(step: StepInput): { readonly of: string; readonly in?: string 
   return step.fence ?? step.promoteReplica ?? step.forceQuorum ?? step.restoreData ?? step.relaxReplication;
 }
 
-function neededSteps(store: PlacedStoreModel, loss: LostPlace, basis: DesignBasis): RunbookPart | undefined {
+function neededSteps(store: PlacedStoreModel, loss: LostPlace, input: DesignInput): RunbookPart | undefined {
   const { centres, witnesses, election, replication, standby } = store;
   const left = (ids: readonly number[]): string[] =>
     ids
-      .flatMap((id) => basis.model.topology.centres[id]?.name ?? [])
+      .flatMap((id) => input.model.topology.centres[id]?.name ?? [])
       .filter((one) => !loss.centres.includes(one));
   const [replicas, voters, standbys] = [
     left(centres),
@@ -56,7 +54,7 @@ function neededSteps(store: PlacedStoreModel, loss: LostPlace, basis: DesignBasi
     left(standby?.centres ?? []),
   ];
   const partFor = (damage: StoreLoss, [successor]: readonly string[]): RunbookPart | undefined =>
-    successor === undefined ? undefined : recoveryPart(ruleOf(store), damage, loss, successor, basis);
+    successor === undefined ? undefined : recoveryPart(ruleOf(store), damage, loss, successor, input);
   const { confirmations: stated, timeoutUs, promoteAsync } = replication;
   const confirmations =
     stated === "majority" ? majorityOf(centres.length) - 1 : Math.min(stated, centres.length - 1);
