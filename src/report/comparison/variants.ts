@@ -6,10 +6,10 @@ import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
 import { openingOf } from "../summary/choice-text.js";
-import { decidingSentence } from "../summary/deciding-step.js";
 import { WORST_FAILURE_SENTENCE } from "../summary/variants.js";
 import { plainValueText, shortest } from "../terminal/estimates.js";
-import { answerParts, type ComparisonReader, doubtNotesOf, rankedNotes, riskNotesOf } from "./notes.js";
+import { warningNotes } from "./answer-notes.js";
+import { answerParts, type ComparisonReader, rankedNotes } from "./notes.js";
 import type { ComparisonView } from "./types.js";
 import { variantComparisonTable } from "./variant-columns.js";
 
@@ -23,7 +23,6 @@ const POWER_RANK = 6;
 export function variantComparison(details: StudyDetails, reader: ComparisonReader = {}): ComparisonView {
   const { head, answer, verdicts } = details;
   const parts = answerParts(answer, head.caveats?.assumptions);
-  const [reason] = answer.verdict.status === "warn" ? answer.judgement.reasons : [];
   // The notes of the table say under which failure the means are.
   const sentences = openingOf(answer).rest.filter(
     (text) => !parts.caveats.includes(text) && text !== WORST_FAILURE_SENTENCE,
@@ -34,11 +33,7 @@ export function variantComparison(details: StudyDetails, reader: ComparisonReade
     table: variantComparisonTable(details),
     reasons: [
       rankedNotes(sentences, SENTENCE_RANKS),
-      [
-        ...rankedNotes([(reason && decidingSentence(reason)) ?? ""], [0]),
-        ...doubtNotesOf(answer, reader),
-        ...riskNotesOf(answer.placements?.risks ?? [], parts.verdict.text, reader),
-      ],
+      warningNotes(answer, reader),
       rankedNotes(missSentences(verdicts), MISS_RANKS),
       rankedNotes(powerSentences(details), [POWER_RANK]),
     ],

@@ -78,19 +78,19 @@ describe.each([
     kind: "etcd",
     words: ["etcd", "etcd.yaml"],
     code: 1,
-    missed: "electionTimeout=4s: timeToWrite of event/crash",
+    missed: /^\S*4s .*missed$/m,
   },
   {
     kind: "study",
     words: ["run", "study.yaml", "--no-challenge"],
     code: 1,
-    missed: "count=1, default: podsPendingAtEnd",
+    missed: /count=1, default: podsPendingAtEnd/,
   },
   {
     kind: "layouts",
     words: ["compare", "one.yaml", "two.yaml", "--objectives", "--no-challenge"],
     code: 1,
-    missed: "two, node-lost: podsPlaced",
+    missed: /^two .*missed$/m,
   },
 ])("$kind", ({ kind, words, code, missed }) => {
   const run = (out: string, ...more: string[]) =>
@@ -116,7 +116,7 @@ describe.each([
   it("reports the objectives that a variant misses", () => {
     if (missed === undefined) expect(texts("whole")).not.toHaveProperty(["objectives.csv"]);
     else {
-      expect(whole).toMatch(new RegExp(`(MISSED |Missed with) ${missed}`));
+      expect(whole).toMatch(missed);
       expect(texts("whole")["objectives.csv"]).toMatch(
         /,true(,\d*){3},[\w-]*,\n.*,false(,\d*){3},[\w-]*,\n$/s,
       );

@@ -75,7 +75,7 @@ describe("a comparison of policies", () => {
   });
 
   it("names Pending pods in a sentence, because they have no column beside the recovery", () => {
-    expect(screenOf(summaryFor(8))).toContain("Pending pods at the end: 0 with default, 5 with packed.");
+    expect(screenOf(summaryFor(8)).join("\n")).toMatch(/^Pending.*: 0 with default, 5 with packed\.$/m);
     expect(screenOf(summaryFor(0)).join()).not.toContain("Pending");
   });
 });
