@@ -7,7 +7,7 @@ import type { ObjectLines } from "../base/metrics/settings.js";
 import type { Problem } from "../base/problem.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
-import { policyRankings } from "../experiments/results/rankings.js";
+import { policyRankings, withTurns } from "../experiments/results/rankings.js";
 import type { CompactResult } from "../experiments/runner/experiment.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { failureOfRun, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
@@ -21,6 +21,7 @@ import { findingsUnder } from "./challenge/risk-reasons.js";
 import type { PlacementFindings } from "./challenge/risks.js";
 import type { TriedPolicy } from "./choice/loss-trials.js";
 import type { PolicyNeed } from "./choice/policies/policy-needs.js";
+import { roundsUnder, worstFailureOf } from "./choice/policies/worst-failures.js";
 import type { ObjectiveMeasurement } from "./judgement/judge.js";
 import type { Reason } from "./judgement/reasons.js";
 import { recoveryTable, worstTable } from "./judgement/recovery-table.js";
@@ -109,7 +110,9 @@ export interface ScenarioResults extends StoreTraits {
   readonly hasFailures?: boolean;
   /** Set by {@link resultsUnder}, if the results are narrowed to the runs of this failure. */
   readonly failure?: string;
-  /** If the failures take turns, `rankings` and `comparison` cover only the runs of this one, the worst under any policy. */
+  /** If the failures take turns: the one that is worst for each policy. `rankings` and `comparison` cover only those runs. */
+  readonly worstFailures?: readonly { readonly policy: string; readonly failure: string }[];
+  /** Of `worstFailures`, that of the policy with the worst result. */
   readonly rankedUnder?: string;
   /** A table for each policy whose runs had a failure. */
   readonly recovery?: readonly RecoveryTable[];
@@ -134,7 +137,7 @@ export function scenarioResultsOf(
   result: CompactResult,
   verdicts: readonly Verdict[],
   question: string,
-  { model, policies, assumptions = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
+  { model, policies, assumptions = [], unmodelled, declaredMetrics = [], countsRounds }: ScenarioModel,
   placements?: PlacementFindings,
   hasBusyMargin = false,
 ): ScenarioResults {
@@ -145,30 +148,33 @@ export function scenarioResultsOf(
   const separateFailures = separateFailuresOf(model);
   const trialFacts = hasBusyMargin ? withBusyMargin(trialFactsOf(model)) : trialFactsOf(model);
   const sources = { ...trialFacts, runs: replications, verdicts, placements };
-  return rankedUnderWorstFailure({
-    ...header,
-    question,
-    terms: model.terms,
-    runs: replications,
-    summary,
-    comparison,
-    objectives: verdicts,
-    rankings,
-    failedRuns: result.failed,
-    declaredMetrics,
-    placeholders,
-    lenientPolicies: lenientAmong(policies),
-    clairvoyantPolicies: clairvoyantAmong(policies),
-    ...storeTraitsOf(model),
-    trialFacts,
-    assumptions,
-    ...(unmodelled && { unmodelled }),
-    ...(placements && { placements }),
-    ...(model.onlyFailure && { onlyFailure: model.onlyFailure.name }),
-    separateFailures,
-    hasFailures: model.failures.length > 0,
-    recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
-  });
+  return rankedUnderWorstFailures(
+    {
+      ...header,
+      question,
+      terms: model.terms,
+      runs: replications,
+      summary,
+      comparison,
+      objectives: verdicts,
+      rankings,
+      failedRuns: result.failed,
+      declaredMetrics,
+      placeholders,
+      lenientPolicies: lenientAmong(policies),
+      clairvoyantPolicies: clairvoyantAmong(policies),
+      ...storeTraitsOf(model),
+      trialFacts,
+      assumptions,
+      ...(unmodelled && { unmodelled }),
+      ...(placements && { placements }),
+      ...(model.onlyFailure && { onlyFailure: model.onlyFailure.name }),
+      separateFailures,
+      hasFailures: model.failures.length > 0,
+      recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
+    },
+    countsRounds ? 1 : separateFailures.length,
+  );
 }
 
 /** Narrows the results to the runs of one failure. If the failures do not take turns, they are returned as they are. */
@@ -179,8 +185,9 @@ export function resultsUnder(results: ScenarioResults, failure: string): Scenari
     ({ replication }) => failureOfRun(replication, separateFailures) === failure,
   );
   const { rows, comparison } = summarise(policies, runs);
+  const { worstFailures: _, ...others } = results;
   return {
-    ...results,
+    ...others,
     failure,
     separateFailures: [],
     ...(results.trialFacts && { trialFacts: factsUnder(results.trialFacts, failure, separateFailures) }),
@@ -202,12 +209,24 @@ export function areObjectivesAssumed({ assumptions = [] }: Pick<ScenarioResults,
 }
 
 /** Failures that take turns are alternatives, so a mean over the runs of all would describe none of them. */
-function rankedUnderWorstFailure(results: ScenarioResults): ScenarioResults {
-  const { recovery = [], separateFailures = [], policies } = results;
-  const worst = worstTable(recovery)?.failures[0]?.failure;
-  if (worst === undefined || separateFailures.length < 2 || policies.length < 2) return results;
-  const { rankings = [], comparison } = resultsUnder(results, worst);
-  return { ...results, rankedUnder: worst, rankings, comparison };
+function rankedUnderWorstFailures(results: ScenarioResults, replicationsPerRun: number): ScenarioResults {
+  const { recovery = [], separateFailures = [], policies, declaredMetrics = [], placeholders } = results;
+  if (separateFailures.length < 2 || policies.length < 2) return results;
+  const worstFailures = policies.flatMap((policy) => {
+    const failure = worstFailureOf(results, policy);
+    return failure === undefined ? [] : { policy, failure };
+  });
+  const worst = worstFailures.find(({ policy }) => policy === worstTable(recovery)?.policy);
+  if (worst === undefined) return results;
+  const worstRuns = worstFailures.flatMap(({ policy, failure }) => roundsUnder(results, policy, failure));
+  const { rows, comparison } = summarise(policies, worstRuns);
+  return {
+    ...results,
+    worstFailures,
+    rankedUnder: worst.failure,
+    rankings: withTurns(policyRankings(policies, rows, declaredMetrics, placeholders), replicationsPerRun),
+    comparison: withConstantsSignificant(comparison),
+  };
 }
 
 function withBusyMargin(facts: TrialFacts): TrialFacts {

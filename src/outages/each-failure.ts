@@ -112,6 +112,7 @@ export async function withEachFailure(
       model: { ...compiled.model, failures, ...(earlyEnd && { earlyEnd }) },
       replications: rounds * failures.length,
       wantedReplications: rounds,
+      countsRounds: true,
       assumptions: compiled.assumptions?.filter(({ field }) => field !== "failures") ?? [],
     },
     warnings: [...rest.warnings, ...warnings],

@@ -1,7 +1,13 @@
-/** Builds policies.csv, which is the table of a comparison with a row for each policy. */
+/**
+ * Builds policies.csv, which is the table of a comparison with a row for each policy. Its columns depend on the input, and not
+ * on the seed, so that the files of several seeds can be stacked.
+ */
 
+import type { CsvMetrics } from "../assessment/choice/policies/csv-metrics.js";
 import type { PolicyRow, PolicyTable } from "../assessment/choice/policies/policy-table.js";
-import type { RankedRow, Ranking } from "../base/metrics/ranking.js";
+import { present } from "../base/assert.js";
+import { METRICS } from "../base/metrics/metric-table.js";
+import type { MetricRef, RankedRow } from "../base/metrics/ranking.js";
 import { REPAIR_METRICS } from "../base/metrics/repair-waits.js";
 import { capitalised } from "../base/words.js";
 import { derived, type Table, type TableCell } from "../experiments/results/columns.js";
@@ -10,10 +16,11 @@ export const POLICIES_FILE = "policies.csv";
 
 type PolicyColumn<Row> = readonly [name: string, cellOf: (row: Row) => TableCell | undefined];
 
-export function policiesCsv(table: PolicyTable | undefined): Table[] {
-  if (table === undefined) return [];
-  const { rows, metrics, failure } = table;
-  const baseline = metrics[0]?.rows.find(({ isBaseline }) => isBaseline)?.name;
+export function policiesCsv(table: PolicyTable, seed: string, listed?: CsvMetrics): Table[] {
+  const { rows } = table;
+  const metrics = listed?.metrics ?? table.metrics.map((ranking) => ({ ...ranking, ranking }));
+  const [deciding] = table.metrics;
+  const baseline = deciding?.rows.find(({ isBaseline }) => isBaseline)?.name;
   const columns: PolicyColumn<PolicyRow>[] = [
     ["policy", ({ policy }) => policy],
     ["chosen", ({ isChosen }) => isChosen],
@@ -22,7 +29,7 @@ export function policiesCsv(table: PolicyTable | undefined): Table[] {
     ["reason", ({ reason }) => reason],
     ["brokenIsolationRules", ({ brokenRules }) => brokenRules?.join(" ")],
     ["baseline", () => baseline],
-    ["failure", ({ planned }) => planned?.failure ?? failure],
+    ["failure", ({ failure }) => failure],
     [
       "worstRecoverySeconds",
       ({ slowest }) => (slowest?.rto?.course === "recovers" ? slowest.rto.value : null),
@@ -31,8 +38,12 @@ export function policiesCsv(table: PolicyTable | undefined): Table[] {
     ["worstRecoveryOf", ({ slowest }) => slowest?.of],
     ["worstRecoveryFailure", ({ slowest }) => slowest?.failure],
     ...(rows.some(({ need }) => need) ? NEED_COLUMNS : []),
-    ...(rows.some(({ worstUser }) => worstUser) ? USER_COLUMNS : []),
+    ...(listed?.hasJobs || rows.some(({ worstUser }) => worstUser) ? USER_COLUMNS : []),
     ...metrics.flatMap(metricColumns),
+    ["seed", () => seed],
+    ["firstMetric", () => deciding && metricName(deciding)],
+    ["runs", ({ runs }) => runs],
+    ["sampledRuns", ({ sampledRuns }) => sampledRuns],
   ];
   const cellsOf = (row: PolicyRow): TableCell[] =>
     columns
@@ -56,7 +67,8 @@ const USER_COLUMNS: readonly PolicyColumn<PolicyRow>[] = [
 ];
 
 /** A column is named like `rto:deployment/shop/web.meanSeconds`. The part before the dot is what `--primary` takes. */
-function metricColumns({ metric, of, unit, rows }: Ranking): PolicyColumn<PolicyRow>[] {
+function metricColumns({ metric, of, ranking }: CsvMetrics["metrics"][number]): PolicyColumn<PolicyRow>[] {
+  const { unit } = present(METRICS.Scenario.find(metric), "a listed metric is defined");
   const suffix = unit === "s" ? "Seconds" : capitalised(unit);
   const intervalEnd = ({ mean, halfWidth }: RankedRow, sign: number): TableCell =>
     mean === null || halfWidth === undefined ? null : mean + sign * halfWidth;
@@ -74,10 +86,14 @@ function metricColumns({ metric, of, unit, rows }: Ranking): PolicyColumn<Policy
     ...(REPAIR_METRICS.includes(metric) ? [waits] : []),
   ];
   return columns.map(([name, cellOf]) => [
-    `${metric}${of === "cluster" ? "" : `:${of}`}.${name}`,
+    `${metricName({ metric, of })}.${name}`,
     ({ policy }) => {
-      const row = rows.find((ranked) => ranked.name === policy);
+      const row = ranking?.rows.find((ranked) => ranked.name === policy);
       return row && cellOf(row);
     },
   ]);
+}
+
+function metricName({ metric, of }: MetricRef): string {
+  return of === "cluster" ? metric : `${metric}:${of}`;
 }

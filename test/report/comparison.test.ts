@@ -84,7 +84,7 @@ describe("a comparison in which a policy has no finished run", () => {
     const input = inputOf([...runsOf("a", 40), ...runsOf("b", 0)], [objective], {
       policies: ["a", "b", "lost"],
     });
-    expect(summaryOf(input).verdict.sentences[1]).toBe(
+    expect(summaryOf(input).verdict.sentences[0]).toBe(
       "Choose a: it meets every objective, but shop/cart took 1m 44s to recover; the worst recovery with b is 1m 04s.",
     );
   });
@@ -99,7 +99,7 @@ describe("a comparison in which a policy has no finished run", () => {
       compareReportOf({ ...parts, model, hash: undefined, sourcedInputs: undefined }).verdict,
     ).toMatchObject({
       status: "fail",
-      headline: "Avoid b, which misses an objective in 6 of 6 runs.",
+      detail: expect.stringMatching(/^Avoid b, .* FAIL\b.* 6 of 6 runs\.$/),
     });
   });
 });

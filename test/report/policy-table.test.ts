@@ -1,5 +1,6 @@
 /** Tests the table of a comparison of policies and its first screen, on hand-made runs. */
 import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { withRepairWaits } from "../../src/base/metrics/repair-waits.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
@@ -106,7 +107,9 @@ describe("the label of a comparison", () => {
     );
   }
   const resultsOf = ({ policyTable }: ReturnType<typeof compared>) =>
-    [...(policiesCsv(policyTable)[0]?.rows ?? [])].map((row) => row.slice(0, 4));
+    [...(policiesCsv(present(policyTable, "policies are compared"), "1")[0]?.rows ?? [])].map((row) =>
+      row.slice(0, 4),
+    );
 
   it("is PASS if only a policy that was not chosen is in doubt, and the advice counts its bad runs", () => {
     const summary = compared([60, 60, 60, 60]);
@@ -126,11 +129,11 @@ describe("the label of a comparison", () => {
     expect(screenOf(summary).join(" ")).toMatch(/With packed, .*shop\/search/);
   });
 
-  it("is FAIL if any policy misses an objective, and names that policy first", () => {
+  it("is FAIL if any policy misses an objective, and names that policy after the choice", () => {
     const summary = compared([60, 300, 60, 60]);
     expect(screenOf(summary).slice(0, 2)).toEqual([
-      "FAIL  Avoid packed, which misses an objective in 1 of 4 runs.",
-      "      Choose default: it meets every objective.",
+      "FAIL  Choose default: it meets every objective.",
+      expect.stringMatching(/^ +Avoid packed, .* FAIL\b.* 1 of 4/),
     ]);
     expect(resultsOf(summary)[1]).toEqual(["packed", false, "missed", 1]);
   });

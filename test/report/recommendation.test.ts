@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
+import { withTurns } from "../../src/experiments/results/rankings.js";
 import { recoveriesOf, slowerRecovery } from "../../src/experiments/statistics/slower-recovery.js";
 import { tableNotes } from "../../src/report/comparison/marks.js";
 import { policyComparisonTable } from "../../src/report/comparison/policy-columns.js";
@@ -43,16 +44,18 @@ describe("a comparison", () => {
 
   it("relates its runs to the replications if the failures take turns, and explains the cost", () => {
     const summary = compared({ default: [10, 12, 11], other: [9, 13, 9] }, "cost");
+    const { rows, metrics, ...rest } = present(summary.policyTable, "policies are compared");
     const policyTable = {
-      ...present(summary.policyTable, "policies are compared"),
-      failure: "north-lost",
-      replications: 6,
+      ...rest,
+      rows: rows.map((row) => ({ ...row, failure: `${row.policy}-lost` })),
+      metrics: withTurns(metrics, 2),
     };
     const table = policyComparisonTable({ ...summary, policyTable });
     expect(table?.columns.map(({ title }) => title)).toContain("Node cost per run");
+    // Each of the two failures needs about 44 runs.
     expect(table && tableNotes(table, table.columns)).toEqual(
-      [/3 runs.* 6 replications/, /\d+ runs of each failure/, /node-hours/].map((values) =>
-        expect.stringMatching(values),
+      [/3 runs.* other-lost for other; default-lost for default/, /About 88 replications/, /node-hours/].map(
+        (values) => expect.stringMatching(values),
       ),
     );
     expect(table?.notes).toMatchSnapshot();

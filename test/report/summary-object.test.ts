@@ -455,7 +455,7 @@ describe("the summary of a comparison", () => {
       return compared({ default: BASE, packing: [7, 8.2, 7.6, 9.4] }, { objectives }).verdict.text;
     };
     expect(opening({ met: true, missedRuns: 0 })).toMatch(
-      /^Avoid packing, which misses an objective in 4 of 4 runs\. Choose default: it meets every objective\./,
+      /^Choose default: it meets every objective\. Avoid packing, .* FAIL\b.* 4 of 4 runs\./,
     );
     expect(opening({ met: true, missedRuns: 0, runs: 0 })).toContain("every objective that was tested.");
     expect(opening({ value: 0.9998 })).toMatch(/^No policy meets every objective; default comes nearest\./);

@@ -8,6 +8,15 @@ export function surviveOption(purpose: string): Option {
     .argParser(survivals);
 }
 
+export function drainedOption(purpose: string): Option {
+  return new Option("--drained <n>", purpose).argParser(parseWholeNumber);
+}
+
+function parseWholeNumber(text: string): number {
+  if (/^[0-9]{1,6}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("Expected a whole number.");
+}
+
 function survivals(text: string, before: readonly Survival[] = []): readonly Survival[] {
   const survival = storedValue(text, SURVIVALS);
   if (survival !== undefined) return [...before, survival];

@@ -51,7 +51,7 @@ export async function openFile(
   if (kind === "Study" || kind === "EtcdStudy")
     refuseOptions(
       options,
-      ["tryFixes", "margins", "survive"],
+      ["tryFixes", "margins", "survive", "drained"],
       `expected a file of kind Scenario, got ${kind}`,
     );
   if (kind === "EtcdStudy") {
@@ -96,7 +96,7 @@ export async function openComparison(
   if (files.length === 1) return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
   refuseOptions(
     options,
-    ["failure", "primary", "until", "margins", "survive"],
+    ["failure", "primary", "until", "margins", "survive", "drained"],
     `expected one scenario, got ${files.length} layouts`,
   );
   return (await import("./layouts.js")).openLayoutsExperiment(files, options);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { type AssessOptions, assess } from "../../assessment/assess.js";
 import { Assessment } from "../../assessment/assessment.js";
 import { type Witnessed, withWitnessFile } from "../../assessment/choice/candidates.js";
+import { LOSSES_IN_FULL_MAX } from "../../assessment/choice/policies/planned-results.js";
 import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
 import { planLabelOf } from "../../assessment/label.js";
 import { compactRun } from "../../assessment/own-runs.js";
@@ -38,7 +39,7 @@ export async function planPolicies(
   { progressOf, folder, onWarning: _, ...runner }: FollowUpOptions,
 ): Promise<PolicyPlans | undefined> {
   // The other options concern the scenario's own failures, which a plan replaces.
-  const { seed, kubernetesVersion, warmUp, traces, replications, primary } = options;
+  const { seed, kubernetesVersion, warmUp, traces, replications, primary, drained } = options;
   const needs: PolicyNeed[] = [];
   const planned: ScenarioResults[] = [];
   for (const [index, { name, argument }] of policies.entries()) {
@@ -47,7 +48,7 @@ export async function planPolicies(
     try {
       const plan = await planCapacity(
         file,
-        { ...given({ seed, kubernetesVersion, warmUp, traces }), policy: [argument], survive, out },
+        { ...given({ seed, kubernetesVersion, warmUp, traces, drained }), policy: [argument], survive, out },
         {
           ...runner,
           skipsSecondPlan: true,
@@ -58,7 +59,7 @@ export async function planPolicies(
         },
       );
       assert(plan.kind === "multiPool", "a plan that survives a loss covers all pools");
-      const need = { policy: name, survive, folder: own, ...needOf(plan) };
+      const need = { policy: name, survive, ...given({ drained }), folder: own, ...needOf(plan) };
       needs.push(need);
       if (need.nodes !== null && plan.planned && !runner.signal?.aborted) {
         const asked = {
@@ -78,6 +79,7 @@ export async function planPolicies(
       needs.push({
         policy: name,
         survive,
+        ...given({ drained }),
         folder: own,
         nodes: null,
         price: null,
@@ -96,9 +98,6 @@ function given<Options extends object>(
 ): { [Key in keyof Options]?: NonNullable<Options[Key]> } {
   return Object.fromEntries(Object.entries(options).filter(([, one]) => one !== undefined)) as object;
 }
-
-/** Up to this many losses, each gets the comparison's replications, because a mean covers only one. More share those runs. */
-const LOSSES_IN_FULL_MAX = 5;
 
 /** Does what `seatrial run planned.yaml` does, but takes the risks from the plan. Returns undefined if it was interrupted. */
 async function plannedResults(

@@ -64,6 +64,8 @@ export async function openScenarioExperiment(
   from?: FileSource,
 ): Promise<Experiment<ScenarioDetails, Setup, RenderedRun>> {
   const { variant, replication, nodes = [], until, primary, survive } = options;
+  if (options.drained !== undefined && survive === undefined)
+    throw new BadInput(["--drained: expected together with --survive, whose plans it changes"]);
   const opened =
     variant === undefined
       ? await openScenario(file, options, defaultPolicies, from)

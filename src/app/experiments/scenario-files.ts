@@ -1,5 +1,6 @@
 /** Writes the results of a scenario: the tables of its runs, and those of its outages and remedies. */
 
+import type { CsvMetrics } from "../../assessment/choice/policies/csv-metrics.js";
 import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import { MARGINS_FILE, marginsCsv } from "../../assessment/margins/margins-csv.js";
 import type { Margins } from "../../assessment/margins/types.js";
@@ -31,6 +32,8 @@ export interface WriteOptions extends Omit<RunFilesOptions, "analyses" | "ranked
   /** Set if policies were compared. */
   readonly compared?: Pick<ScenarioResults, "comparison" | "tried" | "needs"> | undefined;
   readonly policyTable?: PolicyTable | undefined;
+  /** The metrics of policies.csv. Without it, the file has those of `policyTable`. */
+  readonly csvMetrics?: CsvMetrics | undefined;
   /** The table of the scenario's own runs, if `policyTable` is that of the planned clusters. */
   readonly ownTable?: PolicyTable | undefined;
   /** The content of recovery.csv. */
@@ -49,6 +52,7 @@ export function writeResult(
     margins,
     compared,
     policyTable,
+    csvMetrics,
     ownTable = policyTable,
     settingLines,
     ...options
@@ -61,7 +65,7 @@ export function writeResult(
   }));
   const metrics = ownTable?.metrics ?? [];
   const analyses = {
-    [POLICIES_FILE]: policiesCsv(policyTable),
+    [POLICIES_FILE]: policyTable ? policiesCsv(policyTable, result.header.seed, csvMetrics) : [],
     [DIAGNOSES_FILE]: [diagnosesCsv(["policy", "replication"], diagnosed)],
     [RECOVERY_FILE]: recoveryCsv(recovery, result.replications),
     [IMPROVEMENTS_FILE]: improvementsCsv(improvements),

@@ -5,6 +5,7 @@ import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
 import type { TriedPolicy } from "../../assessment/choice/loss-trials.js";
 import { evidenceOf, withTrials } from "../../assessment/choice/policies/assess-policies.js";
+import { csvMetricsOf } from "../../assessment/choice/policies/csv-metrics.js";
 import { choosePolicy } from "../../assessment/choice/policies/policy-choice.js";
 import { gainOf } from "../../assessment/choice/policies/policy-gain.js";
 import type { PolicyNeed } from "../../assessment/choice/policies/policy-needs.js";
@@ -166,6 +167,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
             recovery: report.recovery,
             compared: report.policies.length > 1 ? report : undefined,
             policyTable: summary.policyTable,
+            csvMetrics: summary.policyTable && csvMetricsOf(report, model, summary.policyTable),
             ownTable: report.planned?.length ? policyTableOf(report, choosePolicy(report)) : undefined,
             settingLines,
             improvements,

@@ -65,6 +65,7 @@ async function tryKind(
     isLoss,
     lostPods: lostPodsIn(runs, moved.compiled),
     others: unchallenged.filter(({ failure }) => !originalNames.has(failure)),
+    originals: unchallenged.filter(({ failure }) => originalNames.has(failure)),
     searched: versionResults(version, outcomes, true, challenge).table.failures,
   };
 }

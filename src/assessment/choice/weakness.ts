@@ -24,6 +24,8 @@ import { otherOutcomes, type TriedPolicy } from "./loss-trials.js";
 export interface PolicyWeakness extends WorseHarm {
   /** Set if the policy is no worse than its rival, but looked better only because of the place that the scenario fails. */
   readonly isLuck?: true;
+  /** Set if the rival exceeds `rivalValue` in runs that were not compared: on a sampled placement, or under another kind of loss. */
+  readonly isRivalWorseElsewhere?: true;
 }
 
 export interface Contender extends TriedPolicy {
@@ -42,12 +44,12 @@ export function weaknessOf(contender: Contender, rival: Contender): PolicyWeakne
     const rareHarms = harmsAbove(harmsIn(searched, { isSampled: true }), usualHarms);
     const totalLosses = lostPods.filter(({ isAll }) => isAll);
     return [
-      ...excessHarms(harmsIn(others), harmsIn(rivalTrial.others)),
+      ...excessHarms(harmsIn(others), harmsIn([...rivalTrial.others, ...(rivalTrial.originals ?? [])])),
       ...excessHarms(rareHarms, harmsIn([...rivalTrial.searched, ...(rival.given ?? [])])),
       ...excessHarms(totalLosses, rivalTrial.lostPods ?? []),
     ];
   });
-  return excess && { name: contender.policy, rival: rival.policy, ...excess };
+  return excess && weaknessAgainst(rival, contender, excess);
 }
 
 /**
@@ -62,7 +64,7 @@ export function givenWeaknessOf(contender: Contender, rival: Contender): PolicyW
     const comparable = rivalOutcomes.get(failureClass);
     return comparable === undefined ? [] : excessHarms(harmsIn(outcomes), harmsIn(comparable));
   });
-  return excess && { name: contender.policy, rival: rival.policy, ...excess };
+  return excess && weaknessAgainst(rival, contender, excess);
 }
 
 /** Even a small difference in the failing requests decides a ranking by the success rate. */
@@ -86,7 +88,24 @@ export function luckOf(contender: Contender, rival: Contender): PolicyWeakness |
   const harm = worseElsewhere.find((escaped) => givenLeads.has(harmKey(escaped)));
   if (harm === undefined) return undefined;
   const rivalValue = worstValue(harm, allRivalHarms);
-  return { name: contender.policy, rival: rival.policy, harm, rivalValue, isLuck: true };
+  return { ...weaknessAgainst(rival, contender, { harm, rivalValue }), isLuck: true };
+}
+
+function weaknessAgainst(
+  rival: Contender,
+  contender: Contender,
+  { harm, rivalValue }: Pick<PolicyWeakness, "harm" | "rivalValue">,
+): PolicyWeakness {
+  const outcomes = [...(rival.given ?? []), ...rival.trials.flatMap(({ searched }) => searched)];
+  const rivalWorst = worstValue(harm, harmsIn(outcomes));
+  const isWorseElsewhere = rivalValue !== null && (rivalWorst === null || rivalWorst > rivalValue);
+  return {
+    name: contender.policy,
+    rival: rival.policy,
+    harm,
+    rivalValue,
+    ...(isWorseElsewhere && { isRivalWorseElsewhere: true }),
+  };
 }
 
 /** Returns the keys of the harms of which the rival has clearly more. */
@@ -119,7 +138,7 @@ function harmsIn(outcomes: readonly FailureOutcome[], { isSampled = false } = {}
     });
     const ofServices = rows.flatMap((row) => [
       harm("rto", row.of, outageSeconds(row)),
-      harm("failing", row.of, row.failing ?? 0),
+      harm("failing", row.of, failingAtPeak(row)),
       harm("risk", row.of, Number(row.atRisk === true)),
     ]);
     const ofObjectives = [...rows, { of: "cluster", missed }].flatMap((subject) =>
@@ -141,4 +160,10 @@ function outageSeconds({ rto, wasDown }: RecoveryRow): number | null {
   if (wasDown) return null;
   if (!rto) return 0;
   return rto.course === "recovers" ? rto.value : null;
+}
+
+/** `failing` describes the run with the longest RTO, which need not have the highest peak. Older shards have only that. */
+function failingAtPeak({ failing, peakFailing }: RecoveryRow): number {
+  // A Service without traffic has neither.
+  return peakFailing ?? failing ?? 0;
 }

@@ -16,6 +16,8 @@ export interface Ranking extends MetricRef {
   readonly comparisons: number;
   /** Set if nothing was random, so that one run settles every difference. */
   readonly isExact?: true;
+  /** The replications that add one run to each mean, if that takes several because the failures take turns. */
+  readonly replicationsPerRun?: number;
   /** The best mean comes first. Candidates without a mean come last, in the order of their lower bounds. */
   readonly rows: readonly RankedRow[];
 }
@@ -65,6 +67,8 @@ export interface Tie {
 
 export interface RankedDifference {
   readonly mean: number;
+  /** The baseline's mean over the same runs, which bounds the interval (value-bounds.ts). */
+  readonly baselineMean?: number | undefined;
   /** Half the width of the 95 % confidence interval, without correction. It is null for a single pair. */
   readonly halfWidth: number | null;
   /** The same with the correction for multiple comparisons. This is the interval that reports show. */

@@ -79,6 +79,8 @@ export interface PartOfFailure {
 /** One run's value of a metric whose name and subject are known from the context. */
 export interface RunValue {
   readonly replication: number;
+  /** Set if runs are paired by their round, because the compared ones can have different failures. */
+  readonly round?: number;
   readonly value: number;
   /** True if the run ended before the measured event, so that `value` is a lower bound. */
   readonly censored: boolean;

@@ -266,6 +266,8 @@ export interface ScenarioModel {
   readonly failureVariants?: number;
   /** The number that the user asked for, if `replications` was rounded up for failures with `separateRuns`. */
   readonly wantedReplications?: number;
+  /** Set if that number counts the runs of each failure, as with `--each-failure`. */
+  readonly countsRounds?: true;
   /** What the scenario and its compilation assumed, including the defaults with a condition. The simulation does not read it. */
   readonly assumptions?: readonly Assumption[];
   /** What the compilation had to leave out. The simulation does not read it. */

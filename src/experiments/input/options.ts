@@ -67,6 +67,8 @@ export interface ExperimentInputOptions extends ScenarioOptions {
     FailureClass,
     `any${"Node" | "Rack" | "Centre" | "Site" | "Cluster"}`
   >[];
+  /** With `survive`: the number of nodes that are drained for maintenance when the loss happens. */
+  readonly drained?: number;
   /** Runs only this variant of a study. */
   readonly variant?: number;
   /**

@@ -218,7 +218,14 @@ function capacityMetric(summary: readonly SummaryRow[]): MetricRef | undefined {
 /** Ranks every combination of a variant and a policy by the study's primary metric, and by those in `also`. */
 export function studyRankings(plan: StudyPlan, summary: StudySummary): Ranking[] {
   const [primary = [], ...also] = studyContests(plan, summary);
-  return [...rankAll(primary), ...rankAll(also.flat())];
+  // With the standard failures, the replications count the runs of each.
+  const turns = plan.eachFailure ? [] : (plan.separateFailures ?? []).map(({ length }) => length);
+  return withTurns([...rankAll(primary), ...rankAll(also.flat())], Math.max(1, ...new Set(turns)));
+}
+
+/** Records how many replications add one run to each mean. */
+export function withTurns(rankings: readonly Ranking[], replicationsPerRun: number): Ranking[] {
+  return rankings.map((ranking) => (replicationsPerRun > 1 ? { ...ranking, replicationsPerRun } : ranking));
 }
 
 /** Has one entry for each metric, which is empty if no run has it. */

@@ -62,9 +62,20 @@ export interface Verdict {
   readonly runs: number;
   /** How many of them were outside the bound or ended before the value could be measured. */
   readonly missedRuns: number;
+  /** The part of these two counts that are runs of the challenge, if there are any. They are no random sample. */
+  readonly sampled?: { readonly runs: number; readonly missedRuns: number };
   readonly unit: string;
   /** The measured value and the objective's limit, as a sentence without a full stop. */
   readonly detail: string;
+}
+
+/** Returns the counts of a verdict without the runs of the challenge. */
+export function ownRunCounts({
+  runs,
+  missedRuns,
+  sampled = { runs: 0, missedRuns: 0 },
+}: Pick<Verdict, "runs" | "missedRuns" | "sampled">): Pick<Verdict, "runs" | "missedRuns"> {
+  return { runs: runs - sampled.runs, missedRuns: missedRuns - sampled.missedRuns };
 }
 
 /**
@@ -301,7 +312,8 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
     groupedBy(inStates, ({ state }) => `${state?.name} ${state?.atUs}`).values(),
     (runs) => {
       const sample = summaryRow(row.policy, row, new Map(runs.map((run) => [run.replication, run])));
-      return verdictOfSample(objective, sample, runs.length);
+      const inState = verdictOfSample(objective, sample, runs.length);
+      return { ...inState, sampled: { runs: inState.runs, missedRuns: inState.missedRuns } };
     },
   );
   return byState.find(({ met, runs, missedRuns }) => !met && missedRuns === runs) ?? verdict;
@@ -321,11 +333,20 @@ function verdictOfSample(objective: Objective, all: SummaryRow, finishedRuns: nu
   // A run in which no failure affected the subject has no value, and is within the bound.
   const runs =
     chosen.length + (METRICS.Scenario.find(metric)?.onlyAfterFailure === true ? finishedRuns : n + censored);
-  const missedRuns = values?.filter((run) => run.censored || !isWithin(run.value)).length ?? censored;
+  const isMiss = (run: RunValue): boolean => run.censored || !isWithin(run.value);
+  const missedRuns = values?.filter(isMiss).length ?? censored;
+  const sampled = chosen.length > 0 && { runs: chosen.length, missedRuns: chosen.filter(isMiss).length };
   const worstFirst = [...(values ?? [])].sort(worseFirst(atLeast === undefined ? "lower" : "higher"));
   const [first] = worstFirst;
   const worst = first === undefined ? null : { value: first.value, censored: first.censored };
-  const counts = { mean, worst, runs, missedRuns, ...(first?.state && { state: first.state.name }) };
+  const counts = {
+    mean,
+    worst,
+    runs,
+    missedRuns,
+    ...(sampled && { sampled }),
+    ...(first?.state && { state: first.state.name }),
+  };
   const expected = `expected ${boundText(objective, unit)}`;
   if (runsFraction === undefined) {
     const measured =

@@ -4,12 +4,11 @@
  */
 import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { RunValue } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Criterion } from "./choice.js";
 import { isClearlyLower, testedDifference } from "./clearly-better.js";
 import { hasExactValue, NEGLIGIBLE } from "./ranking.js";
-import { pairedDifference } from "./statistics.js";
+import { byPair, pairedDifference } from "./statistics.js";
 import type { SummaryRow } from "./summary.js";
 
 /** `policy` names the candidate. */
@@ -168,9 +167,7 @@ function isClearlyBelow(
 ): boolean {
   if (row?.mean == null || other?.mean == null || row.mean >= (1 - gap) * other.mean) return false;
   if (hasExactValue(row) && hasExactValue(other)) return true;
-  const byReplication = (runs: readonly RunValue[] = []) =>
-    new Map(runs.map((run) => [run.replication, run]));
-  const difference = pairedDifference(byReplication(row.runs), byReplication(other.runs));
+  const difference = pairedDifference(byPair(row.runs), byPair(other.runs));
   const { margin, significant } = testedDifference(difference, comparisons);
   return margin === null ? isClearlyLower(row.mean, other.mean) : significant;
 }

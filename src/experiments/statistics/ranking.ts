@@ -4,13 +4,21 @@
  * Two questions are tested: whether a candidate differs from the baseline, and whether it is behind the best. If the
  * caller ranks by several metrics in order to report whichever differs, the correction covers all of those metrics.
  */
+import { present } from "../../base/assert.js";
 import type { Metric } from "../../base/metrics/metric-table.js";
-import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
+import type { RankedDifference, RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { repairWaitsIn, unrecoveredFirst } from "../../base/metrics/run-values.js";
 import type { Criterion } from "./choice.js";
 import { comparisonsAmong, isClearlyLower, testedDifference } from "./clearly-better.js";
-import { type Difference, meanInterval, pairedDifference, pairsNeeded, ROUNDING } from "./statistics.js";
+import {
+  byPair,
+  type Difference,
+  meanInterval,
+  pairedDifference,
+  pairsNeeded,
+  ROUNDING,
+} from "./statistics.js";
 
 export interface Candidate {
   readonly name: string;
@@ -209,7 +217,7 @@ function unrecoveredRuns({ name, runs }: Candidate): Candidate {
   return {
     name,
     runs: runs.map((run) => ({
-      replication: run.replication,
+      replication: run.round ?? run.replication,
       value: Number(isUnrecovered(run)),
       censored: false,
     })),
@@ -240,8 +248,7 @@ function tieOf({ unit }: Metric, candidate: Candidate, pair: Pair, comparisons: 
 
 function pairOf(base: Candidate | undefined, other: Candidate): Pair | undefined {
   if (base === undefined || base === other) return undefined;
-  const byReplication = ({ runs }: Candidate) => new Map(runs.map((run) => [run.replication, run]));
-  const difference = pairedDifference(byReplication(base), byReplication(other));
+  const difference = pairedDifference(byPair(base.runs), byPair(other.runs));
   const { mean } = difference;
   if (mean === null || repairWaitsIn([...base.runs, ...other.runs]) > 0) return undefined;
   if (!hasExactValue(base) || !hasExactValue(other)) return { candidates: [base, other], difference };
@@ -257,7 +264,8 @@ export function hasExactValue({ runs = [] }: { readonly runs?: readonly RunValue
   return runs.length > 0 && runs.every(({ isExact, value }) => isExact && value === runs[0]?.value);
 }
 
-function sizeOf({ difference }: Pair): { mean: number; halfWidth: number | null } {
-  const mean = difference.mean ?? 0;
-  return { mean, halfWidth: difference.ci95High === null ? null : difference.ci95High - mean };
+function sizeOf({ difference }: Pair): Pick<RankedDifference, "mean" | "baselineMean" | "halfWidth"> {
+  const { baselineMean, ci95High } = difference;
+  const mean = present(difference.mean ?? undefined, "a pair has a mean");
+  return { mean, baselineMean, halfWidth: ci95High === null ? null : ci95High - mean };
 }

@@ -7,7 +7,7 @@
 import { deviation, max, mean, min } from "d3-array";
 import { assert } from "../../base/assert.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
-import type { PartOfFailure } from "../../base/metrics/replication.js";
+import type { PartOfFailure, RunValue } from "../../base/metrics/replication.js";
 import { repairWaitsIn } from "../../base/metrics/run-values.js";
 import { incompleteBeta, normalQuantile } from "../../engine/special-functions.js";
 
@@ -15,7 +15,7 @@ import { incompleteBeta, normalQuantile } from "../../engine/special-functions.j
 export const CONFIDENCE = 0.95;
 
 /** One replication's value. */
-export interface Observation {
+export interface Observation extends Partial<Pick<RunValue, "replication" | "round">> {
   readonly value: number;
   readonly censored: boolean;
   readonly untilRepair?: true;
@@ -149,6 +149,8 @@ export interface Difference {
    * if a value could not be measured before its run ended.
    */
   readonly mean: number | null;
+  /** The baseline's mean over the same replications. It is set with `mean`. */
+  readonly baselineMean?: number | undefined;
   readonly ci95Low: number | null;
   readonly ci95High: number | null;
   /**
@@ -172,6 +174,11 @@ export interface Difference {
    * (power) of 0.8. It is null if the differences have no variance.
    */
   readonly detectable: number | null;
+}
+
+/** Keys the runs so that those with the same random numbers are paired. */
+export function byPair(runs: readonly RunValue[] = []): Map<number, RunValue> {
+  return new Map(runs.map((run) => [run.round ?? run.replication, run]));
 }
 
 /** A difference below this fraction of the compared values is rounding error. */
@@ -210,6 +217,7 @@ export function pairedDifference(
     censored,
     ...(untilRepair > 0 && { untilRepair }),
     mean: mean(whole) ?? null,
+    ...(whole.length > 0 && { baselineMean: mean(before) }),
     ci95Low: interval?.low ?? null,
     ci95High: interval?.high ?? null,
     significant:

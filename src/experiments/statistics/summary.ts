@@ -60,7 +60,8 @@ export interface Summary {
 /**
  * The part of a run that the statistics need. `policy` can name anything that is compared, such as a variant.
  */
-export type MeasuredRun = Pick<Replication, "policy" | "replication" | "metrics" | "facts">;
+export type MeasuredRun = Pick<Replication, "policy" | "replication" | "metrics" | "facts"> &
+  Pick<RunValue, "round">;
 
 /** The first of `policies` is the baseline. */
 export function summarise(policies: readonly string[], replications: readonly MeasuredRun[]): Summary {
@@ -150,7 +151,7 @@ export function constantWarnings(
 
 /**
  * The values of one metric for one subject (such as a workload or the whole cluster), by policy and
- * replication.
+ * replication. Runs that have a `round` are stored under that, and their values name the replication.
  */
 export interface Column {
   readonly metric: string;
@@ -168,7 +169,7 @@ export function isExactRun({ metrics, facts }: Pick<MeasuredRun, "metrics" | "fa
 export function collect(replications: readonly MeasuredRun[]): Column[] {
   const columns = new Map<string, Column>();
   for (const run of replications) {
-    const { policy, replication, metrics } = run;
+    const { policy, replication, round, metrics } = run;
     const isExact = isExactRun(run);
     const state = run.facts?.state;
     const failureRtos = metrics.filter(({ metric }) => metric === "failureRto");
@@ -178,11 +179,12 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
       const values = column.byPolicy.get(policy) ?? new Map<number, Observation>();
       column.byPolicy.set(policy, values);
       assert(
-        !values.has(replication),
+        !values.has(round ?? replication),
         `metric ${value.metric} of ${value.of} occurs twice in replication ${replication} of ${policy}`,
       );
       if (value.untouched !== true)
-        values.set(replication, {
+        values.set(round ?? replication, {
+          ...(round !== undefined && { replication, round }),
           value: value.value,
           censored: value.censored === true,
           ...(value.untilRepair && { untilRepair: true }),

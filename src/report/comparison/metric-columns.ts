@@ -5,8 +5,9 @@ import { beforeFailure, wholeRunMetric } from "../../base/metrics/before-failure
 import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { MetricRef, RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { untilRepairText } from "../../base/metrics/run-values.js";
+import { cutDifference } from "../../base/metrics/value-bounds.js";
 import { closeAmountText, metricTitle, runValueText } from "../summary/spread.js";
-import { differenceText, NONE } from "../terminal/estimates.js";
+import { CUT_NOTE, differenceText, endsText, NONE } from "../terminal/estimates.js";
 import { clearNote } from "./marks.js";
 import type { ComparisonCell, ComparisonColumn } from "./types.js";
 
@@ -65,6 +66,7 @@ export function differenceColumn(ranking: Ranking, names: readonly string[]): Co
     notes: [
       ...(unit === "share" ? [POINTS_NOTE] : []),
       ...(rows.some(({ difference }) => difference?.margin != null) ? [intervalNote(comparisons)] : []),
+      ...(rows.some(({ difference }) => difference && cutDifference(difference, ranking)) ? [CUT_NOTE] : []),
       ...starNotes(cells, ranking),
     ],
   };
@@ -119,7 +121,7 @@ function worstText({ worst }: RankedRow, { unit }: Ranking): string {
 /** Waits, nodes and costs are usually compared relative to the baseline's mean, unless one is a multiple of it. */
 function differenceCellText(row: RankedRow, { metric, unit, rows }: Ranking): string {
   if (row.difference === null) return row.isBaseline ? "" : NONE;
-  const { mean, margin } = row.difference;
+  const { mean, margin, baselineMean } = row.difference;
   const base = rows.find(({ isBaseline }) => isBaseline)?.mean ?? 0;
   const isRelative = isJobMetric(metric) || unit === "nodes" || unit === "money";
   if (isRelative && base > 0 && rows.every((other) => (other.mean ?? 0) < 3 * base)) {
@@ -128,8 +130,12 @@ function differenceCellText(row: RankedRow, { metric, unit, rows }: Ranking): st
       return Number(size.toFixed(size < 10 ? 1 : 0));
     };
     const sign = percent(mean) === 0 ? "" : mean > 0 ? "+" : "−";
-    return `${sign}${percent(mean)} %${margin === null ? "" : ` ± ${percent(margin)}`}`;
+    const change = `${sign}${percent(mean)} %`;
+    const cut = cutDifference(row.difference, { metric, unit });
+    if (cut) return `${change} ${endsText({ ...cut, isSigned: true }, (size) => String(percent(size)))}`;
+    return margin === null ? change : `${change} ± ${percent(margin)}`;
   }
   const ci95High = margin === null ? null : mean + margin;
-  return differenceText({ mean, ci95High, significant: false, censored: 0, n: 0 }, unit).trimEnd();
+  const difference = { mean, baselineMean, ci95High, significant: false, censored: 0, n: 0 };
+  return differenceText(difference, unit, metric).trimEnd();
 }

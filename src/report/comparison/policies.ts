@@ -9,9 +9,8 @@ import { termFor } from "../../base/topology-terms.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import { PENDING_METRIC } from "../../experiments/statistics/placed-work.js";
-import { lossesText } from "../plan/words.js";
 import { chosenRunClause } from "../state-text.js";
-import { SERVERS_CAVEAT } from "../summary/challenge-text.js";
+import { plannedLossText, SERVERS_CAVEAT } from "../summary/challenge-text.js";
 import { ADD_FAILURE_STEP, decidingSentence } from "../summary/deciding-step.js";
 import { baselineText, objectiveResultCell } from "../summary/prose.js";
 import { showsDifference } from "../summary/ranking-text.js";
@@ -71,16 +70,17 @@ export function clusterText({ topology, terms }: Model): string {
   return `${counted(nodes.length, "node")}${places}${nodes.length < topology.nodes.length ? " at the start" : ""}`;
 }
 
-function simulatedText(
-  { incident, recovery, rankedUnder, policyTable, terms }: Summary,
-  cluster: string,
-): string {
+function simulatedText({ incident, recovery, policyTable, terms }: Summary, cluster: string): string {
   const policies = counted(policyTable?.rows.length ?? 0, "scheduling policy", "scheduling policies");
-  const survive = isOfPlannedClusters(policyTable) ? policyTable?.rows[0]?.need?.survive : undefined;
-  if (survive)
-    return `Simulated: ${policies}, each on the nodes that it needs, under the loss of ${lossesText(survive, terms)}. The exit code is that of the file's own failures on ${cluster}.`;
-  const turns = `${counted(recovery?.failures.length ?? 0, "failure")} took turns, of which ${rankedUnder} is the worst.`;
-  return `Simulated: ${policies} on ${cluster}. ${rankedUnder === undefined ? incident : turns}`.trim();
+  const need = isOfPlannedClusters(policyTable) ? policyTable?.rows[0]?.need : undefined;
+  if (need)
+    return `Simulated: ${policies}, each on the nodes that it needs, under the loss of ${plannedLossText(need, terms)}. The exit code is that of the file's own failures on ${cluster}.`;
+  const runs = policyTable?.replications;
+  const failures =
+    runs === undefined || recovery === null
+      ? incident
+      : `${counted(recovery.failures.length, "failure")} took turns in the ${counted(runs, "run")} of each policy.`;
+  return `Simulated: ${policies} on ${cluster}. ${failures}`.trim();
 }
 
 /** Lists the objectives that every policy meets. */

@@ -1,17 +1,14 @@
 /** Fills the table of a comparison of policies. `screen-metrics.ts` chooses its metrics. */
 
 import type { PolicyChoice, PolicyFault } from "../../assessment/choice/policies/policy-choice.js";
-import {
-  isOfPlannedClusters,
-  type PolicyRow,
-  type PolicyTable,
-} from "../../assessment/choice/policies/policy-table.js";
+import type { PolicyRow, PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import { countsNodesInUse } from "../../assessment/choice/policies/screen-metrics.js";
 import { present } from "../../base/assert.js";
 import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import { counted } from "../../base/text-table.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import { PENDING_METRIC } from "../../experiments/statistics/placed-work.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
@@ -28,6 +25,7 @@ import { resultColumn } from "./result-column.js";
 import type { ComparisonCell, ComparisonColumn, ComparisonTable } from "./types.js";
 
 const TIES_MAX = 2;
+const FAILURES_MAX = 3;
 /** A comparison of job logs shows the metrics that papers publish, under their names there. */
 const LOG_TITLES: Readonly<Record<string, string>> = {
   jobWaitMean: "Mean wait",
@@ -54,14 +52,13 @@ export function policyComparisonTable({
   const contenders = deciding.rows.filter(({ name, tie }) =>
     [name, tie?.with ?? name].every((policy) => choice.chosen.includes(policy)),
   );
-  const runsNoun = table.failure === undefined ? "runs" : "runs of each failure";
   return {
     noun: ["policy", "policies"],
     rows,
     columns: withinFirstScreen(offeredColumns(table, choice, terms), namesWidth),
     notes: [
       ...(deciding.isExact ? EXACT_SENTENCES : [basisSentence(table, deciding)]),
-      ...tieSentences({ ...deciding, rows: contenders }, runsNoun).slice(0, TIES_MAX),
+      ...tieSentences({ ...deciding, rows: contenders }).slice(0, TIES_MAX),
     ],
     file: POLICIES_FILE,
   };
@@ -69,12 +66,22 @@ export function policyComparisonTable({
 
 function basisSentence(table: PolicyTable, { rows }: Ranking): string {
   const runs = Math.max(...rows.map((row) => row.runs));
-  const turns = isOfPlannedClusters(table)
-    ? ", under each policy's worst loss"
-    : table.failure === undefined
-      ? ""
-      : ` under ${table.failure} (the ${table.replications} replications are divided among the failures)`;
-  return runs > 1 ? `Means of ${counted(runs, "run")}${turns}.` : `One run each${turns}.`;
+  const under = worstFailuresText(table);
+  if (runs > 1) return `Means of ${counted(runs, "run")}${under}.`;
+  return `One run${under || " each"}.`;
+}
+
+/** For example ` under the failure that is worst for each: a for default; b for BestFit`. */
+function worstFailuresText({ rows }: PolicyTable): string {
+  const measured = rows.filter(({ failure }) => failure !== undefined);
+  const groups = [...groupedBy(measured, ({ failure }) => failure)];
+  if (groups.length === 0) return "";
+  if (groups.length === 1) return ` under ${measured[0]?.failure}, the worst failure for each`;
+  if (groups.length > FAILURES_MAX) return ` under the failure that is worst for each (${POLICIES_FILE})`;
+  const parts = groups.map(
+    ([failure, same]) => `${failure} for ${listText(same.map(({ policy }) => policy))}`,
+  );
+  return ` under the failure that is worst for each: ${parts.join("; ")}`;
 }
 
 function offeredColumns(table: PolicyTable, choice: PolicyChoice, terms: Summary["terms"]): OfferedColumn[] {
@@ -134,12 +141,13 @@ function recoveryColumn(
   const owners = policies.length === choice.ranked.length ? "It" : `For ${listText(policies, 4)}, it`;
   const losses =
     policies.length === 0 ? "" : ` ${owners} covers the loss of ${lossesText(survivals, terms)}.`;
+  const hasSampled = rows.some(({ sampledRuns, slowest }) => sampledRuns > 0 || slowest?.isSampled);
   return {
     id: "worstRecovery",
     title: "Worst recovery",
     cells: cellsOf(rows, ({ slowest }) => slowest && rtoCell(slowest)),
     notes: [
-      `The worst recovery is the longest that requests to a Service failed in any run.${losses}`,
+      `The worst recovery is the longest that requests to a Service failed in any run${hasSampled ? ", also on sampled placements" : ""}.${losses}`,
       ...(rows.some(({ slowest }) => slowest?.rto?.course === "untilRepair") ? [REPAIR_NOTE] : []),
     ],
   };

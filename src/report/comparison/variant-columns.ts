@@ -3,6 +3,7 @@
 import { countsNodesInUse, NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.js";
 import { present } from "../../base/assert.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
+import { cutDifference } from "../../base/metrics/value-bounds.js";
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { labelsOf } from "../../experiments/execution/study-plan.js";
@@ -15,8 +16,16 @@ import {
   type VariantRow,
 } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
+import { tieSentences } from "../summary/ranking-text.js";
 import { closeAmountText, runValueText } from "../summary/spread.js";
-import { differenceText, estimateText, NONE, neverNotes } from "../terminal/estimates.js";
+import {
+  CUT_NOTE,
+  cutEstimate,
+  differenceText,
+  estimateText,
+  NONE,
+  neverNotes,
+} from "../terminal/estimates.js";
 import { INTERVAL_WIDTH, type OfferedColumn, withinFirstScreen } from "./column-budget.js";
 import { CENSORED_NOTE, intervalNote, meanColumn, POINTS_NOTE, REPAIR_NOTE } from "./metric-columns.js";
 import { resultColumn } from "./result-column.js";
@@ -70,7 +79,7 @@ export function variantComparisonTable(details: StudyDetails): ComparisonTable |
       offeredColumns(details, candidates),
       widths.reduce((sum, width) => sum + 2 + width),
     ),
-    notes: basisSentences(details, candidates),
+    notes: [...basisSentences(details, candidates), ...tieNotes(details)],
     file: "summary.csv",
   };
 }
@@ -78,9 +87,19 @@ export function variantComparisonTable(details: StudyDetails): ComparisonTable |
 function basisSentences({ head }: StudyDetails, candidates: readonly NamedRow[]): string[] {
   const counts = candidates.map(({ n, censored }) => n + censored);
   const [fewest, most] = [Math.min(...counts), Math.max(...counts)];
-  const under = head.separateFailures ? ", under each variant's worst failure" : "";
+  const under = head.separateFailures ? ", under the failure that is worst for that variant and metric" : "";
   if (most === 1) return [`One run each${under}.`];
   return [`Means of ${fewest === most ? "" : `${fewest} to `}${counted(most, "run")}${under}.`];
+}
+
+/** More runs are of no use against a variant that is ruled out for another reason. */
+function tieNotes({ answer: { rankings, choice } }: StudyDetails): string[] {
+  const [ranking] = rankings;
+  if (ranking === undefined || ranking.isExact) return [];
+  const open = ranking.rows.filter(
+    ({ name, tie }) => tie?.replications && [name, tie.with].every((tied) => choice?.chosen.includes(tied)),
+  );
+  return tieSentences({ ...ranking, rows: open }).slice(0, 1);
 }
 
 function offeredColumns(details: StudyDetails, candidates: readonly NamedRow[]): OfferedColumn[] {
@@ -135,6 +154,7 @@ function estimateColumn(
     cells: rows.map((row) => ({ text: estimateText(row) })),
     notes: [
       ...(rows.some((row) => row?.ci95High != null) ? [intervalNote(1)] : []),
+      ...(rows.some((row) => row && cutEstimate(row)) ? [CUT_NOTE] : []),
       ...(rows.some((row) => row?.censored) ? [CENSORED_NOTE] : []),
       ...(rows.some((row) => row?.untilRepair) ? [REPAIR_NOTE] : []),
       ...(column.notes ?? []),
@@ -214,6 +234,7 @@ function studyDifferenceColumn(
         ? [`The first variant is the one with ${first}.`]
         : []),
       ...(pairs.some(({ unit }) => unit === "share") ? [POINTS_NOTE] : []),
+      ...(!isRepeated && pairs.some((pair) => isCut(pair, comparisons)) ? [CUT_NOTE] : []),
       ...(cells.some(({ isClear }) => isClear)
         ? [`A star (*) marks a clear difference: its 95 % interval${corrected} excludes 0.`]
         : []),
@@ -222,14 +243,23 @@ function studyDifferenceColumn(
 }
 
 /** A difference from the baseline, with its interval corrected for that many comparisons. */
-export function correctedCell({ difference, unit }: VariantComparison, comparisons: number): ComparisonCell {
+export function correctedCell(
+  { difference, unit, metric }: VariantComparison,
+  comparisons: number,
+): ComparisonCell {
   const { margin, significant } = testedDifference(difference, comparisons);
   const ci95High = margin === null || difference.mean === null ? null : difference.mean + margin;
-  const text = differenceText({ ...difference, ci95High, significant: false }, unit).trimEnd();
+  const text = differenceText({ ...difference, ci95High, significant: false }, unit, metric).trimEnd();
   return {
     text,
     ...(significant && difference.mean !== null && !difference.untilRepair && { isClear: true }),
   };
+}
+
+function isCut(row: VariantComparison, comparisons: number): boolean {
+  const { mean, baselineMean } = row.difference;
+  const { margin } = testedDifference(row.difference, comparisons);
+  return mean !== null && cutDifference({ mean, margin, baselineMean }, row) !== undefined;
 }
 
 function keyOf({ variant, policy }: Pick<VariantRow, "variant" | "policy">): string {

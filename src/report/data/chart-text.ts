@@ -2,6 +2,7 @@
 
 import { preciseValueText, timeUnitUs } from "../../base/metrics/metric-text.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
+import { cutDifference } from "../../base/metrics/value-bounds.js";
 import { decimalExponent } from "../../base/units/decimal.js";
 import { countText } from "../../base/words.js";
 import { closeAmountText } from "../summary/spread.js";
@@ -47,20 +48,26 @@ export function changeText(amount: number, quantity: Quantity): string {
   return amount === 0 ? size : `${amount > 0 ? "+" : "−"}${size}`;
 }
 
-/** Like {@link changeText}, with the half-width of the confidence interval that decides its significance. */
+/** Like {@link changeText}, with the confidence interval that decides its significance. */
 export function differenceText(difference: RankedDifference, quantity: Quantity): string {
-  return differenceParts(difference, quantity).join(" ± ");
+  return differenceParts(difference, quantity).join(" ");
 }
 
+/** The interval is like `± 6`, or like `(−12 to +30)` if it is cut at the metric's bounds. */
 export function differenceParts(
-  { mean, margin }: RankedDifference,
+  difference: RankedDifference,
   quantity: Quantity,
-): [change: string, margin?: string] {
+): [change: string, interval?: string] {
+  const { mean, margin } = difference;
   if (!margin) return [changeText(mean, quantity)];
   // Decimals beyond the second digit of the half-width would only be noise.
   const step = Math.min(1, Number(`1e${decimalExponent(margin) - 1}`));
   const rounded = (amount: number): number => Math.round(amount / step) * step;
-  return [changeText(rounded(mean), quantity), sizeText(rounded(margin), quantity, "")];
+  const cut = cutDifference(difference, quantity);
+  const interval = cut
+    ? `(${changeText(cut.low, quantity)} to ${changeText(cut.high, quantity)})`
+    : `± ${sizeText(rounded(margin), quantity, "")}`;
+  return [changeText(rounded(mean), quantity), interval];
 }
 
 export function significanceText({ mean, margin, significant }: RankedDifference): string {

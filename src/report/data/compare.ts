@@ -1,5 +1,6 @@
 /** The data of the report that compares scheduling policies. */
 
+import { comparedRuns } from "../../assessment/choice/policies/worst-failures.js";
 import {
   areObjectivesAssumed,
   resultsUnder,
@@ -60,10 +61,15 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   const policies = input.policies
     .filter((policy) => runs.some((run) => run.policy === policy))
     .map((policy) => policySummary(input, policy));
-  // Like the rankings, the charts describe one failure if the failures take turns.
-  const { rankedUnder } = input;
-  const ranked = rankedUnder === undefined ? input : { ...resultsUnder(input, rankedUnder), rankings };
-  const named = (chart: AnyChart): AnyChart => ({ ...chart, title: titleUnder(chart.title, rankedUnder) });
+  // Like the rankings, the charts describe each policy under its worst failure if the failures take turns.
+  const { rankedUnder, worstFailures = [] } = input;
+  const ranked =
+    rankedUnder === undefined
+      ? input
+      : { ...resultsUnder(input, rankedUnder), ...comparedRuns(input), rankings };
+  const isShared = worstFailures.every(({ failure }) => failure === rankedUnder);
+  const basis = isShared ? rankedUnder : "each policy's worst failure";
+  const named = (chart: AnyChart): AnyChart => ({ ...chart, title: titleUnder(chart.title, basis) });
   const further = furtherRankings(input.policies, ranked.summary, rankings);
   const [varying, constant] = [further.filter(varies), further.filter((ranking) => !varies(ranking))];
   const candidates = groupedBy(objectives, ({ policy }) => policy);
@@ -84,7 +90,10 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   const [first, ...others] = rankings
     .toSorted((a, b) => Number(b === deciding) - Number(a === deciding))
     .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy")));
-  const under = ranked === input ? policies : policies.map(({ name }) => policySummary(ranked, name));
+  const under =
+    ranked === input
+      ? policies
+      : worstFailures.map(({ policy, failure }) => policySummary(resultsUnder(input, failure), policy));
   const sources = [...rankings, ...varying].map((ranking) => sourceOf(ranked, ranking));
   const overview = [...waitChart(ranked), ...tradeOffChart(sources, input.policies)].map(named);
   const recovery = recoveryOf(input);

@@ -6,6 +6,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { unrecoveredFirst } from "../../base/metrics/run-values.js";
+import { boundedInterval } from "../../base/metrics/value-bounds.js";
 import type { ComparisonOutcome, Estimate, Limit } from "./chart-types.js";
 
 /** More single runs than this cannot be told apart in a chart. */
@@ -13,15 +14,14 @@ const RUNS_MAX = 40;
 
 export function estimateOf(row: MetricSummary | undefined): Estimate {
   if (row === undefined) return exactEstimate(null);
-  const { metric, unit, mean, ci95Low, ci95High, n, censored, untilRepair, runs = [], chosenRuns = [] } = row;
+  const { metric, mean, ci95High, n, censored, untilRepair, runs = [], chosenRuns = [] } = row;
   const sorted = [...runs, ...chosenRuns].toSorted(worseRunFirst(metric));
+  const hasInterval = !untilRepair && mean !== null && ci95High !== null;
+  const interval = hasInterval && boundedInterval(mean, ci95High - mean, row);
   const kept = Math.min(RUNS_MAX, sorted.length);
   return {
     mean: untilRepair ? null : mean,
-    interval:
-      untilRepair || ci95Low === null || ci95High === null
-        ? null
-        : [Math.max(0, ci95Low), unit === "share" ? Math.min(Math.max(1, mean ?? 1), ci95High) : ci95High],
+    interval: interval ? [interval.low, interval.high] : null,
     runCount: n + censored,
     censored,
     ...(untilRepair && { untilRepair }),

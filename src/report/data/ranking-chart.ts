@@ -150,7 +150,7 @@ function contrastNumber({ ranking, rowOf, failing = [] }: RankingSource): LargeN
     {
       label: `${other === rows[0] ? "Against" : `${shortName(other.name)} against`} ${shortName(baseline.name)}`,
       value,
-      notes: [`${interval === undefined ? "" : `± ${interval}, `}${significanceText(difference)}`],
+      notes: [`${interval === undefined ? "" : `${interval}, `}${significanceText(difference)}`],
       ...(outcome === "better" && !failing.includes(other.name) && { health: "ok" }),
     },
   ];

@@ -129,10 +129,10 @@ function differenceOf(
   { comparison: { difference } }: TornadoRow,
   comparisons: number,
 ): RankedDifference | null {
-  const { mean, ci95High } = difference;
+  const { mean, baselineMean, ci95High } = difference;
   if (mean === null || difference.untilRepair) return null;
   const halfWidth = ci95High === null ? null : ci95High - mean;
-  return { mean, halfWidth, ...testedDifference(difference, comparisons) };
+  return { mean, baselineMean, halfWidth, ...testedDifference(difference, comparisons) };
 }
 
 /** The returned function takes value indices by axis. An axis that is not given has its first value. */

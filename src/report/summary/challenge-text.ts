@@ -21,22 +21,23 @@ export function weaknessSentence(weakness: PolicyWeakness): string {
   return `${name} ${isLuck ? "leads only under this failure" : "is less safe"}: ${weaknessClause(weakness)}.`;
 }
 
-export function weaknessClause({ harm, rival, rivalValue }: PolicyWeakness): string {
+export function weaknessClause({ harm, rival, rivalValue, isRivalWorseElsewhere }: PolicyWeakness): string {
+  const withRival = `with ${rival}${isRivalWorseElsewhere ? " in comparable runs" : ""}`;
   const { measure, of, metric = "", value, failure, isSampled } = harm;
   const subject = nameText(of) || "the cluster";
   const when = `${failure === undefined ? "" : whenText({ failure })}${isSampled ? ", on some placements" : ""}`;
   const amount = (size: number | null, unit: string): string =>
     amountText(unit === "share" ? Math.round(100 * (size ?? 1)) / 100 : (size ?? 0), unit);
   const against = (unit: string): string =>
-    rivalValue === null ? "" : ` (at most ${amount(rivalValue, unit)} with ${rival})`;
-  const unlike = rivalValue === 0 ? ` (not with ${rival})` : "";
+    rivalValue === null ? "" : ` (at most ${amount(rivalValue, unit)} ${withRival})`;
+  const unlike = rivalValue === 0 ? ` (not ${withRival})` : "";
   switch (measure) {
     case "rto":
       return `${subject} ${value === null ? "did not recover" : `took ${amount(value, "s")} to recover`}${when}${against("s")}`;
     case "rpo":
       return `${subject} lost ${value === null ? "every copy of its data" : `${amount(value, "s")} of writes`}${when}${against("s")}`;
     case "failing":
-      return `${amount(value, "share")} of the requests to ${subject} failed${when}${against("share")}`;
+      return `up to ${amount(value, "share")} of the requests to ${subject} failed${when}${against("share")}`;
     case "lostPods":
       return `${subject} lost all its ${value} pods${when}${against("times")}`;
     case "pendingPods":
@@ -64,7 +65,15 @@ export function needClause(
         : size(own) === size(rival)
           ? `, as ${rival.policy} does`
           : `, against ${size(rival)} with ${rival.policy}`;
-  return `${own.isUnconfirmed ? "is planned to survive" : "survives"} the loss of ${lossesText(own.survive, terms)} on ${size(own)}${against}`;
+  return `${own.isUnconfirmed ? "is planned to survive" : "survives"} the loss of ${plannedLossText(own, terms)} on ${size(own)}${against}`;
+}
+
+/** For example `any centre with 1 node drained`. */
+export function plannedLossText(
+  { survive, drained = 0 }: PolicyNeed,
+  terms: TopologyTerms | undefined,
+): string {
+  return `${lossesText(survive, terms)}${drained > 0 ? ` with ${counted(drained, "node")} drained` : ""}`;
 }
 
 /** Marks a sentence about the file's own cluster, beside a table of the planned ones. */
@@ -72,7 +81,10 @@ export const OWN_CLUSTER = "With the file's own nodes and failures";
 
 export function ownMissSentence(policies: readonly string[]): string | undefined {
   const verb = policies.length === 1 ? "does" : "do";
-  return policies[0] && `${OWN_CLUSTER}, ${listText(policies)} ${verb} not meet every objective.`;
+  return (
+    policies[0] &&
+    `The FAIL is for the file's own nodes and failures, with which ${listText(policies)} ${verb} not meet every objective.`
+  );
 }
 
 export function needCaveats(need: PolicyNeed | undefined): string[] {

@@ -16,7 +16,7 @@ import { figuresOf, type PolicyFigures } from "../../assessment/choice/policies/
 import { rowsOf } from "../../assessment/choice/policies/policy-gain.js";
 import { recoverySeconds, type SlowestRecovery } from "../../assessment/choice/policies/policy-harms.js";
 import { slowerThanRival } from "../../assessment/choice/policies/policy-reliability.js";
-import type { PolicyTable } from "../../assessment/choice/policies/policy-table.js";
+import { isOfPlannedClusters, type PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import { fails } from "../../assessment/label.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
@@ -86,10 +86,12 @@ export function adviceText(
       ? gainSentences(advice, choice, rankings, terms)
       : faultSentences(advice, choice, rankings, terms);
   const failing = table.rows.flatMap((row) => (fails(row) ? row.policy : []));
-  return {
-    sentences: [...sentences, ...avoided],
-    miss: failing.length === 0 ? undefined : avoidSentence("objectives", failing, choice, table),
-  };
+  if (failing.length === 0) return { sentences: [...sentences, ...avoided] };
+  // The label is not that of the planned clusters.
+  const miss = isOfPlannedClusters(table)
+    ? avoidSentence("objectives", failing, choice, table)
+    : failureSentence(failing, choice, table);
+  return { sentences: [...sentences, ...avoided], miss };
 }
 
 function reservationSentence(reservation: ChoiceReservation): string {
@@ -103,7 +105,7 @@ function reservationSentence(reservation: ChoiceReservation): string {
     case "clairvoyant":
       return clairvoyantSentence(reservation.policy);
     case "unconfirmedGain":
-      return unconfirmedSentence(reservation.best);
+      return unconfirmedSentence(reservation.gain.best, reservation.gain.ranking);
   }
 }
 
@@ -327,19 +329,13 @@ function avoidSentence(
   fault: Exclude<PolicyFault, "servers">,
   names: readonly string[],
   choice: PolicyChoice,
-  { rows }: PolicyTable,
+  table: PolicyTable,
 ): string {
   const [worst, best] = [names.at(-1), choice.chosen[0]].map((name) => figuresOf(name, choice));
   const avoid = `Avoid ${listText(names)}`;
   const verb = (singular: string, plural: string): string => (names.length === 1 ? singular : plural);
   const count = (value: number | null | undefined): string => amountText(value ?? 0, "times");
-  const runsOf = (name: string | undefined) => rows.find(({ policy }) => policy === name)?.faultRuns;
-  const withRuns = (some: readonly string[], clause: string): string => {
-    const counts = some.map((name) => inRunsText(runsOf(name)));
-    if (new Set(counts).size === 1)
-      return `Avoid ${listText(some)}, ${clause}${counts[0] && ` ${counts[0]}`}.`;
-    return `Avoid ${listText(some.map((name, index) => (counts[index] ? `${name} (${counts[index]})` : name)))}, ${clause}.`;
-  };
+  const runsOf = (name: string | undefined) => table.rows.find(({ policy }) => policy === name)?.faultRuns;
   switch (fault) {
     case "finished":
       return `No run finished with ${listText(names)}.`;
@@ -364,19 +360,20 @@ function avoidSentence(
       const missing = names.filter((name) => !figuresOf(name, choice)?.isUndecided);
       return missing.length === 0
         ? `The runs are too short to decide the objectives of ${listText(names)}.`
-        : withRuns(missing, `which ${missing.length === 1 ? "misses" : "miss"} an objective`);
+        : avoidInRuns(missing, `which ${missing.length === 1 ? "misses" : "miss"} an objective`, table);
     }
     case "survival":
       return `${avoid}, for which no number of nodes was confirmed to survive.`;
     case "isolation":
-      return withRuns(names, `which ${verb("breaks", "break")} more isolation rules`);
+      return avoidInRuns(names, `which ${verb("breaks", "break")} more isolation rules`, table);
     case "failedJobs":
-      return withRuns(names, "under which more Jobs failed");
+      return avoidInRuns(names, "under which more Jobs failed", table);
     case "podProblems":
       return `${avoid}, under which pods were killed, were evicted or kept failing in more runs.`;
     case "recovery": {
       const runs = runsOf(worst?.policy);
-      const outage = worst?.slowest ? outageText(worst.slowest, (runs?.count ?? 0) > 1) : "";
+      const slowest = runs?.slowest ?? worst?.slowest;
+      const outage = slowest ? outageText(slowest, (runs?.count ?? 0) > 1) : "";
       const basis = [names.length === 1 ? "" : `with ${worst?.policy}`, inRunsText(runs)]
         .filter(Boolean)
         .join(" ");
@@ -385,11 +382,30 @@ function avoidSentence(
   }
 }
 
+/** After a FAIL, the choice comes first, so this sentence must say that the label is not about it. */
+function failureSentence(names: readonly string[], choice: PolicyChoice, table: PolicyTable): string {
+  const missing = names.filter((name) => !figuresOf(name, choice)?.isUndecided);
+  if (missing.length === 0)
+    return `The FAIL is for ${listText(names)}: the runs are too short to decide ${names.length === 1 ? "its" : "their"} objectives.`;
+  const subject = missing.length === 1 ? "it" : "each";
+  return avoidInRuns(missing, `the reason for the FAIL: ${subject} misses an objective`, table);
+}
+
+/** The count of the runs follows the clause if it is the same for all of the policies, and otherwise each name. */
+function avoidInRuns(names: readonly string[], clause: string, { rows }: PolicyTable): string {
+  const counts = names.map((name) => inRunsText(rows.find(({ policy }) => policy === name)?.faultRuns));
+  if (new Set(counts).size === 1)
+    return `Avoid ${listText(names)}, ${clause}${counts[0] && ` ${counts[0]}`}.`;
+  return `Avoid ${listText(names.map((name, index) => (counts[index] ? `${name} (${counts[index]})` : name)))}, ${clause}.`;
+}
+
 function inRunsText(faultRuns: FaultRuns | undefined): string {
   if (faultRuns === undefined) return "";
   const { count, runs } = faultRuns;
   if (count === 0) return "on a sampled placement";
-  return runs === 1 ? "in its only run" : `in ${count ?? "the worst"} of ${runs} runs`;
+  // The trials of the other losses are not among the runs that the table counts.
+  if (count === undefined) return runs === 1 ? "in an extra run" : `in the worst of ${runs} extra runs`;
+  return `${runs === 1 ? "in its only run" : `in ${count} of ${runs} runs`}${whenText(faultRuns)}`;
 }
 
 function outageText(
@@ -434,6 +450,7 @@ export function openingOf(answer: Pick<Summary, "verdict" | "unmodelled">): {
 export function leadSoFar(summary: Summary): Headline {
   const { verdict } = openingOf(summary);
   const { recommended = [] } = summary.choice ?? {};
-  if (recommended.length === 0 || verdict.status === "fail") return verdict;
-  return { ...verdict, headline: `${listText(recommended)} ${recommended.length === 1 ? "leads" : "lead"}.` };
+  if (recommended.length === 0) return verdict;
+  const lead = `${listText(recommended)} ${recommended.length === 1 ? "leads" : "lead"}.`;
+  return { ...verdict, headline: verdict.status === "fail" ? `${lead} ${verdict.detail}`.trim() : lead };
 }

@@ -54,7 +54,7 @@ export function comparisonAnswer(
   baseline: FactSources & Pick<ComparisonAnswer, "facts">,
   policies: readonly FactSources[],
 ): ComparisonAnswer {
-  const { rankings = [], declaredMetrics = [], lenientPolicies = [], rankedUnder } = input;
+  const { rankings = [], declaredMetrics = [], lenientPolicies = [] } = input;
   const areDeclared = declaredMetrics.length > 0;
   const choice = challengedChoice(input);
   const policyTable = policyTableOf(input, choice);
@@ -73,8 +73,6 @@ export function comparisonAnswer(
   const need = chosenNeedClause(choice, rankings, input.terms);
   const isolation = isolationSentences(policies);
   const worse = isOutageNamed ? undefined : worsePolicy(baseline, policies, choice.chosen);
-  const basis =
-    rankedUnder === undefined ? [] : [`Policies are compared under ${rankedUnder}, the worst failure.`];
   const idle = idleLeader(choice, rankings);
   const sentences = [
     ...lenientPolicies.map(unfairSentence),
@@ -102,7 +100,6 @@ export function comparisonAnswer(
     ...jobSentences(policies),
     ...[horizonText(input.recovery?.flatMap(({ failures }) => failures) ?? [])].filter(Boolean),
     ...(areDeclared || baseline.services.length > 0 ? [] : noWaitSentences(policies)),
-    ...basis,
   ];
   const facts = baseline.facts.filter(
     (fact) => !sentences.includes(withPolicy(baseline.results.policy, firstSentenceOf(fact))),
@@ -114,7 +111,7 @@ export function comparisonAnswer(
     choice: { ...choice, recommended },
     policyTable,
     miss,
-    inTable: [...isolation, ...basis, ...(worse?.isChosen === false ? [worse.text] : [])],
+    inTable: [...isolation, ...(worse?.isChosen === false ? [worse.text] : [])],
   };
 }
 

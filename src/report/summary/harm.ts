@@ -71,8 +71,8 @@ function hasRecoveryTime({ recovery }: ServiceRow): boolean {
   return recovery !== null && recovery.worst.value > 0 && !recovery.worst.censored;
 }
 
-function unrecoveredRuns(results: PolicyResults, { of }: ServiceRow): number {
-  return runHarms(results, of).filter(({ recovery }) => recovery?.censored).length;
+function unrecoveredRuns(results: PolicyResults, { of }: ServiceRow): { readonly replication: number }[] {
+  return runHarms(results, of).filter(({ recovery }) => recovery?.censored);
 }
 
 /** Explains the Service's longest outage, and names a further one in the same run. `course` includes `longestStage`. */

@@ -11,6 +11,7 @@ import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { outageStartUs, type RunValue } from "../../base/metrics/replication.js";
 import { interventionTimesUs } from "../../base/metrics/runbooks.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
+import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy, meanOf } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
@@ -240,12 +241,14 @@ export function lostRequestsClause(results: PolicyResults, { name, of, failedReq
 }
 
 function runsText(affected: readonly { readonly replication: number }[], results: PolicyResults): string {
-  const [count, total] = [affected.length, results.runs.length];
+  const total = results.ownRuns.length;
+  if (results.ownCount(affected) < total) return results.inRuns(affected);
   if (total === 1) return "";
-  if (count === total) return count === 2 ? " (both runs)" : ` (all ${count} runs)`;
-  return ` (${count} of ${total} runs)`;
+  return total === 2 ? " (both runs)" : ` (all ${total} runs)`;
 }
 
-function worstOfText({ runs }: PolicyResults): string {
-  return ` (${runs.length === 2 ? "worse" : "worst"} of ${runs.length} runs)`;
+function worstOfText({ runs, ownRuns }: PolicyResults): string {
+  const sampledCount = runs.length - ownRuns.length;
+  const sampled = sampledCount === 0 ? "" : ` and ${sampledCount} of the challenge`;
+  return ` (${runs.length === 2 ? "worse" : "worst"} of ${counted(ownRuns.length, "run")}${sampled})`;
 }

@@ -6,8 +6,9 @@ import { partsOfName } from "../../base/failures/occurrence-names.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, percentText, preciseValueText, shortBoundText } from "../../base/metrics/metric-text.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
+import { sumOf } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { DATA_METRICS, ownRunCounts } from "../../experiments/runner/objectives.js";
 import { STATE_PHRASES } from "../state-text.js";
 import { underText } from "./prose.js";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
@@ -42,7 +43,7 @@ export function measuredText(verdicts: ObjectiveVerdicts): string {
   if (worst.runs === 0) return untestedText(verdicts);
   const subject = group.some(({ of }) => of !== worst.of) ? ` for ${nameText(worst.of)}` : "";
   const others = othersText(verdicts);
-  return `${valueText(worst, verdicts.needsRepair)}${subject}${whereText(verdicts)}${runsText(worst)}${others && `; also ${others}`}`;
+  return `${valueText(worst, verdicts.needsRepair)}${subject}${whereText(verdicts)}${runsText(verdicts)}${others && `; also ${others}`}`;
 }
 
 /** The cells of the table of objectives. */
@@ -88,7 +89,7 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
   const limit = preciseValueText(objective.atLeast ?? objective.atMost ?? 0, unit);
   if (met) {
     const relation = objective.atLeast === undefined ? "within" : "which meets";
-    return `${measured}, ${relation} the objective of ${limit}${runsText(worst)}.`;
+    return `${measured}, ${relation} the objective of ${limit}${runsText(verdicts)}.`;
   }
   const { runsFraction: _, ...bound } = objective;
   if (objective.metric === "rpo" && objective.atMost === 0 && !verdicts.hasPolicies)
@@ -166,10 +167,23 @@ function agreementOf({ worst, group, failureCount }: ObjectiveVerdicts) {
   };
 }
 
-/** A bound on the mean, or on a fraction of the runs, can be met although some runs miss it. */
-function runsText({ met, runs, missedRuns }: ObjectiveMeasurement): string {
-  if (missedRuns === 0 || missedRuns === runs) return "";
-  return `, ${met ? "but " : ""}missed in ${missedRuns} of ${runs} runs`;
+/**
+ * A bound on the mean, or on a fraction of the runs, can be met although some runs miss it. This counts the scenario's own runs
+ * under the failures that {@link whereText} names.
+ */
+function runsText(verdicts: ObjectiveVerdicts): string {
+  const { worst, group } = verdicts;
+  const named = agreementOf(verdicts).isEachFailure
+    ? group.filter(({ of, policy }) => of === worst.of && policy === worst.policy)
+    : [worst];
+  const counts = named.map(ownRunCounts);
+  const [runs, missedRuns] = [
+    sumOf(counts, (count) => count.runs),
+    sumOf(counts, (count) => count.missedRuns),
+  ];
+  // `whereText` has named the state of such a run.
+  if (missedRuns === 0) return worst.missedRuns === 0 || worst.state ? "" : ", on a sampled placement";
+  return missedRuns === runs ? "" : `, ${worst.met ? "but " : ""}missed in ${missedRuns} of ${runs} runs`;
 }
 
 /** Names the other subjects, failures and policies that miss the objective, or returns "". */

@@ -51,7 +51,7 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
     ];
   if (measured.some(({ isAlwaysBehind }) => isAlwaysBehind)) {
     const [lead = "", ...caveats] = leadSentences(ranking, observedRows(measured), isFirst);
-    return [lead, unconfirmedSentence(best), ...caveats];
+    return [lead, unconfirmedSentence(best, ranking), ...caveats];
   }
   const range = meansText(measured, unit);
   if (unfinished !== "" && ranking.metric === "rto" && measured.length <= rows.length / 2) {
@@ -68,7 +68,9 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
     ];
   if (ranking.isExact) return [`The ${measured.length} ${noun} give the same ${phrase} (${range}).`];
   if (measured.every(({ runs }) => runs < 2))
-    return [`One run cannot show whether the ${noun} differ in ${phrase} (${range}).`];
+    return [
+      `One run cannot show whether the ${noun} differ in ${phrase} (${range}); about ${replicationsText(FEW_RUNS, ranking)} would test it.`,
+    ];
   if (measured.slice(1).every(({ tie }) => tie?.isIdentical === true && tie.with === best.name))
     return [
       `The ${measured.length} ${noun} give the same ${phrase} in each of ${best.runs} runs (${range}).`,
@@ -82,8 +84,14 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
   ];
 }
 
-export function unconfirmedSentence({ runs }: RankedRow): string {
-  return `That held in ${runs === 1 ? "the only run" : `each of ${runs} runs`}; add replications to confirm it.`;
+/** Says what would confirm the lead of `best`, which held in each of too few runs. */
+export function unconfirmedSentence({ name, runs }: RankedRow, ranking: Ranking): string {
+  const held = `That held in ${runs === 1 ? "the only run" : `each of ${runs} runs`}`;
+  const [needed = Math.max(FEW_RUNS, 2 * runs)] = ranking.rows
+    .filter((row) => row.isAlwaysBehind && row.tie?.with === name)
+    .flatMap(({ tie }) => tie?.replications ?? [])
+    .sort((a, b) => b - a);
+  return `${held}; about ${replicationsText(needed, ranking)} would test it.`;
 }
 
 /** Names the metric after "the". */
@@ -102,16 +110,14 @@ function unrankedText({ rows, better }: Ranking): string {
 }
 
 /** Says what it would take to separate the candidates that tie. */
-export function tieSentences(ranking: Ranking, runsNoun = "runs"): string[] {
-  const [{ rows }, phrase] = [ranking, phraseOf(ranking)];
-  const ties = rows.flatMap((row) => (row.tie === undefined ? [] : { row, tie: row.tie }));
-  return [...groupedBy(ties, ({ tie }) => tieSentence([], tie, runsNoun, phrase)).values()].flatMap((same) =>
+export function tieSentences(ranking: Ranking): string[] {
+  const ties = ranking.rows.flatMap((row) => (row.tie === undefined ? [] : { row, tie: row.tie }));
+  return [...groupedBy(ties, ({ tie }) => tieSentence([], tie, ranking)).values()].flatMap((same) =>
     same.slice(0, 1).map(({ tie }) =>
       tieSentence(
         same.map(({ row }) => row),
         tie,
-        runsNoun,
-        phrase,
+        ranking,
       ),
     ),
   );
@@ -120,17 +126,21 @@ export function tieSentences(ranking: Ranking, runsNoun = "runs"): string[] {
 function tieSentence(
   rows: readonly RankedRow[],
   { with: other, isIdentical, isNegligible, replications }: Tie,
-  runsNoun: string,
-  phrase: string,
+  ranking: Ranking,
 ): string {
   const names = namesText(rows);
   const subject = `${names} ${rows.length === 1 ? "is" : "are"}`;
   // Candidates that agree in one metric can still place their pods differently.
   if (isIdentical)
-    return `${names} ${rows.length === 1 ? "has" : "have"} the same ${phrase} as ${other} in every run.`;
+    return `${names} ${rows.length === 1 ? "has" : "have"} the same ${phraseOf(ranking)} as ${other} in every run.`;
   if (isNegligible) return `${subject} within 1 % of ${other}.`;
-  if (replications === null) return `${subject} too close to ${other} to estimate the runs needed.`;
-  return `About ${amountText(Number(replications.toPrecision(2)), "times")} ${runsNoun} might separate ${names} from ${other}, if the difference is real.`;
+  if (replications === null) return `${subject} too close to ${other} to estimate the replications needed.`;
+  return `About ${replicationsText(replications, ranking)} might separate ${names} from ${other} in ${phraseOf(ranking)}, if the difference is real.`;
+}
+
+/** The number to give to `--replications`, so that each mean has about `runs` runs. */
+function replicationsText(runs: number, { replicationsPerRun = 1 }: Ranking): string {
+  return `${amountText(Math.ceil(Number(runs.toPrecision(2)) * replicationsPerRun), "times")} replications`;
 }
 
 /** If the runs are too few for significance, a candidate counts as behind if it was so in each of them. */
@@ -143,6 +153,7 @@ function leadersOf(rows: readonly RankedRow[], unit: string): RankedRow[] {
   return rows.filter((row) => meansText([row], unit) === meansText(rows.slice(0, 1), unit));
 }
 
+/** A single run has no variance from which to estimate the runs that a test needs, so it is told to try this many. */
 const FEW_RUNS = 5;
 
 /** Whether the means differ by two percentage points, or for other units by half of the smallest. */

@@ -113,14 +113,9 @@ export function scenarioVerdict(
   const uncovered = uncoveredStatements(judgement, policies[0], choice?.chosen);
   const ordered = (...first: readonly Statement[]): ScenarioVerdict => {
     const all = [...first, ...assumed, ...warnings, ...outcome, ...untested, ...stated];
-    // Directly after FAIL, a recommendation would seem to be what fails.
-    const lead = miss === undefined ? [] : [{ text: miss }];
-    const verdict = verdictFrom(
-      status,
-      [...lead, ...all.toSpliced(1, 0, ...uncovered)],
-      objectives,
-      warnings,
-    );
+    // The choice is read first, and the next sentence says which other policy the FAIL is about.
+    const failing = miss === undefined ? [] : [{ text: miss }];
+    const verdict = verdictFrom(status, all.toSpliced(1, 0, ...failing, ...uncovered), objectives, warnings);
     const deciding = reason ?? judgement.reasons[0];
     // A WARN must say what it is about, even if the verdict has no room for that.
     const texts = [

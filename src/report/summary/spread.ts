@@ -115,9 +115,20 @@ export class PolicyResults {
     return [...(this.#rows.get(metric)?.keys() ?? [])];
   }
 
-  /** Returns " (2 of 5 runs)", or "" if `count` covers all runs. */
-  inRuns(count: number): string {
-    return count < this.runs.length ? ` (${count} of ${this.runs.length} runs)` : "";
+  /** The runs that the scenario asks for. Those of the challenge are no random sample, so no count includes them. */
+  get ownRuns(): ScenarioResults["runs"] {
+    return this.runs.filter((run) => !isChosen(run));
+  }
+
+  ownCount(affected: readonly Pick<RunValue, "replication">[]): number {
+    return affected.filter(({ replication }) => !isChosen(this.run(replication))).length;
+  }
+
+  /** Returns " (2 of 5 runs)", or "" if all of the scenario's own runs are affected. */
+  inRuns(affected: readonly Pick<RunValue, "replication">[]): string {
+    const [count, total] = [this.ownCount(affected), this.ownRuns.length];
+    if (count === 0 && affected.length > 0) return " (in a run of the challenge)";
+    return count < total ? ` (${count} of ${total} runs)` : "";
   }
 }
 

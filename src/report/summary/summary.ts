@@ -90,6 +90,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
     incident: incidentText(input, results),
     recovery,
     ...(worst && worst.failures[0]?.result !== recovery?.failures[0]?.result && { worseRecovery: worst }),
+    ...(input.worstFailures && { worstFailures: input.worstFailures }),
     ...(input.rankedUnder !== undefined && { rankedUnder: input.rankedUnder }),
     facts: facts.map((fact) => (quoted.includes(fact) ? { ...fact, explainsLabel: true } : fact)),
     keyNumbers,

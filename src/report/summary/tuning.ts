@@ -94,9 +94,13 @@ function comparisonSentence(ranking: Ranking, name: string, isRepeated: boolean)
     ranking.rows.find((row) => row.name === role),
   );
   if (baseline === undefined || winner === undefined) return [];
-  const { mean = null, margin = null, significant = false } = winner.difference ?? {};
+  const { mean = null, margin = null, significant = false, baselineMean } = winner.difference ?? {};
   const ci95High = mean === null || margin === null ? null : mean + margin;
-  const size = differenceText({ mean, ci95High, significant, censored: 0, n: winner.runs }, ranking.unit);
+  const size = differenceText(
+    { mean, baselineMean, ci95High, significant, censored: 0, n: winner.runs },
+    ranking.unit,
+    ranking.metric,
+  );
   return [
     `${capitalised(phraseOf(ranking))}${isRepeated ? "" : " on those seeds"}: ${meanText(winner, ranking)}, against ${meanText(baseline, ranking)} with ${name}${mean === null || isRepeated ? "" : ` (${size.trim()})`}.`,
   ];

@@ -81,7 +81,9 @@ export interface Summary extends Answer {
   readonly recovery: RecoveryTable | null;
   /** In a comparison: the table of the policy with the worst result, if that is worse than under `policy`. */
   readonly worseRecovery?: RecoveryTable;
-  /** If the failures take turns: the one under which the policies are ranked. */
+  /** If the failures take turns: the one that is worst for each policy on the file's own nodes. The `rankings` cover its runs. */
+  readonly worstFailures?: readonly { readonly policy: string; readonly failure: string }[];
+  /** Of those, the failure of the policy with the worst result. */
   readonly rankedUnder?: string;
   /** Everything that can be said about `policy`, the most important first. */
   readonly facts: readonly RankedFact[];

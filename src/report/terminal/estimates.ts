@@ -1,10 +1,16 @@
 /**
  * Formats a mean with the half-width of its 95 % confidence interval, rounded to the precision that the
- * interval supports.
+ * interval supports. An interval that would pass the metric's bounds is shown by its ends instead.
  */
 
 import { timeUnitUs } from "../../base/metrics/metric-text.js";
 import { untilRepairText } from "../../base/metrics/run-values.js";
+import {
+  type Bounded,
+  cutDifference,
+  cutInterval,
+  type ValueRange,
+} from "../../base/metrics/value-bounds.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import { boundsText } from "../../base/words.js";
@@ -17,6 +23,9 @@ export const NONE = "–";
 
 /** Marks a difference whose confidence interval excludes 0. */
 export const SIGNIFICANT = "*";
+
+/** Explains an interval that is shown by its ends, such as `4m 19s (0s to 11m 58s)`. */
+export const CUT_NOTE = "An interval in parentheses is cut at the metric's bounds.";
 
 /**
  * Marks a metric that showed no event in any replication, such as zero lost requests. {@link neverNotes} gives
@@ -47,7 +56,16 @@ export function estimateText(row: SummaryRow | undefined): string {
   }
   const half = row.ci95High === null ? null : scaled(row.ci95High - mean, unit);
   const never = row.zeroFailureUpper95 === null ? "" : ` ${NEVER}`;
-  return `${meanText(scaled(mean, unit), half, unit).text}${never}`;
+  const cut = cutEstimate(row);
+  return `${meanText(scaled(mean, unit), half, unit, cut && scaledRange(cut, unit)).text}${never}`;
+}
+
+/** Returns the ends that {@link estimateText} shows in place of a half-width, if it does. */
+export function cutEstimate(row: SummaryRow): ValueRange | undefined {
+  const { mean, ci95High, untilRepair } = row;
+  return mean === null || ci95High === null || untilRepair
+    ? undefined
+    : cutInterval(mean, ci95High - mean, row);
 }
 
 /** Formats a value like an estimate that has no interval. */
@@ -78,22 +96,48 @@ export function rangeText({ mean, ci95Low, unit, untilRepair, runs = [] }: Summa
 export function differenceText(
   {
     mean,
+    baselineMean,
     ci95High,
     significant,
     censored,
     untilRepair,
     n,
-  }: Pick<Difference, "mean" | "ci95High" | "significant" | "censored" | "untilRepair" | "n">,
+  }: Pick<
+    Difference,
+    "mean" | "baselineMean" | "ci95High" | "significant" | "censored" | "untilRepair" | "n"
+  >,
   unit: string,
+  metric?: Bounded["metric"],
 ): string {
   if (untilRepair) return untilRepairText(untilRepair, n + censored);
   if (mean === null) return censored > 0 ? `(${censored} of ${n + censored} unknown)` : NONE;
-  const half = ci95High === null ? null : scaled(ci95High - mean, unit);
+  const margin = ci95High === null ? null : ci95High - mean;
+  const cut = cutDifference({ mean, margin, baselineMean }, { metric, unit });
   const value = scaled(mean, unit);
-  const { text, isZero } = meanText(Math.abs(value), half, unit === "share" ? "points" : unit);
+  const { text, isZero } = meanText(
+    Math.abs(value),
+    margin === null ? null : scaled(margin, unit),
+    unit === "share" ? "points" : unit,
+    cut && { ...scaledRange(cut, unit), isSigned: true },
+  );
   // A difference that rounds to 0 has no sign.
   const sign = isZero ? "" : value > 0 ? "+" : "−";
   return `${sign}${text} ${significant === true ? SIGNIFICANT : " "}`;
+}
+
+/** For example `(−100 to +12)`. `sizeText` formats the size of an end. */
+export function endsText({ low, high, isSigned }: Ends, sizeText: (size: number) => string): string {
+  const endText = (end: number): string => {
+    const size = sizeText(Math.abs(end));
+    if (size === sizeText(0)) return size;
+    return `${end < 0 ? "−" : isSigned ? "+" : ""}${size}`;
+  };
+  return `(${endText(low)} to ${endText(high)})`;
+}
+
+interface Ends extends ValueRange {
+  /** Set for the ends of a difference. */
+  readonly isSigned?: boolean;
 }
 
 /**
@@ -124,11 +168,14 @@ interface MeanText {
 
 /**
  * Formats a mean as `mean ± half`. `half` is the half-width of its 95 % confidence interval, or null if there
- * is no interval.
+ * is no interval. `cut` replaces the half-width.
  */
-function meanText(mean: number, half: number | null, unit: string): MeanText {
+function meanText(mean: number, half: number | null, unit: string, cut?: Ends): MeanText {
   const unitUs = timeUnitUs(unit);
-  if (unitUs !== undefined) return meanDurationText(mean * unitUs, half === null ? null : half * unitUs);
+  if (unitUs !== undefined) {
+    const cutUs = cut && { ...cut, low: cut.low * unitUs, high: cut.high * unitUs };
+    return meanDurationText(mean * unitUs, half === null ? null : half * unitUs, cutUs);
+  }
   if (half === null || half === 0) {
     const digits = shortest(unit === "points" ? Number(mean.toPrecision(3)) : mean);
     return { text: `${withUnit(digits, unit)}${half === null ? "" : " ± 0"}`, isZero: mean === 0 };
@@ -140,18 +187,24 @@ function meanText(mean: number, half: number | null, unit: string): MeanText {
   const shown = half.toFixed(decimals);
   const small = Number(shown) === 0 ? `<${(10 ** -decimals).toFixed(decimals)}` : shown;
   const rounded = mean.toFixed(decimals);
-  return { text: `${withUnit(rounded, unit)} ± ${small}`, isZero: Number(rounded) === 0 };
+  const interval = cut ? endsText(cut, (size) => String(Number(size.toFixed(decimals)))) : `± ${small}`;
+  return { text: `${withUnit(rounded, unit)} ${interval}`, isZero: Number(rounded) === 0 };
 }
 
-function meanDurationText(meanUs: number, halfUs: number | null): MeanText {
+function meanDurationText(meanUs: number, halfUs: number | null, cutUs?: Ends): MeanText {
   const isZero = Math.round(meanUs) === 0;
   if (halfUs === null) return { text: durationText(meanUs), isZero };
   if (halfUs < 0.5) return { text: `${durationText(meanUs)} ± 0`, isZero };
   // Round the mean to the decimal place of the half-width's first digit, but to no less than 1 ms.
   let resolutionUs = MILLISECOND;
   while (10 * resolutionUs <= halfUs) resolutionUs *= 10;
-  const interval = durationText(halfUs < 10 * SECOND ? Number(halfUs.toPrecision(2)) : halfUs);
-  return { text: `${durationText(meanUs, resolutionUs)} ± ${interval}`, isZero };
+  const sizeText = (us: number): string => durationText(us < 10 * SECOND ? Number(us.toPrecision(2)) : us);
+  const interval = cutUs ? endsText(cutUs, sizeText) : `± ${sizeText(halfUs)}`;
+  return { text: `${durationText(meanUs, resolutionUs)} ${interval}`, isZero };
+}
+
+function scaledRange({ low, high }: ValueRange, unit: string): ValueRange {
+  return { low: scaled(low, unit), high: scaled(high, unit) };
 }
 
 function scaled(value: number, unit: string): number {

@@ -2,7 +2,15 @@
 
 import { fittedTableLines, type TextTable } from "../../base/text-table.js";
 import { type MetricLine, metricLine, shownMetrics } from "../shown-metrics.js";
-import { differenceText, estimateText, NONE, neverNotes, SIGNIFICANT } from "./estimates.js";
+import {
+  CUT_NOTE,
+  cutEstimate,
+  differenceText,
+  estimateText,
+  NONE,
+  neverNotes,
+  SIGNIFICANT,
+} from "./estimates.js";
 import type { ResultView } from "./result-view.js";
 
 /** The table of means and confidence intervals by policy, with its footnotes. */
@@ -25,7 +33,7 @@ export function differenceLines(view: ResultView, width: number): string[] {
   const rows = linesOf(view).flatMap(({ label, metric, of }) => {
     const cells = others.map((policy) => {
       const row = view.difference(policy, metric, of);
-      return row === undefined ? NONE : differenceText(row.difference, row.unit);
+      return row === undefined ? NONE : differenceText(row.difference, row.unit, metric);
     });
     return cells.every((cell) => cell === NONE) ? [] : [[label, ...cells]];
   });
@@ -51,6 +59,7 @@ function footnotes(view: ResultView, lines: readonly MetricLine[]): string[] {
   const rows = view.policies.flatMap((policy) => lines.map(({ metric, of }) => view.row(policy, metric, of)));
   return [
     ...neverNotes(rows),
+    ...(rows.some((row) => row && cutEstimate(row)) ? [CUT_NOTE] : []),
     ...(rows.some((row) => (row?.censored ?? 0) > 0)
       ? ["> a lower bound instead of a mean: the replications in parentheses ended before recovery"]
       : []),

@@ -11,7 +11,7 @@ import { type ComparisonLayout, comparisonLines } from "./comparison.js";
 import { baselineParagraphs } from "./details.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";
-import { ResultView, underFailure } from "./result-view.js";
+import { ResultView, underFailures } from "./result-view.js";
 import { type Line, styledLines } from "./styles.js";
 
 const ISOLATION_RANK = 4;
@@ -27,16 +27,15 @@ export function policyScreenLines(
   const unfinished = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
   const view = { ...comparison, caveats: [...comparison.caveats, ...(result.complete ? [] : [unfinished])] };
   if (result.replications.length === 0) return comparisonLines(view, layout);
-  const separateFailures = separateFailuresOf(model);
-  const failure = separateFailures.length < 2 ? undefined : summary.rankedUnder;
+  const { worstFailures } = summary;
   const tables = new ResultView(
-    failure === undefined ? result : underFailure(result, separateFailures, failure),
+    worstFailures ? underFailures(result, separateFailuresOf(model), worstFailures) : result,
   );
   const isPlanned = isOfPlannedClusters(summary.policyTable);
   // The nodes in use of the first table are counted before the failure.
   const scope = [
     model.failures.length > 0 && "over the whole run",
-    failure !== undefined && `under ${failure}`,
+    worstFailures && "under each policy's worst failure",
     isPlanned && "with the file's own nodes",
   ]
     .filter(Boolean)

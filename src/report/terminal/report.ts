@@ -11,7 +11,7 @@ import type { Summary } from "../summary/types.js";
 import { firstScreenLines } from "./first-screen.js";
 import { isolationLines } from "./isolation.js";
 import { policyScreenLines } from "./policy-screen.js";
-import { ResultView, underFailure } from "./result-view.js";
+import { ResultView, underFailures } from "./result-view.js";
 import { type Line, styledLines } from "./styles.js";
 import { proseLines, proseWidth } from "./wrap.js";
 
@@ -51,7 +51,10 @@ export function reportLines(parts: ReportParts): Line[] {
 function isolationTableLines({ result, model, answer, width }: ReportParts): Line[] {
   const separateFailures = separateFailuresOf(model);
   const failure = separateFailures.length < 2 ? undefined : answer.recovery?.failures[0]?.failure;
-  const shown = failure === undefined ? result : underFailure(result, separateFailures, failure);
+  const shown =
+    failure === undefined
+      ? result
+      : underFailures(result, separateFailures, [{ policy: answer.policy, failure }]);
   const lines = isolationLines(new ResultView(shown), width, false);
   if (failure === undefined || lines.length === 0) return lines;
   return [

@@ -1,8 +1,8 @@
 /** Indexes a result by policy, metric and subject, for the terminal tables. */
 
+import { roundsUnder } from "../../assessment/choice/policies/worst-failures.js";
 import type { MetricName } from "../../base/metrics/metric-table.js";
 import type { CompactResult } from "../../experiments/runner/experiment.js";
-import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import { type ComparisonRow, summarise } from "../../experiments/statistics/summary.js";
 import { rowKey, SummaryIndex } from "../summary-index.js";
 
@@ -28,14 +28,13 @@ export class ResultView extends SummaryIndex {
 }
 
 /** A mean over failures that take turns would describe none of them. */
-export function underFailure(
+export function underFailures(
   result: CompactResult,
   separateFailures: readonly string[],
-  failure: string,
+  failures: readonly { readonly policy: string; readonly failure: string }[],
 ): CompactResult {
-  const replications = result.replications.filter(
-    ({ replication }) => failureOfRun(replication, separateFailures) === failure,
-  );
+  const turns = { runs: result.replications, separateFailures };
+  const replications = failures.flatMap(({ policy, failure }) => roundsUnder(turns, policy, failure));
   const { rows, comparison } = summarise(result.header.policies, replications);
   return { ...result, replications, summary: rows, comparison };
 }

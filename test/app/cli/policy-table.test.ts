@@ -109,6 +109,18 @@ it("has no mean of waits for the repair, which the released files keep and mark"
   expect(workspace.read("whole/report.html")).toContain(`until repair (${waits.length} of 3 runs)`);
 });
 
+it("refuses --drained without --survive, and a value that plan refuses", async () => {
+  expect(await compare("--drained", "1")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("--survive"),
+  });
+  const refusalOf = async (command: string) => {
+    const { code, stderr } = await workspace.inFolder(command, "scenario.yaml", "--drained", "1.5");
+    return { code, stderr };
+  };
+  expect(await refusalOf("compare")).toEqual({ ...(await refusalOf("plan")), code: 2 });
+});
+
 it("is named on the first screen, and its worst recovery joins the metrics of a workload", () => {
   expect(screen).toMatch(/^Simulated: 2 scheduling policies on 6 nodes in 3 zones\. Zone a lost its power/m);
   expect(screen).toMatch(/^Table: +whole\/policies\.csv$/m);

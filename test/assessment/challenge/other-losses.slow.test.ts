@@ -34,7 +34,7 @@ describe("the challenge of a winner", () => {
     const { choice, verdict } = await answerOf(WEB, lossOf({ centre: "c" }), { policy });
     expect(choice?.recommended).toEqual(["default"]);
     expect(verdict.text).toMatch(
-      /Avoid FirstFit: in the worst of 2 runs, web took \dm.* when centre a is lost/,
+      /Avoid FirstFit: in the worst of 2 extra runs, web took \dm.* when centre a is lost/,
     );
   });
 

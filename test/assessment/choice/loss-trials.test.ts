@@ -55,6 +55,31 @@ describe("a policy's weakness", () => {
     expect(givenWeaknessOf(contender({}, [harmed]), unharmed)).toMatchObject(expected);
   });
 
+  it("compares the peaks of the failing requests, and not those of the slowest runs", () => {
+    const failing = (slowest: number, peak: number) =>
+      contender({ others: [outcome({ failing: slowest, peakFailing: peak })] });
+    expect(weaknessOf(failing(1, 1), failing(0.33, 1))).toBeUndefined();
+    expect(weaknessOf(failing(0.33, 1), failing(0.33, 0.5))).toMatchObject({
+      harm: { value: 1 },
+      rivalValue: 0.5,
+    });
+  });
+
+  it("is no harm that the rival has under the scenario's own loss of that kind", () => {
+    const rival = contender({ others: recoversIn(40), originals: recoversIn(300) });
+    expect(weaknessOf(contender({ others: recoversIn(300) }), rival)).toBeUndefined();
+  });
+
+  it("says so if the rival is worse than its compared value on a sampled placement", () => {
+    const against = (searched: number) =>
+      weaknessOf(
+        contender({ others: recoversIn(300) }),
+        contender({ others: recoversIn(40), searched: recoversIn(searched) }),
+      );
+    expect(against(300)).toMatchObject({ rivalValue: 40, isRivalWorseElsewhere: true });
+    expect(against(40)).not.toHaveProperty("isRivalWorseElsewhere");
+  });
+
   it("is no risk if the rival misses the objective anyway", () => {
     const rival = contender({ others: [outcome({ missed: ["rto"] })] });
     expect(weaknessOf(contender({ others: [outcome({ atRisk: true })] }), rival)).toBeUndefined();

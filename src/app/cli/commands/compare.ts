@@ -6,7 +6,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { withEarlyWorkers } from "../../../experiments/runner/pool.js";
 import { addRunOptions, collect, parseFraction, poolOf, type RunOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
-import { surviveOption } from "../survive-option.js";
+import { drainedOption, surviveOption } from "../survive-option.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
@@ -73,6 +73,11 @@ export function addCompareCommand(program: Command, run: Run): void {
         "nodes",
         "firstDifference",
       ]),
+    )
+    .addOption(
+      drainedOption(
+        "with --survive: assume that n nodes are drained for maintenance during the loss",
+      ).conflicts("firstDifference"),
     )
     .option(
       "--objectives",

@@ -33,7 +33,7 @@ import {
 } from "../options.js";
 import type { Run } from "../program.js";
 import { type ProgressDisplay, withProgress } from "../progress.js";
-import { surviveOption } from "../survive-option.js";
+import { drainedOption, surviveOption } from "../survive-option.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
@@ -85,10 +85,8 @@ export function addPlanCommand(program: Command, run: Run): void {
     .argument("<file>", "a scenario with objectives, or a cluster snapshot (kubectl get -o yaml)")
     .optionsGroup("What to survive:")
     .addOption(surviveOption("size all pools so that every pod still runs after any one such loss"))
-    .option(
-      "--drained <n>",
-      "assume that n nodes are drained for maintenance, also during a loss of --survive",
-      parseWholeNumber,
+    .addOption(
+      drainedOption("assume that n nodes are drained for maintenance, also during a loss of --survive"),
     )
     .option(
       "--utilisation <percent>",
@@ -209,11 +207,6 @@ export function addPlanCommand(program: Command, run: Run): void {
   addStudyOptions(command)
     .addHelpText("after", EXAMPLES)
     .action((file: string, flags: Flags) => run((terminal) => plan(file, flags, terminal)));
-}
-
-function parseWholeNumber(text: string): number {
-  if (/^[0-9]{1,6}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError("Expected a whole number.");
 }
 
 function parsePercentile(text: string): number {

@@ -4,6 +4,7 @@
  */
 
 import { present } from "../../../base/assert.js";
+import { ownRunCounts } from "../../../experiments/runner/objectives.js";
 import {
   isClearlyLower,
   WORST_RTO_RESOLUTION_SECONDS,
@@ -17,15 +18,20 @@ import { factsOf } from "../../judgement/judge-scenario.js";
 import { isJobFailure } from "../../judgement/run-conditions.js";
 import type { ScenarioResults } from "../../scenario-results.js";
 import { otherOutcomes } from "../loss-trials.js";
+import { resultsOfPolicy } from "./planned-results.js";
 import type { PolicyChoice } from "./policy-choice.js";
 import { figuresOf } from "./policy-figures.js";
-import { recoverySeconds } from "./policy-harms.js";
+import { coveredFailuresOf, recoverySeconds, type SlowestRecovery } from "./policy-harms.js";
 
 export interface FaultRuns {
   /** It is 0 if only a sampled placement has the fault. It is absent under another loss, of which only the worst run is known. */
   readonly count?: number;
   /** The number of runs that could have the fault. */
   readonly runs: number;
+  /** Set if the failures take turns, and the runs are those of this one. */
+  readonly failure?: string;
+  /** For a slow recovery: that of the slowest run that is counted. */
+  readonly slowest?: SlowestRecovery;
 }
 
 type ResultRun = ScenarioResults["runs"][number];
@@ -52,55 +58,57 @@ export function faultRunsOf(
   }
 }
 
-/** Counts the misses of the objective that is missed most often. */
+/** Counts the misses of the objective that is missed most often, under the failure under which it is. */
 function missedObjectiveRuns(results: ScenarioResults, policy: string): FaultRuns | undefined {
-  const [verdict] = results.objectives
-    .filter((candidate) => candidate.policy === policy && isMissed(candidate) && candidate.missedRuns > 0)
+  const [mostMissed] = results.objectives
+    .filter((verdict) => verdict.policy === policy && isMissed(verdict) && verdict.missedRuns > 0)
+    .map((verdict) => ({ failure: verdict.failure, ...ownRunCounts(verdict) }))
     .sort((a, b) => b.missedRuns - a.missedRuns);
-  if (verdict === undefined) return undefined;
-
-  const { metric, atLeast = -Infinity, atMost = Infinity } = verdict.objective;
-  const runs = results.runs.filter(
-    (run) => run.policy === policy && failureOf(run, results) === verdict.failure,
-  );
-  const sampledValues = runs
-    .filter(isChosen)
-    .flatMap(({ metrics }) => metrics.filter((row) => row.metric === metric && row.of === verdict.of));
-  if (sampledValues.length === 0) return { count: verdict.missedRuns, runs: verdict.runs };
-
-  // The verdict also counts the runs on sampled placements, so they are subtracted.
-  const sampledMisses = sampledValues.filter(
-    ({ value, censored }) => censored || value < atLeast || value > atMost,
-  );
-  return {
-    count: Math.max(0, verdict.missedRuns - sampledMisses.length),
-    runs: runs.filter((run) => !isChosen(run)).length,
-  };
+  if (mostMissed === undefined) return undefined;
+  const { missedRuns, runs, failure } = mostMissed;
+  return { count: missedRuns, runs, ...(failure !== undefined && { failure }) };
 }
 
 /** Counts the runs that recover as slowly as the policy's worst, or clearly more slowly than the winner's worst. */
 function slowRecoveryRuns(
-  results: ScenarioResults,
+  allResults: ScenarioResults,
   choice: PolicyChoice,
   policy: string,
 ): FaultRuns | undefined {
   const slowest = figuresOf(policy, choice)?.slowest;
   if (!slowest?.rto) return undefined;
-  if (slowest.isSampled) return { count: 0, runs: ownRunsUnder(results, policy).length };
-  if (slowest.isOtherLoss) {
-    const outcomes = otherOutcomes(results.tried?.find((tried) => tried.policy === policy));
-    const outcome = outcomes.find(({ failure }) => failure === slowest.failure);
-    return { runs: present(outcome, "the loss was tried").runs };
-  }
-
+  const results = resultsOfPolicy(allResults, policy);
   const winnerSeconds = recoverySeconds(figuresOf(choice.chosen[0], choice)?.slowest ?? null);
-  return countAmong(ownRunsUnder(results, policy, slowest.failure), (run) => {
-    const seconds = recoverySeconds({ ...slowest, rto: recoveryTimeOf(run, slowest.of, factsOf(results)) });
-    return (
-      seconds >= recoverySeconds(slowest) ||
-      isClearlyLower(winnerSeconds, seconds, WORST_RTO_RESOLUTION_SECONDS)
-    );
-  });
+  const isSlow = (recovery: SlowestRecovery): boolean =>
+    recoverySeconds(recovery) >= recoverySeconds(slowest) ||
+    isClearlyLower(winnerSeconds, recoverySeconds(recovery), WORST_RTO_RESOLUTION_SECONDS);
+
+  // The very slowest run can be one of the challenge, although the scenario's own runs show the fault too.
+  const { isOtherLoss: _, isSampled: _isSampled, ...row } = slowest;
+  const facts = factsOf(results);
+  const [mostOften] = coveredFailuresOf(results, policy)
+    .map(({ failure }): FaultRuns & { readonly count: number } => {
+      const runs = ownRunsUnder(results, policy, failure);
+      const slow = runs
+        .map((run) => ({ ...row, failure, rto: recoveryTimeOf(run, slowest.of, facts) }))
+        .filter((recovery) => recovery.rto !== null && isSlow(recovery));
+      // The difference of two infinite times is NaN, and they count as equal.
+      const [slowestCounted] = slow.sort((a, b) => recoverySeconds(b) - recoverySeconds(a) || 0);
+      return {
+        count: slow.length,
+        runs: runs.length,
+        ...((results.separateFailures?.length ?? 0) > 1 && { failure }),
+        ...(slowestCounted && { slowest: slowestCounted }),
+      };
+    })
+    .sort((a, b) => b.count - a.count);
+  if (mostOften?.slowest) return mostOften;
+  if (slowest.isSampled || !slowest.isOtherLoss)
+    return { count: 0, runs: ownRunsUnder(results, policy).length };
+
+  const outcomes = otherOutcomes(results.tried?.find((tried) => tried.policy === policy));
+  const outcome = outcomes.find(({ failure }) => failure === slowest.failure);
+  return { runs: present(outcome, "the loss was tried").runs };
 }
 
 function countAmong(runs: readonly ResultRun[], hasFault: (run: ResultRun) => boolean): FaultRuns {

@@ -2,22 +2,23 @@
  * With `--survive`, each policy has a cluster of its own: the one that was planned for it. This joins the runs of those
  * clusters under their losses into one comparison, from which the choice and every figure of the table come.
  */
-import { least, mean } from "d3-array";
-import { policyRankings } from "../../../experiments/results/rankings.js";
-import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
-import { isOf } from "../../../experiments/statistics/study-summary.js";
+import { present } from "../../../base/assert.js";
+import { policyRankings, withTurns } from "../../../experiments/results/rankings.js";
 import { summarise } from "../../../experiments/statistics/summary.js";
 import { isChosen } from "../../challenge/chosen-runs.js";
 import type { ScenarioResults } from "../../scenario-results.js";
+import { roundsUnder, worstFailureOf } from "./worst-failures.js";
+
+/** Up to this many losses, each gets the comparison's replications, because a mean covers only one. More share those runs. */
+export const LOSSES_IN_FULL_MAX = 5;
 
 /** Returns undefined if no policy has a planned cluster. */
 export function plannedComparison(results: ScenarioResults): ScenarioResults | undefined {
   const { policies, declaredMetrics = [], placeholders, planned: clusters = [] } = results;
   const [firstCluster] = clusters;
   if (firstCluster === undefined) return undefined;
-  // The clusters have different nodes and racks to lose, so the means of each cover its own worst loss.
-  const worstLossRuns = clusters.flatMap((cluster) => runsUnder(cluster, worstLossOf(cluster)));
-  const { rows, comparison } = summarise(policies, worstLossRuns);
+  const { rows, comparison } = summarise(policies, worstLossRuns(clusters));
+  const lossCount = Math.max(...clusters.map(({ separateFailures = [] }) => separateFailures.length));
   return {
     ...firstCluster,
     policies,
@@ -32,7 +33,10 @@ export function plannedComparison(results: ScenarioResults): ScenarioResults | u
     recovery: clusters.flatMap(({ recovery = [] }) => recovery),
     summary: rows,
     comparison,
-    rankings: policyRankings(policies, rows, declaredMetrics, placeholders),
+    rankings: withTurns(
+      policyRankings(policies, rows, declaredMetrics, placeholders),
+      lossCount / LOSSES_IN_FULL_MAX,
+    ),
     apart: clusters,
   };
 }
@@ -51,26 +55,21 @@ export function lacksPlannedCluster(results: ScenarioResults, policy: string): b
   return results.apart !== undefined && plannedClusterOf(results, policy) === undefined;
 }
 
-const SUCCESS_RATE = { metric: "availability", of: "cluster" };
-
-/** It is the loss under which the most requests fail. Without any that do, it is the first of the recovery table. */
+/** The clusters have different nodes and racks to lose, so the means of each cover its own worst loss. */
 export function worstLossOf(cluster: ScenarioResults): string | undefined {
-  const losses = cluster.recovery?.[0]?.failures.map(({ failure }) => failure) ?? [];
-  const successRateUnder = (loss: string): number | undefined => {
-    const rates = runsUnder(cluster, loss).flatMap(({ metrics }) =>
-      metrics.filter((row) => isOf(SUCCESS_RATE, row)),
-    );
-    return mean(rates, ({ value }) => value);
-  };
-  return least(losses, successRateUnder) ?? losses[0];
+  return worstFailureOf(cluster, policyOf(cluster));
 }
 
-/** The runs are numbered again from 0, which pairs them with those of another cluster. */
-function runsUnder(
-  { runs, separateFailures = [] }: ScenarioResults,
-  loss: string | undefined,
-): ScenarioResults["runs"] {
-  return runs
-    .filter((run) => !isChosen(run) && (failureOfRun(run.replication, separateFailures) ?? loss) === loss)
-    .map((run, replication) => ({ ...run, replication }));
+/** A cluster with more losses has fewer runs of each. The means cover only the rounds that every cluster has. */
+function worstLossRuns(clusters: readonly ScenarioResults[]): ScenarioResults["runs"] {
+  const byCluster = clusters
+    .map((cluster) => roundsUnder(cluster, policyOf(cluster), worstLossOf(cluster)))
+    .map((runs) => runs.filter((run) => !isChosen(run)))
+    .filter((runs) => runs.length > 0);
+  const roundCount = Math.min(...byCluster.map((runs) => Math.max(...runs.map(({ round }) => round + 1))));
+  return byCluster.flat().filter(({ round }) => round < roundCount);
+}
+
+function policyOf({ policies }: ScenarioResults): string {
+  return present(policies[0], "a planned cluster has a policy");
 }

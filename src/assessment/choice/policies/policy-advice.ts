@@ -48,7 +48,7 @@ export type ChoiceReservation =
   | { readonly kind: "untried"; readonly policy: string; readonly error: string }
   | { readonly kind: "pendingPods"; readonly risk: PendingRisk }
   | { readonly kind: "clairvoyant"; readonly policy: string }
-  | { readonly kind: "unconfirmedGain"; readonly best: RankedRow };
+  | { readonly kind: "unconfirmedGain"; readonly gain: Gain };
 
 /** `shownMean` rounds a mean as the reader will see it. Of two policies that look equal, neither is advised over the other. */
 export function policyAdviceOf(
@@ -98,6 +98,6 @@ export function reservationsAbout(choice: PolicyChoice, gain: Gain | undefined):
   if (challenge?.untried) reservations.push({ kind: "untried", ...challenge.untried });
   if (risk) reservations.push({ kind: "pendingPods", risk });
   if (clairvoyant !== undefined) reservations.push({ kind: "clairvoyant", policy: clairvoyant });
-  if (gain && !isConfirmed(gain)) reservations.push({ kind: "unconfirmedGain", best: gain.best });
+  if (gain && !isConfirmed(gain)) reservations.push({ kind: "unconfirmedGain", gain });
   return reservations;
 }

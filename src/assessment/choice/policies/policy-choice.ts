@@ -21,6 +21,7 @@ import { isJobMetric } from "../../../base/metrics/job-metrics.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking } from "../../../base/metrics/ranking.js";
 import { contestOf } from "../../../experiments/results/rankings.js";
+import { ownRunCounts } from "../../../experiments/runner/objectives.js";
 import {
   type Choice,
   type Criterion,
@@ -44,7 +45,7 @@ import { isOf } from "../../../experiments/statistics/study-summary.js";
 import type { Survival } from "../../../outages/survivals.js";
 import { judgePolicy } from "../../judgement/judge-scenario.js";
 import { fails } from "../../label.js";
-import { type MetricSummary, resultsUnder, type ScenarioResults } from "../../scenario-results.js";
+import type { MetricSummary, ScenarioResults } from "../../scenario-results.js";
 import type { PolicyWeakness } from "../weakness.js";
 import { lacksPlannedCluster, resultsOfPolicy } from "./planned-results.js";
 import { collectFigures, figuresOf, type PolicyFigures } from "./policy-figures.js";
@@ -56,6 +57,7 @@ import {
   slowestRecoveryOf,
 } from "./policy-harms.js";
 import { costOfNeed, needOf, unconfirmedCostOf } from "./policy-needs.js";
+import { comparedRuns } from "./worst-failures.js";
 
 /** Why a policy is ruled out, apart from the mean of a metric. Each names a criterion below, and `--json` prints it. */
 export type PolicyFault =
@@ -109,7 +111,7 @@ export const MEAN_WAIT: MetricRef = { metric: "jobWaitMean", of: "cluster" };
 
 export function choosePolicy(results: ScenarioResults): PolicyChoice {
   const { policies, rankings = [], placeholders = [], clairvoyantPolicies = [] } = results;
-  const { summary, runs } = rankedResults(results);
+  const { summary, runs } = comparedRuns(results);
   const choice = chooseByCriteria(policies, requirements(results, summary), preferences(results, summary));
   const figures = choice.ranked.map((policy) => collectFigures(results, summary, policy));
   return {
@@ -123,11 +125,6 @@ export function choosePolicy(results: ScenarioResults): PolicyChoice {
   };
 }
 
-/** Returns the runs whose means are compared. If the failures take turns, these are the runs of the worst failure. */
-export function rankedResults(results: ScenarioResults): ScenarioResults {
-  return results.rankedUnder === undefined ? results : resultsUnder(results, results.rankedUnder);
-}
-
 /** A policy that fails one of these is chosen only if all do, and then merely as the nearest. */
 function requirements(results: ScenarioResults, summary: readonly MetricSummary[]): PolicyCriterion[] {
   const { runs, objectives, rankings = [], declaredMetrics = [], placeholders = [] } = results;
@@ -135,6 +132,13 @@ function requirements(results: ScenarioResults, summary: readonly MetricSummary[
   const hasPlaceholders = placeholders.length > 0;
   const failsAlone = (policy: string): boolean =>
     fails(judgePolicy(resultsOfPolicy(results, policy), policy));
+  const missesInOwnRuns = (policy: string): boolean =>
+    objectives.some(
+      (verdict) =>
+        verdict.policy === policy &&
+        !verdict.met &&
+        (!verdict.sampled || ownRunCounts(verdict).missedRuns > 0),
+    );
   return [
     // It has results to compare. Here, `survival` means that `--survive` has found a cluster for it.
     { merit: "survival", cost: (policy) => Number(lacksPlannedCluster(results, policy)) },
@@ -145,6 +149,8 @@ function requirements(results: ScenarioResults, summary: readonly MetricSummary[
     workingAsMuch(hasPlaceholders ? [] : summary, firstMetric),
     // It meets every objective, and `seatrial run` would not fail it for another reason, such as a lasting outage.
     ...meetingObjectives((policy: string) => objectives.filter((verdict) => verdict.policy === policy)),
+    // A miss that only the challenge has found is rarer than one in the scenario's own runs.
+    { merit: "objectives", cost: (policy) => Number(missesInOwnRuns(policy)) },
     { merit: "objectives", cost: (policy) => Number(failsAlone(policy)) },
   ];
 }

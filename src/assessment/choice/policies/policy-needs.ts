@@ -5,6 +5,8 @@ import type { Survival } from "../../../outages/survivals.js";
 export interface PolicyNeed {
   readonly policy: string;
   readonly survive: readonly Survival[];
+  /** The number of nodes that are drained during the loss. It is set with `--drained`. */
+  readonly drained?: number;
   /** It is null if no count was enough. The nodes of the control plane are left out. */
   readonly nodes: number | null;
   /** The sum of the nodes' prices. It is null without nodes or prices. */

@@ -9,6 +9,7 @@ import { contestOf } from "../../../experiments/results/rankings.js";
 import { PENDING_METRIC } from "../../../experiments/statistics/placed-work.js";
 import { rankAll } from "../../../experiments/statistics/ranking.js";
 import { isOf } from "../../../experiments/statistics/study-summary.js";
+import { isChosen } from "../../challenge/chosen-runs.js";
 import { type ReportedRisk, reportedFindings } from "../../challenge/reported-risks.js";
 import { brokenRulesIn } from "../../judgement/isolation.js";
 import { judgePolicy, requirementsIn } from "../../judgement/judge-scenario.js";
@@ -19,17 +20,17 @@ import type { ScenarioResults } from "../../scenario-results.js";
 import { type FaultRuns, faultRunsOf, ownRunsUnder } from "./fault-runs.js";
 import { plannedClusterOf, worstLossOf } from "./planned-results.js";
 import type { PolicyChoice } from "./policy-choice.js";
-import { rankedResults } from "./policy-choice.js";
 import type { PolicyFigures } from "./policy-figures.js";
 import { gainOf } from "./policy-gain.js";
 import { screenMetricsOf } from "./screen-metrics.js";
+import { comparedRuns } from "./worst-failures.js";
 
 export interface PolicyTable {
   /** The best comes first. */
   readonly rows: readonly PolicyRow[];
   /** The means, with their intervals and their differences from the baseline. The metric that decided comes first. */
   readonly metrics: readonly Ranking[];
-  /** If the failures take turns: the one whose runs the means cover. */
+  /** If the failures take turns: the `failure` of the policy with the worst result. */
   readonly failure?: string;
   /** With `failure`: the runs of one policy under all failures, without those on placements that the challenge chose. */
   readonly replications?: number;
@@ -52,6 +53,12 @@ export interface PolicyRow
   readonly reason?: string;
   /** The required isolation rules that any of its runs broke. It is absent if the scenario has none. */
   readonly brokenRules?: readonly string[];
+  /** If the failures take turns: the one whose runs its means cover, which is the worst for this policy. */
+  readonly failure?: string;
+  /** The number of its runs under all failures, without the `sampledRuns`. */
+  readonly runs: number;
+  /** The number of further runs on placements that the challenge chose. They can be the worst, but are part of no mean. */
+  readonly sampledRuns: number;
   /** In how many runs it has the fault that rules it out, if single runs show that fault. */
   readonly faultRuns?: FaultRuns;
   /** Set if the figures are those of its planned cluster: the loss whose runs its means cover, and the risks of its plan. */
@@ -63,7 +70,7 @@ const STANDARD_METRICS: readonly string[] = ["availability", PENDING_METRIC];
 
 export function policyTableOf(results: ScenarioResults, choice: PolicyChoice): PolicyTable {
   const { rankedUnder, objectives } = results;
-  const shownMetrics = screenMetricsOf(rankedResults(results));
+  const shownMetrics = screenMetricsOf({ ...results, ...comparedRuns(results) });
   const hasTraffic = results.summary.some(({ metric }) => metric === "availability");
   return {
     rows: choice.figures.map((figures) => policyRowOf(results, choice, figures)),
@@ -91,6 +98,9 @@ function policyRowOf(results: ScenarioResults, choice: PolicyChoice, figures: Po
   const hasRules = results.summary.some(({ metric }) => metric === "violation");
   const brokenRules = results.runs.filter((run) => run.policy === policy).flatMap(brokenRulesIn);
   const faultRuns = faultRunsOf(results, choice, policy);
+  const failure = plannedCluster
+    ? worstLossOf(plannedCluster)
+    : results.worstFailures?.find((worst) => worst.policy === policy)?.failure;
   return {
     policy,
     isChosen: choice.passes && choice.chosen.includes(policy),
@@ -103,9 +113,10 @@ function policyRowOf(results: ScenarioResults, choice: PolicyChoice, figures: Po
     ...(hasRules && { brokenRules: [...new Set(brokenRules)] }),
     slowest,
     ...(need && { need }),
-    ...(plannedCluster && {
-      planned: { failure: worstLossOf(plannedCluster), risks: risksOf(plannedCluster) },
-    }),
+    ...(failure !== undefined && { failure }),
+    runs: ownRunsUnder(results, policy).length,
+    sampledRuns: results.runs.filter((run) => run.policy === policy && isChosen(run)).length,
+    ...(plannedCluster && { planned: { failure, risks: risksOf(plannedCluster) } }),
     ...(worstUser && { worstUser }),
     ...(faultRuns && { faultRuns }),
   };
@@ -117,7 +128,7 @@ function risksOf({ placements }: ScenarioResults): readonly ReportedRisk[] {
 
 function metricsOf(results: ScenarioResults, choice: PolicyChoice, shown: readonly MetricRef[]): Ranking[] {
   const { policies, rankings = [] } = results;
-  const { summary } = rankedResults(results);
+  const { summary } = comparedRuns(results);
   const deciding = gainOf(choice, rankings)?.ranking;
   const decidingFirst = rankings.toSorted((a, b) => Number(b === deciding) - Number(a === deciding));
   const missingStandard = STANDARD_METRICS.map((metric) => ({ metric, of: "cluster" }))

@@ -82,11 +82,9 @@ function lossClauses(results: PolicyResults, of: string): string[] {
   const recovery =
     parseSubject(of).kind === "etcd" ? `Recovering etcd${where} from a copy` : `A ${action} of ${name}`;
   return [
-    ...(destroyed.length > 0 ? [`No copy of ${name} was left${results.inRuns(destroyed.length)}`] : []),
+    ...(destroyed.length > 0 ? [`No copy of ${name} was left${results.inRuns(destroyed)}`] : []),
     ...(behind.length > 0
-      ? [
-          `${recovery} loses ${lossText(behind, writes, isUpperBound)}${results.inRuns(behind.length)}${bound}`,
-        ]
+      ? [`${recovery} loses ${lossText(behind, writes, isUpperBound)}${results.inRuns(behind)}${bound}`]
       : []),
   ];
 }

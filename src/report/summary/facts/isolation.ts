@@ -76,11 +76,11 @@ export function brokenRuleFacts({ results }: FactSources): Fact[] {
 /** Returns the required isolation rules, and those that were violated in any run. */
 export function isolationRules(results: PolicyResults): { rules: string[]; broken: string[] } {
   const rules = results.subjects("violation");
-  return { rules, broken: rules.filter((of) => brokenRuns(results, of) > 0) };
+  return { rules, broken: rules.filter((of) => brokenRuns(results, of).length > 0) };
 }
 
-function brokenRuns(results: PolicyResults, of: string): number {
-  return violatedRuns(results, of).filter((run) => !keptMinimum(results.run(run), of)).length;
+function brokenRuns(results: PolicyResults, of: string): number[] {
+  return violatedRuns(results, of).filter((run) => !keptMinimum(results.run(run), of));
 }
 
 function violatedRuns(results: PolicyResults, of: string): number[] {
@@ -112,9 +112,9 @@ export function isolationResults(results: PolicyResults): RuleResult[] {
         return { rule, health, text: `preferred, ${shortText} satisfied`, shortText };
       }
       const [broken, shortText] = [brokenRuns(results, of), runValueText(worst, "s")];
-      if (broken === 0 && violatedRuns(results, of).length > 0)
+      if (broken.length === 0 && violatedRuns(results, of).length > 0)
         return { rule, health: "degraded", text: SECOND_LOSS_TEXT, shortText: "held" };
-      if (broken === 0) return { rule, health: "ok", text: "held", shortText: "held" };
+      if (broken.length === 0) return { rule, health: "ok", text: "held", shortText: "held" };
       const rows = ruleRows(results.run(worst.replication), of) ?? [];
       const workloads = new Set(rows.flatMap(({ violatedUs, workload }) => (violatedUs > 0 ? workload : [])))
         .size;
@@ -122,7 +122,7 @@ export function isolationResults(results: PolicyResults): RuleResult[] {
       return {
         rule,
         health: "down",
-        text: `broken for ${shortText}${sum}${results.inRuns(broken)}`,
+        text: `broken for ${shortText}${sum}${results.inRuns(broken.map((replication) => ({ replication })))}`,
         shortText,
       };
     }),

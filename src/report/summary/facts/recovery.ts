@@ -16,7 +16,10 @@ import { type Fact, type FactSources, type HighlightRow, rowsFact, type Severity
 export function replicaFacts(sources: FactSources): Fact[] {
   const { results } = sources;
   const { unrecovered, slowest } = replicaRecovery(results);
-  const missing = unrecovered.map(({ of, runs }) => `${subjectText(of)}${results.inRuns(runs)}`);
+  const missing = unrecovered.map(({ of }) => {
+    const runs = results.values({ metric: "fullCapacity", of }).filter(({ censored }) => censored);
+    return `${subjectText(of)}${results.inRuns(runs)}`;
+  });
   const findings = [
     ...(missing.length === 0 ? [] : [{ clause: `${listText(missing)} did not return to full capacity` }]),
     ...(slowest ? [{ clause: slowestClause(results, slowest.of, slowest.spread), of: slowest.of }] : []),

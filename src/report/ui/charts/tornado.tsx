@@ -1,4 +1,5 @@
 /** Shows how much each parameter moves a metric, as bars that start at the baseline's value. */
+import { cutDifference } from "../../../base/metrics/value-bounds.js";
 import { axisOf, scaleOf } from "../../data/chart-axis.js";
 import { tornadoTable } from "../../data/chart-tables.js";
 import { changeText, differenceText, significanceText } from "../../data/chart-text.js";
@@ -63,6 +64,7 @@ function Drawing({ data, width }: { readonly data: TornadoChartData; readonly wi
           </text>
           {own.map((bar, index) => {
             const { mean = 0, margin = null } = bar.difference ?? {};
+            const cut = bar.difference && cutDifference(bar.difference, data);
             const y = BAR_HEIGHT / 2;
             return (
               <g
@@ -85,7 +87,10 @@ function Drawing({ data, width }: { readonly data: TornadoChartData; readonly wi
                   rx={2}
                 />
                 {margin ? (
-                  <path class="chart-interval" d={`M${x(mean - margin)},${y}H${x(mean + margin)}`} />
+                  <path
+                    class="chart-interval"
+                    d={`M${x(cut?.low ?? mean - margin)},${y}H${x(cut?.high ?? mean + margin)}`}
+                  />
                 ) : null}
                 <text class="chart-strong chart-end" x={width - 2} y={y - 7}>
                   {effectText(bar)}
