@@ -132,6 +132,7 @@ function tableOf(plan: DesignPlan): ComparisonTable {
     notes: [
       "Times are the longest recovery (RTO) in any run.",
       ...(hidesLatency ? latencySentences(plan) : []),
+      ...sizingSentences(plan),
     ],
     file: PLAN_FILES.designs,
   };
@@ -150,4 +151,11 @@ function resultCell(rated: RatedDesign, plan: DesignPlan): ComparisonCell {
   if (rated === plan.best && plan.placements?.risks.length)
     return isRefuted(plan) ? { text: "needs fix", isMiss: true } : { text: "at risk" };
   return { text: resultText(rated), isMiss: rated.result !== "passes" };
+}
+
+/** A study of `init --sites`, which has placeholders, comes with files for the same layouts on today's nodes. */
+function sizingSentences({ basis }: DesignPlan): string[] {
+  return basis.assumptions?.some(({ isPlaceholder }) => isPlaceholder)
+    ? ["The plan has sized each design but today's, so the files of init can have other nodes and prices."]
+    : [];
 }
