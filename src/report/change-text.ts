@@ -62,7 +62,14 @@ export interface LeftOutText {
 
 /** Returns the changes for what is still missed that were simulated and are not recommended, each with the reason. */
 export function leftOutTexts({ unsafe, rejected }: Improvements): LeftOutText[] {
-  return [...(unsafe ? [unsafeText(unsafe)] : []), ...rejected.map(rejectedText)];
+  // A set that only adds to a rejected one says nothing new.
+  const distinct = rejected.filter(
+    ({ changes }, index) =>
+      !rejected
+        .slice(0, index)
+        .some((earlier) => earlier.changes.every((change) => changes.includes(change))),
+  );
+  return [...(unsafe ? [unsafeText(unsafe)] : []), ...distinct.map(rejectedText)];
 }
 
 export function rejectedText({ changes, blocks }: Improvements["rejected"][number]): LeftOutText {
