@@ -148,7 +148,8 @@ function checkScreen(
   );
   audit.sentence(`(?:Means of|With only|which|each of) ${AMOUNT} runs`, () => [runCount]);
   audit.sentence(`(?:[Tt]he|All) ${AMOUNT} (?:variants|values)`, () => [names.length]);
-  audit.sentence(`About ${AMOUNT} runs might separate ${name} from ${name}`, (_, candidate, baseline) => {
+  const separation = `About ${AMOUNT} replications might separate ${name} from ${name}`;
+  audit.sentence(separation, (_, candidate, baseline) => {
     const ties = where(csv("differences.csv"), { table: "ties", metric: primary, candidate, baseline });
     return [Number(numbersOf(ties, "replicationsToSeparate")[0]?.toPrecision(2)), candidate, baseline];
   });
