@@ -15,13 +15,13 @@ import { withFields } from "../../experiments/input/derived-scenario.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { type Doubt, doubtRowOf, doubtsAbout } from "../doubts/table.js";
 
-interface CompiledScenario {
+interface ScenarioWithModel {
   readonly scenario: Scenario;
   readonly model: Model;
 }
 
 /** Returns the first doubt about the `original` that the `changed` scenario has only stated away. */
-export function doubtStatedAway(original: CompiledScenario, changed: CompiledScenario): Doubt | undefined {
+export function doubtStatedAway(original: ScenarioWithModel, changed: ScenarioWithModel): Doubt | undefined {
   const { spec } = original.scenario;
   const filledIn = doubtsAbout(spec, original.model).filter((doubt) => {
     const path = doubtRowOf(doubt.name).statedIn?.split(".");
