@@ -10,6 +10,8 @@ import { isDeepEqual } from "../base/units/plain-data.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import type { PlacementHistory } from "../outages/placement-kinds.js";
+import { textOf } from "../remedies/list/remedy.js";
+import { PENDING_BEFORE_FAILURE } from "../remedies/list/risks.js";
 import { missClause } from "./miss-text.js";
 import { stateClause } from "./state-text.js";
 import type { Explanation } from "./summary/types.js";
@@ -27,8 +29,6 @@ const HISTORIES: Readonly<Record<PlacementHistory, string>> = {
 };
 
 const NAMED_MAX = 3;
-const PENDING_REMEDY =
-  "Give the pods a higher priority or more nodes, or a longer warmUp if an autoscaler is still adding them.";
 
 /** For example `after a node upgrade, 2 of 3 members of shop/zk can be in centre a`. */
 export function riskClause(risk: RiskPlacement): string {
@@ -156,7 +156,7 @@ export function riskGroups(
 
 function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[], hasTryFixes: boolean): string {
   const names = namesOf([first, ...others]);
-  const hint = first.kind === "pending" ? ` ${PENDING_REMEDY}` : "";
+  const hint = first.kind === "pending" ? ` ${capitalised(textOf(PENDING_BEFORE_FAILURE))}.` : "";
   if (first.fix === null)
     return `No change was found that removes ${first.of === "cluster" ? "this risk" : `the risk of ${names}`}.${hint}`;
   const lines = [
@@ -184,7 +184,7 @@ export function riskFixText(
     return {
       remedy:
         kind === "pending"
-          ? PENDING_REMEDY
+          ? `${capitalised(textOf(PENDING_BEFORE_FAILURE))}.`
           : `Keep the pods of ${nameText(of)} apart, or add nodes or replicas.`,
     };
   const alike = all.filter((one) => one.of !== of && isDeepEqual(one.fix?.changes, fix.changes));

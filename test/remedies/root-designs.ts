@@ -560,6 +560,26 @@ export const ROOT_DESIGNS = {
       },
     },
   ],
+  restartAfterOutage: [
+    {
+      objects: [
+        web({
+          pod: {
+            ...QUICK_EVICTION,
+            ...spreadOf("web", "ScheduleAnyway", { matchLabelKeys: ["pod-template-hash"] }),
+          },
+        }),
+      ],
+      zones: AB,
+      spec: {
+        horizon: "12m",
+        failures: [
+          ...lost({ zone: "a" }, { for: "3m" }).failures,
+          ...lost({ zone: "b" }, { at: "10m" }).failures,
+        ],
+      },
+    },
+  ],
   rollback: [
     {
       objects: [

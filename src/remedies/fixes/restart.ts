@@ -1,11 +1,15 @@
-/** Restarts a Deployment after the repair of a site, so that its pods are spread again. */
+/** Restarts a Deployment after the repair of a site or a centre, so that its pods are spread again. */
+import { parseSubject } from "../../base/metrics/subject.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { listText, nameText } from "../../base/words.js";
 import type { RepairedSite } from "../../outages/placement-kinds.js";
 import { allSteps, restartSteps, safeToRestart } from "../../scenario/applications/runbook-steps.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
+import { itemsAt } from "../workloads/remedy.js";
 import { fixOf } from "./fix.js";
+import { scenarioOnlyStep } from "./manual-steps.js";
+import { lossIn } from "./runbook-edits.js";
 
 /** A shorter outage evicts no pod, because a node is not even NotReady yet. */
 const OUTAGE_MIN = "1m";
@@ -61,6 +65,40 @@ export const RESTART_AFTER_REPAIR = fixOf(({ files, model, subject, risk }) => {
       ? [...written.slice(0, -1), { ...last, rolloutRestart: [...restarted, subject] }]
       : [...written, ...missing, ...stepsFor(repair, subject)];
   return { ...change, edits: files.set(["actors", index], { do: steps }) };
+});
+
+/** The run itself has an earlier outage, which has moved the pods to the place that a later failure takes. */
+export const RESTART_AFTER_OUTAGE = fixOf(({ files, model, subject, failures, cause }) => {
+  const [loss] = failures
+    .filter(({ name, repairUs }) => repairUs !== undefined && name !== cause?.failure)
+    .flatMap((failure) => lossIn(failure, model.topology) ?? []);
+  if (loss === undefined || model.clusters !== undefined || !safeToRestart(model).includes(subject))
+    return undefined;
+  const name = `restart-${parseSubject(subject).name}-after-${loss.name}`;
+  const actors = itemsAt(files.field([]), ["actors"]);
+  if (actors.some((actor) => actor.name === name)) return undefined;
+  const nodesReady = loss.centres.includes(loss.name) ? { centre: loss.name } : { site: loss.name };
+  const runbook: ActorInput = {
+    name,
+    when: { unreachable: { location: loss.name, for: OUTAGE_MIN } },
+    after: "0s",
+    do: allSteps(
+      { steps: [], wayBack: [{ waitUntil: { nodesReady } }, { rolloutRestart: subject }] },
+      loss.name,
+    ),
+  };
+  return {
+    of: nameText(subject),
+    summary: `restart after the repair of ${loss.name}, once its nodes are Ready (rolloutRestart)`,
+    edits: files.set(["actors", actors.length], runbook),
+    caveats: ["The restart replaces every pod."],
+    manualSteps: [
+      scenarioOnlyStep(
+        `Add the restart of ${nameText(subject)} to the way back from the loss of ${loss.name}`,
+      ),
+    ],
+    assumes: "the restart begins as soon as the nodes are Ready",
+  };
 });
 
 function newRunbook(repair: RepairedSite, subject: string): ActorInput {

@@ -85,7 +85,7 @@ import { ALLOW_TRAFFIC } from "./requests/network-policies.js";
 import { BOUNDED_QUEUE, CALLEE_REPLICAS } from "./requests/overload.js";
 import { ALL_ZONES, ofBackend, READY_ENDPOINTS, SERVICE_SELECTOR, TARGET_PORT } from "./requests/services.js";
 import { LEAVE_SLOW_NETWORK } from "./requests/slow-network.js";
-import { RESTART_AFTER_REPAIR } from "./restart.js";
+import { RESTART_AFTER_OUTAGE, RESTART_AFTER_REPAIR } from "./restart.js";
 import { RUNBOOK_STEP } from "./runbook-step.js";
 import { DELETE_LOST_NODES, RECOVER_ETCD_SPACE, ROLLBACK } from "./runbooks/new-runbooks.js";
 import { STEP_ORDER } from "./runbooks/step-order.js";
@@ -238,6 +238,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   // Runbooks
   runbookStep: RUNBOOK_STEP,
   restart: RESTART_AFTER_REPAIR,
+  restartAfterOutage: RESTART_AFTER_OUTAGE,
   parallelSteps: PARALLEL_STEPS,
   leaveSlowCentre: LEAVE_SLOW_CENTRE,
 

@@ -123,6 +123,7 @@ export const FIX_RANKS = {
   // Runbooks
   runbookStep: 0,
   restart: 0,
+  restartAfterOutage: 0,
   parallelSteps: 0,
   leaveSlowCentre: 0,
 

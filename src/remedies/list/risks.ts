@@ -1,5 +1,15 @@
 /** The remedies for a placement on which a failure has missed an objective. Those for the causes of that run follow them. */
 import type { ExposureKind, PlacementHistory, RepairedSite } from "../../outages/placement-kinds.js";
+import { fix, notSimulated, type Remedies, worded } from "./remedy.js";
+
+/** For pods that have no node even before the failure. */
+export const PENDING_BEFORE_FAILURE: Remedies = [
+  worded("give the pods a higher priority or more nodes", [fix("priority"), fix("nodes")]),
+  notSimulated(
+    "a longer warmUp if an autoscaler is still adding them",
+    "the warm-up is a part of the question",
+  ),
+];
 
 /** A fix that prevents a placement. */
 export interface RiskNeed {

@@ -200,14 +200,16 @@ export const ROOT_REMEDIES: {
   },
   noProcedure: ({ lacks }, words) => WITHOUT_RUNBOOK[lacks](words),
   operatorLost: () => "",
-  notKeptApart: (root, words) => fix("spread", stricterSpread(root, words)),
-  noRule: ({ domain, otherMember }, { object }) =>
+  notKeptApart: (root, words) => [fix("spread", stricterSpread(root, words)), fix("restartAfterOutage")],
+  noRule: ({ domain, otherMember }, { object }) => [
     fix(
       "spread",
       otherMember
         ? spreadBoth(object, otherMember)
         : `spread the pods of ${object} over ${domain}s with ${SPREAD}`,
     ),
+    fix("restartAfterOutage"),
+  ],
   tooFewMembers: (root, { object, facts }) =>
     worded(
       facts.storeTrait === "redisQuorum"

@@ -1,14 +1,19 @@
 /** Adds the ConfigMaps, Secrets and ServiceAccounts that only the main cluster has. Their contents are for people to provide. */
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
+import { compile } from "../../../scenario/compile/compile.js";
 import { itemsAt } from "../../workloads/remedy.js";
 import { fixOf } from "../fix.js";
 
 /** An object of these kinds is valid without any content. */
 const CORE_KINDS = ["ConfigMap", "Secret", "ServiceAccount"];
 
-export const MISSING_OBJECTS = fixOf(({ files, model, subject }) => {
-  const doubt = model.inputDoubts?.find(({ missing, subjects }) => missing && subjects.includes(subject));
+export const MISSING_OBJECTS = fixOf(({ files, subject }) => {
+  // The simulated model is that of the doubt's witness, which has settled it.
+  const { parsed, from } = files.edited();
+  const doubt = compile(parsed, from).compiled?.model.inputDoubts?.find(
+    ({ missing, subjects }) => missing && subjects.includes(subject),
+  );
   const { clusters = [] } = files.opened.parsed.scenario.spec;
   const index = clusters.findIndex(({ name }) => name === doubt?.cluster?.name);
   const cluster = clusters[index];
