@@ -26,7 +26,7 @@ const RELAXATIONS: Partial<Record<ReasonCode, readonly FixName[]>> = {
   affinity: ["preferPods"],
   spread: ["scheduleAnyway"],
   label: ["scheduleAnyway"],
-  cordon: ["surgeUpgrade", "nodes"],
+  cordon: ["surgeUpgrade"],
   volumeZone: ["replicatedStore", "spanningStorage", "nodes"],
   noVolume: ["nodes"],
   claim: ["missingStorageClass"],

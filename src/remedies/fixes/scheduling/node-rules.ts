@@ -23,7 +23,10 @@ export const SCHEDULE_ANYWAY = fixOf(relaxing(() => scheduleAnyway));
 
 function relaxing(remedyFor: (situation: Situation) => Remedy): Proposal {
   return (situation) => {
-    const change = ofWorkload(remedyFor(situation))(situation);
+    const proposal = ofWorkload(remedyFor(situation));
+    // A rule that an earlier change has added is taken back by dropping that change.
+    if (proposal({ ...situation, files: situation.files.original }) === undefined) return undefined;
+    const change = proposal(situation);
     if (change === undefined || "obstacle" in change || !relaxesIsolation(situation, change.edits))
       return change;
     return { obstacle: `To let the pods of ${change.of} use other nodes would weaken their isolation.` };
