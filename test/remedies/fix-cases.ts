@@ -534,6 +534,9 @@ export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
   },
   tolerations: {
     ...ofKinds(["Deployment", "DaemonSet", "Job"], {}),
+    "a toleration of every taint": web([
+      workload("web", 2, { pod: { tolerations: [{ operator: "Exists" }] } }),
+    ]),
     "a cluster's own manifests": company(entry.OWN_MANIFESTS),
   },
 

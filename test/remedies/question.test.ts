@@ -35,6 +35,14 @@ it.each(["traffic", "calls"] as const)("allows only the settings of a connection
   ]).toEqual(Array(4).fill(`workload.${list}`));
 });
 
+it("lets a call state only that it keeps all its connections, and only if that was open", async () => {
+  const stated = await project().open();
+  const call = ["workload", "calls", 0];
+  const open = stated.with(stated.set(call, { keepAliveFraction: undefined }));
+  const changed = (keepAliveFraction: number) => changedQuestion(open, open.set(call, { keepAliveFraction }));
+  expect([changed(1), changed(0.5)]).toEqual([undefined, "workload.calls"]);
+});
+
 it("lets only clients inside the cluster retry, and no user wait longer", async () => {
   const files = await project().open();
   const inside = files.with(files.set(["workload", "traffic", 0], { inCluster: true }));

@@ -46,7 +46,7 @@ const CONNECTION_SETTINGS = ["connectionLifetime", "deadConnectionTimeout"];
  * because they decide when a request has failed.
  */
 const DESIGN_FIELDS: Readonly<Record<string, (entry: Mapping) => readonly string[]>> = {
-  "workload.calls": () => [...CONNECTION_SETTINGS, "keepAliveFraction", "retries", "timeout", "probes"],
+  "workload.calls": () => [...CONNECTION_SETTINGS, "retries", "timeout", "probes"],
   "workload.traffic": ({ inCluster }) => [...CONNECTION_SETTINGS, ...(inCluster === true ? ["retries"] : [])],
   "workload.load": () => ["queue"],
   "workload.timings": () => ["stop"],
@@ -56,7 +56,8 @@ const DESIGN_FIELDS: Readonly<Record<string, (entry: Mapping) => readonly string
 export function changedQuestion(before: EditedFiles, edits: readonly Edit[]): string | undefined {
   const requests = edits.find((edit) => lowersResources(before, edit));
   if (requests !== undefined) return `the resources of ${requests.object}`;
-  const [old, now] = [renamed(before.field([]), renamesIn(edits)), before.with(edits).field([])];
+  const judged = edits.filter((edit) => !statesKeptConnections(before, edit));
+  const [old, now] = [renamed(before.field([]), renamesIn(edits)), before.with(judged).field([])];
   const changed = QUESTION.flatMap((pattern) => pathsIn(old, pattern)).find(
     (path) => !isDeepEqual(questionAt(old, path), questionAt(now, path)),
   );
@@ -72,6 +73,13 @@ function questionAt(data: unknown, path: YamlPath): unknown {
     // What is left of an entry that a fix has added for such a field only names its workload.
     return members.length === 1 && "of" in entry ? [] : Object.fromEntries(members);
   });
+}
+
+/** A call that leaves open whether it keeps its connections may get the worse reading, so that a keepalive can be set for it. */
+function statesKeptConnections(before: EditedFiles, edit: Edit): boolean {
+  if (edit.op !== "set" || edit.value !== 1) return false;
+  const [, ...path] = edit.path;
+  return path[1] === "calls" && path.at(-1) === "keepAliveFraction" && before.field(path) === undefined;
 }
 
 /** A pod that asks for less fits more easily, whatever it needs. One that asks for more does not make the question easier. */

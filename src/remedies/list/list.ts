@@ -8,8 +8,8 @@ import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
 import { CAUSE_REMEDIES } from "./causes.js";
 import { externalAdvice } from "./external.js";
 import type { RunCauses } from "./quorum.js";
-import { replacementRemedies, soonerEviction } from "./replacements.js";
 import { fix, listed, type Need, needOf, type Remedies, textOf, type Words } from "./remedy.js";
+import { replacementRemedies, soonerEviction } from "./replacements.js";
 import { leaveCluster } from "./requests.js";
 import { ROOT_REMEDIES } from "./roots.js";
 

@@ -13,10 +13,8 @@ import {
 } from "../../base/metrics/value-bounds.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
-import { boundsText } from "../../base/words.js";
 import type { Difference } from "../../experiments/statistics/statistics.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
-import { closeAmountText } from "../summary/spread.js";
 
 /** Shown in place of a missing value. */
 export const NONE = "–";
@@ -71,22 +69,6 @@ export function cutEstimate(row: SummaryRow): ValueRange | undefined {
 /** Formats a value like an estimate that has no interval. */
 export function plainValueText(value: number, unit: string): string {
   return meanText(scaled(value, unit), null, unit).text;
-}
-
-/** With fewer runs than this, a confidence interval is wider than the range of the runs. */
-const INTERVAL_RUNS_MIN = 5;
-
-/**
- * Formats the lowest and the highest run, such as `1.2s to 2.1s`, if the runs are so few that the confidence
- * interval says little or reaches below 0. Otherwise it returns undefined.
- */
-export function rangeText({ mean, ci95Low, unit, untilRepair, runs = [] }: SummaryRow): string | undefined {
-  if (mean === null || untilRepair || runs.length === 0) return undefined;
-  if (runs.length >= INTERVAL_RUNS_MIN && (ci95Low ?? 0) >= 0) return undefined;
-  return boundsText(
-    runs.map(({ value }) => value),
-    (value) => closeAmountText(value, unit),
-  );
 }
 
 /**

@@ -140,16 +140,13 @@ function policyViolations({ screen, csv, riskCount }: Result, boundSeconds: numb
   audit.sentence(`${FAILURE} for ${POLICY}`, (_, policy) => [worstOf(policy), policy]);
   audit.sentence(`under ${FAILURE}, the worst`, () => [[...new Set(policies.map(worstOf))].join()]);
 
+  audit.sentence(`${POLICY}: it has ${AMOUNT} fewer nodes [a-z ]+ than ${POLICY}`, (policy, _, rival) => [
+    policy,
+    1 - meanOf(compared(policy, NODES)) / meanOf(compared(rival, NODES)),
+    rival,
+  ]);
   audit.sentence(
-    `${POLICY}: it has ${AMOUNT} fewer nodes in use before a failure than ${POLICY}`,
-    (policy, _, rival) => [
-      policy,
-      1 - meanOf(compared(policy, NODES)) / meanOf(compared(rival, NODES)),
-      rival,
-    ],
-  );
-  audit.sentence(
-    `${POLICY}: it has the best success rate, ${AMOUNT}, against ${AMOUNT} with ${POLICY}(?:, but its nodes in use before a failure come to ${AMOUNT} instead of ${AMOUNT})?`,
+    `${POLICY}: it has the best success rate, ${AMOUNT}, against ${AMOUNT} with ${POLICY}(?:, but its nodes [a-z ]+ come to ${AMOUNT} instead of ${AMOUNT})?`,
     (policy, _, __, rival) => {
       const means = (metric: string) => [policy, rival].map((name) => meanOf(compared(name, metric)));
       return [policy, ...means("availability"), rival, ...means(NODES)];

@@ -8,9 +8,10 @@ import { type Fix, fixOf, type Proposal, type Situation } from "../fix.js";
 import { OWN_MANIFESTS, ofManifests } from "../workloads.js";
 
 export const WEBHOOK_REPLICAS: Fix = {
-  alternatives: ofManifests(...candidatesOf("replicas", "spread")).alternatives.map(
-    ([first, ...others]) => [ofBackend(first), ...others.map(ofBackend)],
-  ),
+  alternatives: ofManifests(...candidatesOf("replicas", "spread")).alternatives.map(([first, ...others]) => [
+    ofBackend(first),
+    ...others.map(ofBackend),
+  ]),
 };
 
 export const IGNORE_WEBHOOK = fixOf((situation) => {
