@@ -236,6 +236,8 @@ export interface FailureOutcome extends RecoveryRow, MeasuredFailure {
   readonly calleeOutages?: readonly CalleeOutage[];
   /** The number of its runs. */
   readonly runs: number;
+  /** How many of those the challenge has added. It is absent if there are none. */
+  readonly sampledRuns?: number;
   /** Set if the scenario has a load model. */
   readonly busiest?: BusyWorkload;
   /** Only the results of `run` and `compare` have it. */

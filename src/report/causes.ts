@@ -36,9 +36,9 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   readonly share: number;
   /** The mean number of failed requests over the scenario's own runs, including those without this cause. */
   readonly failedRequests: number;
-  /** The number of runs in which the cause occurred. */
+  /** The number of the scenario's own runs in which the cause occurred. It is 0 if only a run of the challenge has it. */
   readonly runs: number;
-  /** The number of runs that `share` covers. */
+  /** The number of the scenario's own runs. */
   readonly ofRuns: number;
   /** If the failures take turns: the one that these runs had. */
   readonly failure?: string;
@@ -159,6 +159,8 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     isPlaced: isPlacedStore(main.object),
   };
   const share = failedIn(rows) / total;
+  const ownRows = rows.filter(({ run }) => !isChosen(run));
+  const ownRunCount = runs.filter((run) => !isChosen(run)).length;
   const matters =
     (lasting ?? expired) !== undefined || (share >= MATTERS_MIN_FRACTION && failedIn(worstRows) >= 1);
   const periods = periodsOf(worstRows);
@@ -186,10 +188,9 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     services: largestFirst(rows, ({ of }) => of).map((group) => mainRow(group).of),
     objects: largestFirst(rows, ({ object }) => object).map((group) => mainRow(group).object),
     share,
-    failedRequests:
-      failedIn(rows.filter(({ run }) => !isChosen(run))) / runs.filter((run) => !isChosen(run)).length,
-    runs: byRun.length,
-    ofRuns: runs.length,
+    failedRequests: failedIn(ownRows) / ownRunCount,
+    runs: new Set(ownRows.map(({ run }) => run)).size,
+    ofRuns: ownRunCount,
     worst: { replication: main.run.replication, failedRequests: failedIn(worstRows), ...extentOf(periods) },
     ...(expired && { atExpiry: true }),
     ...(main.facts?.safeguards && { safeguards: main.facts.safeguards }),

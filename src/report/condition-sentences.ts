@@ -35,6 +35,7 @@ import {
   launchOutcomeOf,
 } from "./condition-groups.js";
 import { causeText } from "./phrases/roots.js";
+import { affectedRunsText } from "./run-counts.js";
 
 export interface DescribedCondition extends ConditionGroup {
   readonly sentence: string;
@@ -52,6 +53,7 @@ export function conditionSentences(result: Pick<ScenarioResults, "runs">, policy
 /** Returns the groups that are worth a sentence, the most severe first. `runs` are those of one policy. */
 export function describedConditions(runs: readonly ConditionRun[]): DescribedCondition[] {
   const groups = conditionGroups(runs);
+  const ownRunCount = runs.filter((run) => !isChosen(run)).length;
   const isDrainStuck = groups.some(({ row }) => row.condition === "drain" && row.untilUs === null);
   const hasUpgrade = groups.some(({ row }) => row.condition === "upgrade");
   const timedOut = new Set(groups.flatMap(({ row }) => (row.condition === "drainTimeout" ? row.of : [])));
@@ -68,12 +70,13 @@ export function describedConditions(runs: readonly ConditionRun[]): DescribedCon
     // The sentence about an upgrade covers the drains that nothing held up.
     if (hasUpgrade && condition === "drain" && cause === null && untilUs !== null) return [];
     const text = textOf(group);
-    const notes = [
-      ...(group.runs < runs.length ? [`in ${group.runs} of ${runs.length} runs`] : []),
-      ...(detailsDiffer(group)
-        ? [`the details are those of run ${group.firstOfRuns[0]?.run.replication}, for example`]
-        : []),
-    ];
+    const affectedCount = group.firstOfRuns.filter(({ run }) => !isChosen(run)).length;
+    // A run of the challenge has no number by which the user could replay it.
+    const example =
+      !isChosen(group.run) && detailsDiffer(group)
+        ? `the details are those of run ${group.run.replication}, for example`
+        : "";
+    const notes = [affectedRunsText(affectedCount, ownRunCount), example].filter((part) => part !== "");
     const note = notes.length === 0 ? "" : ` (${notes.join("; ")})`;
     // Only names have capitals in a clause, except for "Runbook" in that of a refused step.
     const startsWithName = cluster === undefined && condition !== "stepRefused" && capitalised(text) === text;

@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { CauseRow } from "../../src/base/metrics/causes.js";
+import type { Replication } from "../../src/base/metrics/replication.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { rankCauses } from "../../src/report/causes.js";
+import { partly } from "../hand-made.js";
+
+type RunFacts = NonNullable<Replication["facts"]>;
 
 function row(fromS: number, untilS: number, failedRequests: number, rest: Partial<CauseRow> = {}): CauseRow {
   return {
@@ -34,6 +38,16 @@ describe("rankCauses", () => {
     expect(rankCauses(runs)).toMatchObject([
       { runs: 2, failedRequests: 200, worst: { replication: 2, failedRequests: 500, fromUs: 30 * SECOND } },
     ]);
+  });
+
+  it("counts no run of the challenge", () => {
+    const causes = [row(10, 20, 100)];
+    const sampled = { replication: 2, causes, facts: partly<RunFacts>({ hasChosenPlacement: true }) };
+    const unharmed = { replication: 0, causes: [] };
+    expect(rankCauses([unharmed, { replication: 1, causes }, sampled])).toMatchObject([
+      { runs: 1, ofRuns: 2 },
+    ]);
+    expect(rankCauses([unharmed, sampled])).toMatchObject([{ runs: 0, ofRuns: 1 }]);
   });
 
   it("names a place only if it is the same in every run", () => {

@@ -171,7 +171,7 @@ describe("the sentences of a ranking", () => {
   it("do not call the candidate with the worst mean a close second", () => {
     expect(
       sentencesOf(row("a", 10), row("b", 11), row("c", 20, { isBehindBest: true }), row("d", 50)).slice(1),
-    ).toEqual(["b is not clearly behind.", "The runs of d vary too much to confirm a difference."]);
+    ).toEqual(["b is not clearly behind.", expect.stringMatching(/ d vary .* from a\.$/)]);
   });
 
   it("give the slowest run, and not the mean, as the time within which every run recovers", () => {

@@ -1,14 +1,16 @@
 /** Tests what `--details` adds to the first screen of a run. The answers check the whole output. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import type { IsolationRow } from "../../src/base/metrics/isolation.js";
 import { SECOND } from "../../src/base/units/time.js";
 import type { RankedCause } from "../../src/report/causes.js";
+import { describedConditions } from "../../src/report/condition-sentences.js";
 import { furtherDetails } from "../../src/report/summary/details.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { detailsProblems } from "../answers/harness/details.js";
-import { partly } from "../hand-made.js";
-import { inputOf, type Run, runOf } from "./hand-made-runs.js";
+import { conditionRow, DB, partly } from "../hand-made.js";
+import { inputOf, LOST_WRITES, type Run, runOf } from "./hand-made-runs.js";
 
 function read(path: string): string {
   return readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
@@ -90,6 +92,34 @@ it("names the workload that violated a required constraint, in the run with the 
   expect(summaryOf(inputOf(runs)).findings).toEqual([
     expect.stringMatching(/2 pods of shop\/web .* 1m, for 45s/),
   ]);
+});
+
+describe("a loss of data without an objective", () => {
+  const itemsOf = (conditions: ConditionRow[], above = "") => {
+    const summary = summaryOf(inputOf([runOf(0, [], { metrics: LOST_WRITES, conditions })]));
+    const [loss = ""] = summary.facts.find(({ kind }) => kind === "data")?.sentences ?? [];
+    const { reasons, findings } = furtherDetails(summary, above && loss, false);
+    return { loss, text: [...reasons, ...findings].map(({ text }) => text).join(" ") };
+  };
+
+  it("is stated once if a condition has it too", () => {
+    const { text } = itemsOf([conditionRow(DB, "dataLost", 100, null, { amount: 40, detail: "b" })]);
+    expect(text.match(/A failover/g)).toHaveLength(1);
+  });
+
+  it("leaves no sentence that refers to one which is further above", () => {
+    const { loss, text } = itemsOf([], "the loss");
+    expect(text).not.toContain(loss);
+    expect(text).toMatch(/covers the data/);
+  });
+});
+
+it("counts a condition only in the scenario's own runs", () => {
+  const conditions = [conditionRow(DB, "noPrimary", 100, 130)];
+  const sampled = runOf(2, [], partly<Partial<Run>>({ conditions, facts: { hasChosenPlacement: true } }));
+  const noteOf = (...runs: Run[]) => /\(([^(]*)\)\.$/.exec(describedConditions(runs)[0]?.sentence ?? "")?.[1];
+  expect(noteOf(runOf(0, []), runOf(1, [], { conditions }), sampled)).toBe("in 1 of 2 runs");
+  expect(noteOf(runOf(0, []), sampled)).toContain("sampled");
 });
 
 it("is checked for what is missing, repeated or cut", () => {

@@ -25,6 +25,7 @@ describe("a mean with its confidence interval", () => {
     ["share", [0.98, 0.99, 1], "99.0 % (96.5 to 100)"],
     ["s", [50, 350, 380], "4m 20s (0s to 11m 53s)"],
     ["nodes", [1, 1, 4], "2.0 (0 to 6.3)"],
+    ["pods", [0, 0, 0.001], "0.00 ± <0.01"],
     // A load can exceed 100 %.
     ["share", [1.18, 1.19, 1.2], "119.0 % ± 2.5"],
   ])("in unit %s for %j is formatted as %s", (unit, values, text) => {

@@ -37,7 +37,7 @@ export function writeLayoutResults(
   );
 }
 
-function tablesOf({ layouts, replications }: LayoutsView): Table[] {
+function tablesOf({ layouts }: LayoutsView): Table[] {
   const variants = layouts.flatMap((layout) => {
     const size = [nodeCountOf(layout), monthlyPriceOf(layout), layout.sketch?.currency];
     return layout.cells.map((cell) => ({
@@ -66,7 +66,7 @@ function tablesOf({ layouts, replications }: LayoutsView): Table[] {
           ci95Low,
           ci95High,
           ...size,
-          replications,
+          result.replications,
         ]),
       ),
     },

@@ -50,7 +50,7 @@ import {
   studyDifferences,
 } from "../../experiments/results/differences.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
-import { studyRankings } from "../../experiments/results/rankings.js";
+import { studyRankings, variantNamer } from "../../experiments/results/rankings.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import type { StudyRun } from "../../experiments/results/study-runs.js";
 import {
@@ -103,9 +103,13 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     const summarised = summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
     const { summary, runs, verdicts, worstRtos, judgements, choice, warnings } = summarised;
     const { judgement, evidence, omission, tuning } = judgeStudy(head, summarised, setup);
+    const nameOf = variantNamer(head);
+    const worstFailures = new Map(
+      summary.rows.filter((row) => isOf(head.primary, row)).map((row) => [nameOf(row), row.worstFailure]),
+    );
     const answer = withUnmodelled(
       studyAnswer(
-        { ...head, tuning, ...(hasRequirements(head) && { judgements }) },
+        { ...head, tuning, worstFailures, ...(hasRequirements(head) && { judgements }) },
         studyRankings(head, summary),
         choice,
         judgement,

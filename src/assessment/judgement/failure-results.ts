@@ -36,6 +36,7 @@ import {
   type RecoveryRow,
   type StoreOutcome,
 } from "../../outages/types.js";
+import { isChosen } from "../challenge/chosen-runs.js";
 import { harmsIn } from "./harms.js";
 import {
   isMissed,
@@ -128,8 +129,9 @@ function describeFailure({
   runs,
 }: FailureToJudge): Pick<
   FailureOutcome,
-  "failure" | "kind" | "class" | "standsFor" | "losesOnlySite" | "isUncovered" | "runs"
+  "failure" | "kind" | "class" | "standsFor" | "losesOnlySite" | "isUncovered" | "runs" | "sampledRuns"
 > {
+  const sampledRuns = runs.filter(isChosen).length;
   return {
     failure,
     ...(failureFacts?.kind && { kind: failureFacts.kind }),
@@ -138,6 +140,7 @@ function describeFailure({
     ...(failureFacts?.losesOnlySite && { losesOnlySite: true }),
     ...(!isCovered && { isUncovered: true }),
     runs: runs.length,
+    ...(sampledRuns > 0 && { sampledRuns }),
   };
 }
 

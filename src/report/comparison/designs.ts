@@ -30,6 +30,7 @@ const RANKS = {
   notes: [0, 0.5, 1, 1, 2, 2, 3, 3],
   reasons: [0, 2, 4, 4, 4, 7, 7, 7],
 };
+const SIZING_NOTE = "The plan has sized each design but today's.";
 /** The usual widths of the cells, such as `until repair`. */
 const WIDTHS = { nodes: 5, figure: 7, recovery: 12, result: 9 };
 
@@ -132,7 +133,8 @@ function tableOf(plan: DesignPlan): ComparisonTable {
     notes: [
       "Times are the longest recovery (RTO) in any run.",
       ...(hidesLatency ? latencySentences(plan) : []),
-      ...sizingSentences(plan),
+      // The same layout in a file of `init --sites` keeps today's nodes, and so can have another price.
+      ...(designs.some(({ design }) => design.layout !== "today") ? [SIZING_NOTE] : []),
     ],
     file: PLAN_FILES.designs,
   };
@@ -151,11 +153,4 @@ function resultCell(rated: RatedDesign, plan: DesignPlan): ComparisonCell {
   if (rated === plan.best && plan.placements?.risks.length)
     return isRefuted(plan) ? { text: "needs fix", isMiss: true } : { text: "at risk" };
   return { text: resultText(rated), isMiss: rated.result !== "passes" };
-}
-
-/** A study of `init --sites`, which has placeholders, comes with files for the same layouts on today's nodes. */
-function sizingSentences({ basis }: DesignPlan): string[] {
-  return basis.assumptions?.some(({ isPlaceholder }) => isPlaceholder)
-    ? ["The plan has sized each design but today's, so the files of init can have other nodes and prices."]
-    : [];
 }

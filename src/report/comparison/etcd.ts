@@ -211,7 +211,7 @@ function objectivesColumn(verdictsOfRows: readonly (readonly VariantVerdict[])[]
 function causeNotes(causes: readonly EtcdCause[]): ComparisonNote[] {
   return causes.map(({ text, advice }, index) => {
     const isRepeated = causes.slice(0, index).some((earlier) => earlier.advice.join() === advice.join());
-    return { text: [text, ...(isRepeated ? [] : advice)].join(" "), rank: CAUSE_RANKS[index] };
+    return { text: [text, ...(isRepeated ? [] : advice)].join(" "), rank: CAUSE_RANKS[index], isCause: true };
   });
 }
 

@@ -16,7 +16,7 @@ import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.j
 import type { RatedLayout } from "../../assessment/choice/layouts/rated-layout.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { parseSubject } from "../../base/metrics/subject.js";
-import { boundsText, capitalised, countText } from "../../base/words.js";
+import { boundsText, capitalised, countText, rangeText } from "../../base/words.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import { addedLatencyText } from "../added-latency.js";
 import type { LayoutsDetails } from "../experiment-details.js";
@@ -63,11 +63,12 @@ export function layoutsComparison(
   };
 }
 
-function simulatedText({ layouts, replications }: LayoutsView): string {
+function simulatedText({ layouts }: LayoutsView): string {
   const counts = layouts.map(({ cells }) => cells.flatMap((cell) => cell.worstOf ?? cell).length);
   const isSingle = counts.every((count) => count === 1);
   const failures = `${boundsText(counts, String)} ${isSingle ? "failure" : "failures"}`;
-  return `Simulated: ${countText(layouts.length, "layout")}, each under ${failures}, with ${countText(replications, "run")} per failure.`;
+  const runCounts = layouts.flatMap(({ cells }) => cells.map(({ result }) => result.replications));
+  return `Simulated: ${countText(layouts.length, "layout")}, each under ${failures}, with ${rangeText(runCounts, "run")} per failure.`;
 }
 
 /** The cells show only Services with users. The sentence is about the best layout, which the user would build. */

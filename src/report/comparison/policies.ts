@@ -38,22 +38,21 @@ export function policyComparison(
   const parts = answerParts(summary, summary.assumptions);
   const table = policyComparisonTable(summary);
   const unmet = objectives.filter(({ status, untested }) => status === "fail" || untested);
+  const others = objectives.filter((objective) => !unmet.includes(objective));
   const stated = [...parts.verdict.sentences, ...parts.caveats];
   const sentences = [...opening.reasons, ...opening.notes].filter((text) => !stated.includes(text));
   return {
     ...parts,
     simulated: [
       { text: simulatedText(summary, cluster), rank: 0 },
-      ...objectiveNotes(
-        objectives.filter((objective) => !unmet.includes(objective)),
-        summary,
-      ),
+      // The sentences below the table have the bounds of those that are unmet.
+      ...(others.length > 0 ? objectiveNotes([...others, ...unmet], summary) : []),
       ...uncoveredNotes(summary.worseRecovery ?? summary.recovery, terms).map((text) => ({ text, rank: 0 })),
     ],
     table,
     reasons: [
       [
-        ...rankedNotes(unmetSentences(unmet, objectives), UNMET_RANKS),
+        ...rankedNotes(unmetSentences(unmet, summary), UNMET_RANKS),
         ...rankedNotes(furtherMetricSentences(summary, table), FURTHER_METRIC_RANKS),
       ],
       [...rankedNotes(sentences), ...stepNotes(summary, parts.verdict.text, reader)],
@@ -83,13 +82,11 @@ function simulatedText({ incident, recovery, policyTable, terms }: Summary, clus
   return `Simulated: ${policies} on ${cluster}. ${failures}`.trim();
 }
 
-/** Lists the objectives that every policy meets. */
 function objectiveNotes(objectives: readonly ObjectiveResult[], { terms }: Summary): ComparisonNote[] {
   const texts = objectives.map(({ metric, of, bound, objective: { under } }) => {
     const title = lowerCased(metricTitle({ metric, of }));
     return `${title} ${bound}${under ? ` for ${selectorsText(under, terms)}` : ""}`;
   });
-  if (texts.length === 0) return [];
   const others = texts.slice(OBJECTIVES_MAX);
   return [
     { text: `Objective${texts.length > 1 ? "s" : ""}: ${listText(texts, OBJECTIVES_MAX)}.`, rank: 1 },
@@ -97,14 +94,16 @@ function objectiveNotes(objectives: readonly ObjectiveResult[], { terms }: Summa
   ];
 }
 
-function unmetSentences(unmet: readonly ObjectiveResult[], all: readonly ObjectiveResult[]): string[] {
-  if (all.length === 1 && all[0]?.isStated) return [];
+function unmetSentences(unmet: readonly ObjectiveResult[], { objectives, policyTable }: Summary): string[] {
+  if (objectives.length === 1 && objectives[0]?.isStated) return [];
+  // The table then has other runs, with other values.
+  const where = isOfPlannedClusters(policyTable) ? " with the file's own nodes and failures" : "";
   return unmet.map((objective) => {
     const result =
       objective.untested === "some" && objective.status !== "fail"
         ? "partly tested"
         : objectiveResultCell(objective);
-    return `${capitalised(result)}: ${objective.label} (${objective.measured}).`;
+    return `${capitalised(result)}${where}: ${objective.label} (${objective.measured}).`;
   });
 }
 

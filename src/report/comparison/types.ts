@@ -48,6 +48,8 @@ export interface ComparisonNote extends Note {
    * to 1, and its last rows 7. A note without a rank is shown only by `--details` and the report.
    */
   readonly rank?: number | undefined;
+  /** Set if it is one of several causes. The first screen counts those that it leaves out. */
+  readonly isCause?: boolean;
 }
 
 export interface ComparisonTable {

@@ -96,13 +96,14 @@ export function recoveryOf(input: ScenarioResults, remarks: readonly string[] = 
   const count = isComparison ? Math.min(tables.length, POLICIES_SHOWN) : FAILURES_SHOWN;
   const shown = groups.filter(({ isFirstOfKind }, index) => index < count || isFirstOfKind);
   const hidden = groups.flatMap((group) => (shown.includes(group) ? [] : group.members));
-  const runs = outcomes.map(({ outcome }) => outcome.runs);
+  const runs = outcomes.map(({ outcome: { runs: all, sampledRuns = 0 } }) => all - sampledRuns);
+  const sampled = outcomes.some(({ outcome }) => outcome.sampledRuns) ? " and sampled placements" : "";
   return {
     columns: columns.map(({ title }) => title),
     failures: outcomes.map(({ policy, outcome }) => linesOf(policy, outcome)),
     shown: shown.map(({ policy, outcome, label }) => linesOf(policy, outcome, label)),
     hidden: hiddenText(hidden, isComparison ? "row" : "failure"),
-    scope: Math.max(...runs) > 1 ? `worst of ${rangeText(runs, "run")}` : "",
+    scope: Math.max(...runs) > 1 || sampled !== "" ? `worst of ${rangeText(runs, "run")}${sampled}` : "",
     yearly: [...selectionSentences(tables[0] ?? {}), yearlyText(tables)].join(" ").trim(),
     remarks,
     notes: [

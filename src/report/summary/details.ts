@@ -22,6 +22,7 @@ import { withCourses } from "../course-text.js";
 import { aftermathSentences, copySentences, idleRunbookSentences } from "../disaster-text.js";
 import { hasNoValues } from "../recovery-text.js";
 import { fixesLoss, riskClause, riskGroups } from "../risk-text.js";
+import { affectedRunsText } from "../run-counts.js";
 import { capacitySentences, unseenPending } from "../survivor-text.js";
 import { decidingStep } from "./deciding-step.js";
 import type { RankedFact } from "./facts/table.js";
@@ -129,7 +130,7 @@ function reasonItems(summary: Summary, seen: SeenText): DetailItem[] {
     const [first] = alike;
     if (first === undefined || (stated !== undefined && alike.includes(stated))) return [];
     const fact = facts.find((candidate) => explainsReason(candidate, first));
-    const sentences = seen.add(...(fact?.sentences ?? [sentenceOf(first)]));
+    const sentences = seen.add(...(fact ? sentencesToState(fact, facts, seen) : [sentenceOf(first)]));
     if (sentences.length === 0) return [];
     const failures = new Set(
       alike.flatMap(({ failure }) => (failure === first.failure ? [] : (failure ?? []))),
@@ -265,8 +266,8 @@ function causeItem(
 /** For example `93 % under outage/a, from 5m to 11m 10s (6m 10s), in 2 of 3 runs`. */
 function extentText(cause: RankedCause): string {
   const { share, when, runs, ofRuns } = cause;
-  const inRuns = runs < ofRuns ? `, in ${runs} of ${ofRuns} runs` : "";
-  return `${Math.round(100 * share)} %${underText(cause)}, ${when}${inRuns}`;
+  const inRuns = affectedRunsText(runs, ofRuns);
+  return `${Math.round(100 * share)} %${underText(cause)}, ${when}${inRuns && `, ${inRuns}`}`;
 }
 
 function findingItems(summary: Summary, seen: SeenText): DetailItem[] {
@@ -331,11 +332,27 @@ function factItems(fact: RankedFact, summary: Summary, seen: SeenText): DetailIt
   const alike = elsewhere ? facts.filter((other) => other.kind === kind && other.of === of) : [fact];
   if (fact !== alike[0]) return [];
   const hasRemedy = kind === "data" && cause !== undefined && !fixesLoss(placements, of, failure);
-  const sentences = seen.add(...fact.sentences, hasRemedy ? cause.sentence : "");
+  const sentences = seen.add(...sentencesToState(fact, facts, seen), hasRemedy ? cause.sentence : "");
   const remedy = hasRemedy && !improvements?.solution ? cause.remedy : "";
   const notes = seen.labelled(`Try for the RPO of ${nameText(of)}`, remedy);
   if (sentences.length === 0) return notes.map((text) => ({ text, notes: [] }));
   return [{ text: [...sentences, ...seen.add(alike.length > 1 ? (elsewhere ?? "") : "")].join(" "), notes }];
+}
+
+/**
+ * The fact about lost data opens with the loss. If the screen has that already, or a condition states it with its time, all that
+ * remains to say is whether an objective covers it.
+ */
+function sentencesToState(fact: RankedFact, facts: readonly RankedFact[], seen: SeenText): readonly string[] {
+  const { kind, of, failure, reason, sentences, cause } = fact;
+  if (kind !== "data" || of === undefined || cause === undefined) return sentences;
+  const [loss = "", ...others] = sentences;
+  const hasCondition = facts.some(
+    (other) => other.condition === "dataLost" && other.of === of && other.failure === failure,
+  );
+  if (!hasCondition && !seen.has(loss)) return sentences;
+  if (reason !== "dataLoss" || seen.has([loss, ...others].join(" "))) return [];
+  return [`No RPO objective covers the data that ${nameText(of)} loses${underText(fact)}.`];
 }
 
 /** What the failures leave behind: refused steps, missing copies and missing capacity. */

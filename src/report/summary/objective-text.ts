@@ -183,7 +183,12 @@ function runsText(verdicts: ObjectiveVerdicts): string {
   ];
   // `whereText` has named the state of such a run.
   if (missedRuns === 0) return worst.missedRuns === 0 || worst.state ? "" : ", on a sampled placement";
-  return missedRuns === runs ? "" : `, ${worst.met ? "but " : ""}missed in ${missedRuns} of ${runs} runs`;
+  if (missedRuns === runs) return "";
+  // Otherwise a miss under each failure would contradict a count that is too small for it.
+  const isAlsoSampled = named.some(
+    (verdict) => verdict.missedRuns > 0 && ownRunCounts(verdict).missedRuns === 0,
+  );
+  return `, ${worst.met ? "but " : ""}missed in ${missedRuns} of ${runs} runs${isAlsoSampled ? " and on a sampled placement" : ""}`;
 }
 
 /** Names the other subjects, failures and policies that miss the objective, or returns "". */

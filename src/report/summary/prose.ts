@@ -6,6 +6,7 @@ import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
+import { affectedRunsText } from "../run-counts.js";
 import type { RankedFact } from "./facts/table.js";
 import type { Headline, ObjectiveResult, Summary } from "./types.js";
 
@@ -102,7 +103,8 @@ export function decidingCauses(causes: readonly RankedCause[]): RankedCause[] {
 }
 
 export function causeText({ sentence, when, runs, ofRuns }: RankedCause): string {
-  return `${sentence} Requests failed ${when}${runs < ofRuns ? ` (in ${runs} of ${ofRuns} runs)` : ""}.`;
+  const inRuns = affectedRunsText(runs, ofRuns);
+  return `${sentence} Requests failed ${when}${inRuns && ` (${inRuns})`}.`;
 }
 
 /** Returns ` under NAME`, or "" if the failures do not take turns. */

@@ -193,7 +193,9 @@ function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst
       : [`${namesText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind${where}.`]),
     ...(scattered.length === 0
       ? []
-      : [`The runs of ${namesText(scattered)} vary too much${where} to confirm a difference.`]),
+      : [
+          `The runs of ${namesText(scattered)} vary too much${where} to confirm a difference from ${namesText(leaders)}.`,
+        ]),
   ];
   const others = behind.some(({ isBaseline }) => isBaseline)
     ? behind.filter(({ isBaseline }) => isBaseline)

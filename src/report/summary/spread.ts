@@ -127,7 +127,7 @@ export class PolicyResults {
   /** Returns " (2 of 5 runs)", or "" if all of the scenario's own runs are affected. */
   inRuns(affected: readonly Pick<RunValue, "replication">[]): string {
     const [count, total] = [this.ownCount(affected), this.ownRuns.length];
-    if (count === 0 && affected.length > 0) return " (in a run of the challenge)";
+    if (count === 0 && affected.length > 0) return " (on a sampled placement)";
     return count < total ? ` (${count} of ${total} runs)` : "";
   }
 }

@@ -6,9 +6,10 @@ import type { LayoutsView } from "../../assessment/choice/layouts/layouts-view.j
 import type { VariantChoice } from "../../assessment/choice/variants/variant-choice.js";
 import { isDeployable, withoutTie } from "../../assessment/choice/variants/variant-reliability.js";
 import type { Judgement } from "../../assessment/judgement/judge.js";
-import type { ReasonKind } from "../../assessment/judgement/reasons.js";
+import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.js";
 import { fails, partialFailLabel, statusOf } from "../../assessment/label.js";
 import type { Ranking, Rival } from "../../base/metrics/ranking.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import { listText } from "../../base/words.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { Tuning } from "../../experiments/results/tuning.js";
@@ -50,8 +51,11 @@ export function studyAnswer(
     eachFailure,
     caveats,
     judgements = new Map(),
+    worstFailures = new Map(),
   }: Pick<StudyHead, "eachFailure" | "caveats" | "question" | "separateFailures" | "lenientPolicies"> & {
     readonly judgements?: ReadonlyMap<string, Judgement>;
+    /** By the candidate: the failure that its row of the table covers, if the failures take turns. */
+    readonly worstFailures?: ReadonlyMap<string, string | undefined>;
     readonly rankBy?: string;
     readonly tuning?: Tuning | undefined;
   },
@@ -86,7 +90,8 @@ export function studyAnswer(
   const meeting = !passes && ruling.length > 0 ? [] : meetingSentences(judgements);
   // That another variant fails must not hide the reasons against the chosen one.
   const explained = (fails(judgement) && judgements.get(chosen[0] ?? "")) || judgement;
-  const misses = [explained, judgement].find(fails)?.reasons.slice(0, judgements.size > 0 ? 1 : 0) ?? [];
+  const failing = judgements.size > 0 ? [explained, judgement].find(fails) : undefined;
+  const misses = firstMiss(failing?.reasons ?? [], worstFailures);
   const reasons = [...misses.map(reasonSentence), ...warningSentences(explained, chosen)];
   const recommended = sentences.length === 0 ? [] : recommendedVariants(choice, tuning, lenientPolicies);
   const meets = (name: string): boolean => meetsObjectives(judgements.get(name));
@@ -102,6 +107,17 @@ export function studyAnswer(
   const statements = ordered.toSpliced(1, 0, ...reasons);
   const verdict = verdictOf(statusOf(judgement), [...statements, ...calleeSentences(judgements, chosen)]);
   return { verdict, judgement, question, rankings, choice: { chosen, passes } };
+}
+
+/** If the first reason applies under several failures, the verdict names the one that the table does. */
+function firstMiss(
+  reasons: readonly Reason[],
+  worstFailures: ReadonlyMap<string, string | undefined>,
+): Reason[] {
+  const [first] = reasons;
+  if (first === undefined) return [];
+  const failure = worstFailures.get(first.candidate ?? "");
+  return [reasons.find((reason) => isDeepEqual(reason, { ...first, failure })) ?? first];
 }
 
 /** Returns nothing if all variants tie, if the comparison is not fair, or if new seeds have not confirmed the winner. */

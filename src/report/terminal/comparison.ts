@@ -76,12 +76,22 @@ function notesSection(notes: readonly ComparisonNote[], layout: ComparisonLayout
   const ranked = notes
     .flatMap((note) => (note.rank === undefined ? [] : { note, rank: note.rank }))
     .sort((a, b) => a.rank - b.rank);
-  const risks = notes.filter(({ rank, health }) => rank === undefined && health === "degraded").length;
-  const hint = styledLines(risks > 0 ? [`--details has ${counted(risks, "further risk")}.`] : [], "dim");
-  return ranked.map(({ rank }, index) => ({
-    rank,
-    lines: [...linesOf(ranked.slice(0, index + 1).map(({ note }) => note)), ...hint],
-  }));
+  return ranked.map(({ rank }, index) => {
+    const shown = ranked.slice(0, index + 1).map(({ note }) => note);
+    const omitted = notes.filter((note) => !shown.includes(note));
+    return { rank, lines: [...linesOf(shown), ...omissionLines(omitted, layout)] };
+  });
+}
+
+function omissionLines(omitted: readonly ComparisonNote[], { restIn }: ComparisonLayout): Line[] {
+  const risks = omitted.filter(({ rank, health }) => rank === undefined && health === "degraded").length;
+  const causes = omitted.filter(({ isCause }) => isCause).length;
+  const parts = [
+    ...(risks > 0 ? [counted(risks, "further risk")] : []),
+    ...(causes > 0 ? [counted(causes, "further cause")] : []),
+  ].join(" and ");
+  if (parts === "") return [];
+  return styledLines([restIn === undefined ? `--details has ${parts}.` : `${parts} (${restIn}).`], "dim");
 }
 
 function noteLines({ text, command, table }: ComparisonNote, { width, program }: ComparisonLayout): Line[] {

@@ -169,7 +169,9 @@ function meanText(mean: number, half: number | null, unit: string, cut?: Ends): 
   const shown = half.toFixed(decimals);
   const small = Number(shown) === 0 ? `<${(10 ** -decimals).toFixed(decimals)}` : shown;
   const rounded = mean.toFixed(decimals);
-  const interval = cut ? endsText(cut, (size) => String(Number(size.toFixed(decimals)))) : `± ${small}`;
+  // The ends of so narrow an interval would read the same, as in `0.00 (0 to 0)`.
+  const hasEnds = cut !== undefined && Number(shown) > 0;
+  const interval = hasEnds ? endsText(cut, (size) => String(Number(size.toFixed(decimals)))) : `± ${small}`;
   return { text: `${withUnit(rounded, unit)} ${interval}`, isZero: Number(rounded) === 0 };
 }
 

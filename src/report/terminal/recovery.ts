@@ -95,7 +95,7 @@ export function recoverySection(
     objectives.some(({ status }) => status !== "none") && failures.some(({ result }) => result !== "none");
   const hasRequirements = failures.some(({ bounded }) => bounded.includes(REQUIREMENTS));
   const result = hasObjectives || hasRequirements || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
-  const runs = failures.map((one) => one.runs);
+  const runs = failures.map(({ runs: all, sampledRuns = 0 }) => all - sampledRuns);
   const scope = [
     explanation.decides === undefined ? horizonText(failures) : "",
     failures.length > 1 ? "" : incident || `This is${whenText(first)}.`,
@@ -108,8 +108,11 @@ export function recoverySection(
   ];
   if (showAll) {
     const each = failures.length > 1 ? " of each failure" : "";
+    const sampled = failures.some(({ sampledRuns }) => sampledRuns) ? ", and of the sampled placements" : "";
     const worstOf =
-      Math.max(...runs) > 1 ? `The values are the worst of ${rangeText(runs, "run")}${each}.` : "";
+      Math.max(...runs) > 1 || sampled !== ""
+        ? `The values are the worst of ${rangeText(runs, "run")}${each}${sampled}.`
+        : "";
     return whole(0, uncutTable(failures, result, [...scope, worstOf, sampledText(placements)], width));
   }
   if (failures.length > 1) return groupSection(failureGroups(failures, terms), result, scope, width);

@@ -189,7 +189,11 @@ function policyViolations({ screen, csv, riskCount }: Result, boundSeconds: numb
   const missCounts = (rtos: readonly number[]) => [rtos.filter((rto) => rto > bound).length, rtos.length];
   audit.sentence(
     String.raw`Avoid ${POLICY}, [^.]* in (\d+) of (\d+) runs under ${FAILURE}`,
-    (policy, _, __, failure) => [policy, ...missCounts(rtosOf(policy, failure)), failure],
+    (policy, _, __, named) => {
+      const [missesUnderWorst] = missCounts(rtosOf(policy, worstOf(policy)));
+      const failure = missesUnderWorst === 0 ? named : worstOf(policy);
+      return [policy, ...missCounts(rtosOf(policy, failure)), failure];
+    },
   );
   audit.sentence(`Avoid ${POLICY}, [^.]* on a sampled placement`, (policy) => {
     const [misses] = missCounts(failures.flatMap((failure) => rtosOf(policy, failure)));
@@ -262,6 +266,11 @@ function studyViolations({ screen, csv }: Result): string[] {
     (variant) =>
       where(csv("objectives.csv"), { variant: `${PARAMETER}=${variant}`, met: "false" }).length === 0,
   );
+  audit.sentence(`With ${VARIANT}, the RTO objective of shop/web is missed under ([^ .]+)`, (variant) => [
+    variant,
+    where(csv("summary.csv"), { [PARAMETER]: variant, metric: "rto", of: "deployment/shop/web" })[0]
+      ?.worstFailure ?? "",
+  ]);
   audit.sentence(String.raw`(\d+) of (\d+) variants meets?`, () => [passing.length, variants.length]);
   audit.sentence(
     `${VARIANT}(?: and \\S+)? ha(?:s|ve) the (lowest|highest) [^:]*: ${AMOUNT}, (?:against ${AMOUNT} with|${AMOUNT} less than) ${VARIANT}(?: \\(${AMOUNT}\\))?`,

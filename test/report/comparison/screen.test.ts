@@ -47,6 +47,13 @@ describe("the screen of a comparison", () => {
     },
   ];
 
+  it("counts the causes that it leaves out", () => {
+    const causes = [0, undefined, undefined].map((rank) => ({ text: "A cause.", rank, isCause: true }));
+    const view = { ...viewOf(["small", "today"], columns), reasons: [causes] };
+    const hintsOf = (showAll: boolean) => screenOf(view, showAll).filter((line) => line.includes("further"));
+    expect([hintsOf(false), hintsOf(true)]).toEqual([[expect.stringContaining("2 further causes")], []]);
+  });
+
   it("has its parts in a fixed order, and marks the choice and a miss", () => {
     expect(screenOf(viewOf(["small", "today"], columns))).toEqual([
       "PASS  Choose small.",

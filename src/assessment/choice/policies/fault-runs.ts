@@ -22,6 +22,7 @@ import { resultsOfPolicy } from "./planned-results.js";
 import type { PolicyChoice } from "./policy-choice.js";
 import { figuresOf } from "./policy-figures.js";
 import { coveredFailuresOf, recoverySeconds, type SlowestRecovery } from "./policy-harms.js";
+import { worstFailureOf } from "./worst-failures.js";
 
 export interface FaultRuns {
   /** It is 0 if only a sampled placement has the fault. It is absent under another loss, of which only the worst run is known. */
@@ -58,14 +59,20 @@ export function faultRunsOf(
   }
 }
 
-/** Counts the misses of the objective that is missed most often, under the failure under which it is. */
+/**
+ * Counts the misses of the objective that is missed most often. It does so under the failure that the table's means cover, unless
+ * none of those runs has a miss.
+ */
 function missedObjectiveRuns(results: ScenarioResults, policy: string): FaultRuns | undefined {
-  const [mostMissed] = results.objectives
+  const worstFailure = worstFailureOf(resultsOfPolicy(results, policy), policy);
+  const byMisses = results.objectives
     .filter((verdict) => verdict.policy === policy && isMissed(verdict) && verdict.missedRuns > 0)
     .map((verdict) => ({ failure: verdict.failure, ...ownRunCounts(verdict) }))
     .sort((a, b) => b.missedRuns - a.missedRuns);
-  if (mostMissed === undefined) return undefined;
-  const { missedRuns, runs, failure } = mostMissed;
+  const counted =
+    byMisses.find(({ failure, missedRuns }) => failure === worstFailure && missedRuns > 0) ?? byMisses[0];
+  if (counted === undefined) return undefined;
+  const { missedRuns, runs, failure } = counted;
   return { count: missedRuns, runs, ...(failure !== undefined && { failure }) };
 }
 
