@@ -250,7 +250,10 @@ export class PodLosses {
     if (storage !== undefined) return storage;
     const object = pod.workload;
     const isNodeUp = this.#core.network.nodeOnNetwork(pod.node);
-    const onNode = this.#nodeFailure(pod, isNodeUp ? "active" : "repaired");
+    // A pod that was evicted while its node was down never starts again, so it does not exit when the node returns.
+    const repaired = pod.deletingUs >= 0 ? this.#repaired.get(pod) : undefined;
+    const hasEndedWithNode = repaired !== undefined && hasTrait(repaired.kind, "stopsNodes");
+    const onNode = this.#nodeFailure(pod, isNodeUp && !hasEndedWithNode ? "active" : "repaired");
     // During its notice, a spot instance still runs, and its pods end as they do in a drain.
     const isLost = onNode !== undefined && !(isNodeUp && onNode.kind === "spotInterruption");
     if (isLost) {

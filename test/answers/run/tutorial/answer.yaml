@@ -8,3 +8,6 @@ figures:
   answer.recovery.failures[0].rto.value: { from: 340, to: 380 }
   answer.worstRun.service: shop/frontend
   answer.causes[0].roots: { contains: oneReplica }
+# The evicted pods ended with the power of their zone, so no preStop sleep would help when it returns.
+absent:
+  - answer.causes[kind=exitedEarly]
