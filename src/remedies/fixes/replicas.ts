@@ -3,7 +3,7 @@ import { autoscalerOf } from "../manifests/targets.js";
 import { setMembers } from "../workloads/remedy.js";
 import { minimumOf, questionAboutMaximum, scaleTo, writtenAutoscaler } from "../workloads/scaling.js";
 import { type Fix, fixOf, type Proposal, type Situation } from "./fix.js";
-import { ofWorkload } from "./workloads.js";
+import { maximumOf, ofWorkload, scaling } from "./workloads.js";
 
 /** An overload that leaves hardly a pod says little about the number that is needed. */
 const GROWTH_MAX = 3;
@@ -26,19 +26,37 @@ export const SPARE_REPLICAS: Fix = {
 
 const higherMaximum: Proposal = (situation) => {
   const old = maximumOf({ ...situation, files: situation.files.original });
-  return ofWorkload((target) => {
+  const change = ofWorkload((target) => {
     const autoscaler = autoscalerOf(target);
     const written = autoscaler && writtenAutoscaler(target, autoscaler);
     if (autoscaler === undefined || written === undefined) return undefined;
     const maximum = autoscaler.spec.maxReplicas + 1;
     return {
       summary: `${written.max} ${old} -> ${maximum}`,
-      topic: "maxReplicas",
+      topic: "replicas",
       edits: setMembers(written.source, ["spec"], { [written.max]: maximum }),
       caveat: "The additional pods need capacity at each peak.",
       question: old === 1 ? questionAboutMaximum(target, old, maximum) : undefined,
     };
   })(situation);
+  const target = situation.files.manifests().target(situation.subject);
+  const limits = target && autoscalerOf(target)?.spec;
+  if (change === undefined || "obstacle" in change || limits === undefined) return change;
+  // If an earlier change has raised the minimum, both limits are shown as one change.
+  const { summary = change.summary, questions = [] } = scaling(
+    situation,
+    limits.minReplicas,
+    limits.maxReplicas + 1,
+  );
+  const original = situation.files.original.manifests().target(situation.subject);
+  const raised = original && scaleTo(original, limits.minReplicas, Number.POSITIVE_INFINITY);
+  const caveat = raised && "caveat" in raised ? raised.caveat : undefined;
+  return {
+    ...change,
+    summary,
+    caveats: change.caveats.concat(caveat ?? []),
+    questions: [...(change.questions ?? []), ...questions],
+  };
 };
 
 export const MAX_REPLICAS: Fix = {
@@ -48,11 +66,6 @@ export const MAX_REPLICAS: Fix = {
     return maximum === undefined ? [] : missingPods(situation, maximum, maximum);
   },
 };
-
-function maximumOf({ files, subject }: Situation): number | undefined {
-  const target = files.manifests().target(subject);
-  return target && autoscalerOf(target)?.spec.maxReplicas;
-}
 
 /** Returns the units that raise the setting `current` to what the load needs, given that `running` pods were too few. */
 function missingPods({ subject, cause }: Situation, running: number, current: number): string[] {

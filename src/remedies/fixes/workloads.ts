@@ -158,9 +158,15 @@ function hasChosenIgnore({ files, subject }: WorkloadSituation): boolean {
  * Several changes of the replicas are shown as one, which starts from the user's own number. The manifests cannot always show
  * a singleton, such as one whose licence allows a single instance, so a step from one pod always has a question.
  */
-function scaling({ files, subject }: WorkloadSituation, replicas: number): Partial<Change> {
+export function scaling(
+  { files, subject }: WorkloadSituation,
+  replicas: number,
+  maximum = maximumOf({ files, subject }),
+): Partial<Change> {
   const original = files.original.manifests().target(subject);
-  const whole = original && scaleTo(original, replicas, Number.POSITIVE_INFINITY);
+  const whole =
+    original &&
+    scaleTo(original, replicas, Number.POSITIVE_INFINITY, Math.max(replicas, maximum ?? replicas));
   if (original === undefined || whole === undefined || "obstacle" in whole) return { topic: "replicas" };
   const { summary, question } = whole;
   const wasSingle = (minimumOf(original) ?? 0) <= 1 && replicas > 1;
@@ -169,6 +175,14 @@ function scaling({ files, subject }: WorkloadSituation, replicas: number): Parti
   const isOfKeda = autoscaler && writtenAutoscaler(original, autoscaler)?.min === "minReplicaCount";
   const secondPod = wasSingle && (question === undefined || isOfKeda) ? [secondPodQuestion(original)] : [];
   return { summary, topic: "replicas", questions: [...(question ? [question] : []), ...secondPod] };
+}
+
+export function maximumOf({
+  files,
+  subject,
+}: Pick<WorkloadSituation, "files" | "subject">): number | undefined {
+  const target = files.manifests().target(subject);
+  return target && autoscalerOf(target)?.spec.maxReplicas;
 }
 
 export const LOCAL_TRAFFIC = fixOf(({ files, subject }) => {

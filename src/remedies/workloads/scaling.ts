@@ -17,7 +17,13 @@ export function minimumOf(target: FixTarget): number | undefined {
   return autoscalerOf(target)?.spec.minReplicas ?? workloadSize(target.workload);
 }
 
-export function scaleTo(target: FixTarget, replicas: number, replicasMax = REPLICAS_MAX): ReturnType<Remedy> {
+/** An autoscaler's maximum is raised to `maximum`, if it is lower. */
+export function scaleTo(
+  target: FixTarget,
+  replicas: number,
+  replicasMax = REPLICAS_MAX,
+  maximum = replicas,
+): ReturnType<Remedy> {
   const { workload, source, paths, manager } = target;
   if (!isScalable(workload) || source === undefined || paths.replicas === undefined) return undefined;
   const autoscaler = autoscalerOf(target);
@@ -50,7 +56,7 @@ export function scaleTo(target: FixTarget, replicas: number, replicasMax = REPLI
     const caveat = `The manifest has no ${field}. If an autoscaler outside the checked files sets them, raise its minimum instead.`;
     return written === undefined ? { ...step, caveat } : step;
   }
-  const minimum = raiseMinimum(target, autoscaler, replicas);
+  const minimum = raiseMinimum(target, autoscaler, replicas, maximum);
   if ("obstacle" in minimum) return minimum;
   const question = minimum.question ?? step.question;
   if (typeof written !== "number" || written >= replicas) return { ...minimum, question, replicas };
@@ -91,6 +97,7 @@ function raiseMinimum(
   target: FixTarget,
   autoscaler: HorizontalPodAutoscaler,
   replicas: number,
+  maximum: number,
 ): RemedyStep | Obstacle {
   const written = writtenAutoscaler(target, autoscaler);
   if (written === undefined)
@@ -99,15 +106,15 @@ function raiseMinimum(
     };
   const { source, min, max } = written;
   const { minReplicas, maxReplicas } = autoscaler.spec;
-  const members = { [min]: replicas, ...(maxReplicas < replicas && { [max]: replicas }) };
+  const members = { [min]: replicas, ...(maxReplicas < maximum && { [max]: maximum }) };
   // KEDA's default minimum is 0.
   const old = valueAt(source.manifest, ["spec", min]) ?? (min === "minReplicaCount" ? 0 : minReplicas);
   // KEDA's default maximum of 100 says nothing about the application.
   const hasMaximum = valueAt(source.manifest, ["spec", max]) !== undefined;
   const limit = questionAboutMaximum(target, maxReplicas, replicas);
-  const maximum = maxReplicas < replicas ? ` and ${max} ${maxReplicas} -> ${replicas}` : "";
+  const raised = maxReplicas < maximum ? ` and ${max} ${maxReplicas} -> ${maximum}` : "";
   return {
-    summary: `${min} ${old} -> ${replicas}${maximum} in the ${source.manifest.kind}`,
+    summary: `${min} ${old} -> ${replicas}${raised} in the ${source.manifest.kind}`,
     edits: setMembers(source, ["spec"], members),
     question:
       old === 0
