@@ -156,6 +156,8 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     allDetails: detailsText(worstRows.filter(({ object }) => object === main.object)),
     replicas: main.facts?.replicas,
     lostAnnouncers: main.facts?.lostAnnouncers,
+    hasLostAllNodes: main.facts?.hasLostAllNodes,
+    uncheckedKind: main.facts?.uncheckedKind,
     isPlaced: isPlacedStore(main.object),
   };
   const share = failedIn(rows) / total;

@@ -35,6 +35,8 @@ export interface CauseFacts {
   readonly hasSeveralHosts?: true;
   /** One failure took all those hosts. */
   readonly hasLostAllHosts?: true;
+  /** The clients found no way in, and one failure had stopped every node of the scenario. */
+  readonly hasLostAllNodes?: true;
   /** The object is an address, and one failure took all the nodes that these objects of the manifests select for it. */
   readonly lostAnnouncers?: string | undefined;
   /** The object is an entry point that notices a lost host in this way. */

@@ -16,6 +16,8 @@ export interface CauseWords {
   /** See `CauseFacts`. */
   readonly replicas?: number | undefined;
   readonly lostAnnouncers?: string | undefined;
+  readonly hasLostAllNodes?: true | undefined;
+  readonly uncheckedKind?: string | undefined;
 }
 
 export interface CauseKind {
@@ -31,6 +33,8 @@ export interface CauseKind {
 
 /** The kubelet probes pods from their own node, so probes do not cross the degraded network. */
 const UNNOTICED = "which Kubernetes does not detect";
+
+const NO_NODE_LEFT = "the failure stopped every node, so nothing was left to serve the requests";
 
 export const CAUSE_KINDS = {
   // Infrastructure
@@ -99,7 +103,8 @@ export const CAUSE_KINDS = {
   noCentreLeft: {
     description:
       "Every centre that the clients could use was without power (detail: the one that they used).",
-    sentence: ({ detail }) => `clients had nowhere else to go when ${detail} was down`,
+    sentence: ({ detail, hasLostAllNodes }) =>
+      hasLostAllNodes ? NO_NODE_LEFT : `clients had nowhere else to go when ${detail} was down`,
     anywhere: () => "every location that clients could use was down",
   },
   noHealthyCentre: {
@@ -115,10 +120,14 @@ export const CAUSE_KINDS = {
   },
   entryPoint: {
     description: "An entry point had no working host or backend, or still used one that was down.",
-    sentence: ({ object, lostAnnouncers }) =>
-      lostAnnouncers === undefined
-        ? `${object} was down or sent requests to a target that was down`
-        : `no node announced the address, because all those that ${lostAnnouncers} selects were lost`,
+    sentence: ({ object, lostAnnouncers, hasLostAllNodes, uncheckedKind }) => {
+      if (hasLostAllNodes) return NO_NODE_LEFT;
+      if (lostAnnouncers !== undefined)
+        return `no node announced the address, because all those that ${lostAnnouncers} selects were lost`;
+      return uncheckedKind === "nodePort"
+        ? `${object} has no health checks, so clients kept connecting to nodes that were down or cut off`
+        : `${object} was down or sent requests to a target that was down`;
+    },
   },
   ejected: {
     description: "A proxy's passive health checks still kept working backends out of rotation.",

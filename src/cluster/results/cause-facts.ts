@@ -1,6 +1,7 @@
 /** Adds to the causes of failed requests the facts that do not change during a run. */
 
 import { present } from "../../base/assert.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { CauseFacts, Recoveries } from "../../base/metrics/cause-facts.js";
 import { isSlowPath } from "../../base/metrics/cause-kinds.js";
@@ -134,6 +135,15 @@ function factFinder(
           nodesOf(failure)?.has(node) || lost.includes(model.topology.centres[centre]?.name ?? ""),
       );
   };
+  const hasLostAllNodes = ({ kind, failure }: CauseRow): boolean => {
+    if ((kind !== "entryPoint" && kind !== "noCentreLeft") || failure === undefined) return false;
+    const injected = model.failures.find(({ name }) => name === failureNameOf(failure));
+    // A standby cluster serves without any simulated node.
+    if (injected === undefined || !hasTrait(injected.kind, "stopsNodes") || model.network.standby?.length)
+      return false;
+    const lost = nodesOf(failure);
+    return model.topology.nodes.every(({ id }) => lost?.has(id));
+  };
   const isReduced = ({ object, fromUs, untilUs, ongoing }: CauseRow): boolean => {
     const { initial = 0, full = 0 } = scope.sizes?.get(object) ?? {};
     return initial < full && podsAt([object], ongoing ? untilUs : fromUs).length < full;
@@ -168,6 +178,7 @@ function factFinder(
       ...(isReplicated && { isReplicated }),
       ...(redundant.has(row.object) && { hasSeveralHosts: true }),
       ...(redundant.has(row.object) && hasLostAllHosts(row) && { hasLostAllHosts: true }),
+      ...(hasLostAllNodes(row) && { hasLostAllNodes: true }),
       ...(announcers.has(row.object) &&
         hasLostAllHosts(row) && { lostAnnouncers: announcers.get(row.object) }),
       ...timerFacts(row, model, bySubject.get(row.object)),

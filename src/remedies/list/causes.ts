@@ -7,6 +7,8 @@ import { fix, notSimulated, type Remedies, unlessSet, type Words, worded } from 
 import { avoidNetwork, entryPointAdvice, keepLocal, retry, soonerMove } from "./requests.js";
 import { longhornAdvice, storageAdvice } from "./storage.js";
 
+const ONE_MORE_LOCATION = "run the application in one more location, which does not fail together with these";
+
 export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Remedies>> = {
   // Infrastructure
   nodeFailure: lostPods,
@@ -39,8 +41,8 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
           : "in the scenario: an entry point, or network.entryFailover"
       })`,
     ),
-  noCentreLeft: () =>
-    fix("entryPlaces", "run the application in one more location, which does not fail together with these"),
+  noCentreLeft: ({ facts }) =>
+    facts.hasLostAllNodes ? nodesElsewhere() : fix("entryPlaces", ONE_MORE_LOCATION),
   noHealthyCentre: ({ facts }) => [
     fix(
       "dnsFallback",
@@ -57,7 +59,8 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
     fix("runbookStep", unlessSet(facts, "restoreTrafficTo", "add restoreTrafficTo to a runbook")),
     fix("automaticFailback", "use failback: automatic"),
   ],
-  entryPoint: ({ object, facts }) => entryPointAdvice(object, facts),
+  entryPoint: ({ object, facts }) =>
+    facts.hasLostAllNodes ? nodesElsewhere() : entryPointAdvice(object, facts),
   ejected: () =>
     fix(
       "milderEjection",
@@ -296,6 +299,14 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
 
 function none(): Remedies {
   return "";
+}
+
+/** No change of an entry point helps if no node is left behind it. */
+function nodesElsewhere(): Remedies {
+  return notSimulated(
+    ONE_MORE_LOCATION,
+    "the scenario has no node outside this failure; if the application need not survive it, limit the objective with under",
+  );
 }
 
 function containBrokenVersion({ object, kind, facts }: Words): Remedies {

@@ -31,6 +31,8 @@ export function causeText(cause: Cause): string {
     allDetails: detail,
     replicas: facts?.replicas,
     lostAnnouncers: facts?.lostAnnouncers,
+    hasLostAllNodes: facts?.hasLostAllNodes,
+    uncheckedKind: facts?.uncheckedKind,
   });
   return withCluster(clause, cause, true);
 }
@@ -143,7 +145,7 @@ export function rootText(root: Root): string {
     case "overQuota":
       return `${root.quota ? `ResourceQuota ${nameText(root.quota)}` : "a ResourceQuota"} rejects its new pods`;
     case "webhook":
-      return `the admission webhook ${root.webhook} does not respond, so its new pods are rejected`;
+      return `the admission webhook ${root.webhook} does not respond, so its new pods are rejected${root.blocksItself ? ", as are those that would replace the webhook's own pods" : ""}`;
     case "noLeader":
       return "the control plane had no leader, so it could not remove these pods from the endpoints";
     case "evicted":

@@ -95,7 +95,7 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
   if (objective.metric === "rpo" && objective.atMost === 0 && !verdicts.hasPolicies)
     return `${nameText(worst.of)} loses ${closeAmountText(worst.worst?.value ?? 0, unit)} of writes${whereText(verdicts)}; the RPO objective allows no loss.`;
   if (objective.metric === "rto" && verdicts.needsRepair)
-    return `${nameText(worst.of)} does not recover${whereText(verdicts) || (verdicts.hadRunbook ? "" : " until the repair")}${verdicts.hadRunbook ? ", not even with the runbook" : ""}; the RTO objective is ${limit}.`;
+    return `${nameText(worst.of)} does not recover${whereText(verdicts, " under any failure") || (verdicts.hadRunbook ? "" : " until the repair")}${verdicts.hadRunbook ? ", not even with the runbook" : ""}; the RTO objective is ${limit}.`;
   const others = verdicts.hasPolicies ? othersText(verdicts, false) : "";
   return `${measured}; the objective is ${boundText(bound, unit)}.${others && ` It is also missed ${others}.`}`;
 }
@@ -139,10 +139,10 @@ function valueText({ objective, value, worst, unit }: ObjectiveMeasurement, need
 }
 
 /** Names the failure, the state and the policy of the worst verdict, unless all of them have the same value. */
-function whereText(verdicts: ObjectiveVerdicts): string {
+function whereText(verdicts: ObjectiveVerdicts, underAll = " under each failure"): string {
   const { worst, hasPolicies } = verdicts;
   const { isEachFailure, isEveryPolicy } = agreementOf(verdicts);
-  const when = isEachFailure ? " under each failure" : whenText({ failure: worst.causedBy ?? worst.failure });
+  const when = isEachFailure ? underAll : whenText({ failure: worst.causedBy ?? worst.failure });
   const under = worst.state ? `${when} ${STATE_PHRASES[worst.state]}` : when;
   if (!hasPolicies) return under;
   if (isEveryPolicy) return `${under} with every policy`;

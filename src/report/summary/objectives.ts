@@ -64,6 +64,20 @@ export function worstVerdict(verdicts: readonly ObjectiveMeasurement[]): Objecti
   )[0];
 }
 
+/** Of equally bad verdicts, that under a failure which leaves no node says the least about the design. */
+function survivableFirst(
+  group: readonly ObjectiveMeasurement[],
+  { runs }: ScenarioResults,
+): ObjectiveMeasurement[] {
+  const total = new Set(
+    runs.flatMap(({ causes = [] }) =>
+      causes.flatMap(({ failure, facts }) => (facts?.hasLostAllNodes && failure) || []),
+    ),
+  );
+  const isTotal = ({ failure }: ObjectiveMeasurement): boolean => failure !== undefined && total.has(failure);
+  return group.toSorted((a, b) => Number(isTotal(a)) - Number(isTotal(b)));
+}
+
 function resultOf(
   group: readonly ObjectiveMeasurement[],
   hasPolicies: boolean,
@@ -77,7 +91,7 @@ function resultOf(
     ({ of, failure = first?.failure }) =>
       first?.kind === "runTooShort" && first.about === "data" && of === first.of && failure === first.failure,
   );
-  const worst = worstVerdict(open.length > 0 ? open : group);
+  const worst = worstVerdict(open.length > 0 ? open : survivableFirst(group, input));
   if (worst === undefined) return [];
   const { metric, of, under } = worst.objective;
   const definition = METRICS.Scenario.find(metric) ?? METRICS.EtcdStudy.find(metric);

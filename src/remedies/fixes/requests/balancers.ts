@@ -32,7 +32,7 @@ export const HEALTH_CHECKS = fixOf(
     const { files, model } = situation;
     const { path, stated } = statedEntry(files, entry.name);
     const { every, failures } = ENTRY_POINT_DEFAULTS.check;
-    const assumes = `it checks each node every ${every}, and drops it after ${failures} failures`;
+    const assumes = `it drops a node after ${failures} failed checks, ${every} apart`;
     if (stated.kind === "nginx")
       return {
         summary: "active health checks, as with HAProxy",

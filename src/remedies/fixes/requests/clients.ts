@@ -116,7 +116,7 @@ function detectDeadConnections({ timeSeconds, timeoutSeconds }: (typeof KEEPALIV
         files.set(path, { keepAliveFraction, deadConnectionTimeout: `${seconds}s` }),
       ),
       isWorkByHand: true,
-      assumes: `keepalive pings every ${timeSeconds}s with a timeout of ${timeoutSeconds}s, or a TCP_USER_TIMEOUT of ${seconds}s`,
+      assumes: `they ping every ${timeSeconds}s with a timeout of ${timeoutSeconds}s, or set a TCP_USER_TIMEOUT of ${seconds}s`,
       caveats: [
         "A short network problem then closes connections. A gRPC server must permit such frequent pings.",
       ],
