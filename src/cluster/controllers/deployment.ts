@@ -204,7 +204,8 @@ export class DeploymentController implements Controller {
       const remainingUs = progress.sinceUs + deployment.progressDeadlineUs + SECOND - now;
       this.#loop.queue.addAfter(deployment.id, Math.max(SECOND, remainingUs));
     }
-    if (this.#statuses.get(deployment.id) === status) {
+    // A new ReplicaSet always resets the condition (getNewReplicaSet), although with Recreate it changes no count.
+    if (mode !== "begin" && this.#statuses.get(deployment.id) === status) {
       done(true);
       return;
     }

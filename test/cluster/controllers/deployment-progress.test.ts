@@ -42,7 +42,11 @@ describe("progressAfter", () => {
  * Builds a cluster whose rollout gets stuck. Its two nodes fit the four existing pods, but not the surge pod
  * that the rollout has to create first.
  */
-function stuck(actors: string) {
+function stuck(
+  actors: string,
+  strategy = "{ rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }",
+  change = "template",
+) {
   const compiled = compiledOf(`
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
@@ -58,10 +62,10 @@ spec:
         spec:
           replicas: 4
           progressDeadlineSeconds: 120
-          strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
+          strategy: ${strategy}
           selector: { matchLabels: { app: web } }
-          template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: c, image: i, resources: { requests: { cpu: "1" } } }] } }
-    rollouts: [{ at: 5m, deployment: default/web, change: template }]
+          template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: c, image: i, readinessProbe: { tcpSocket: { port: 80 } }, resources: { requests: { cpu: "1" } } }] } }
+    rollouts: [{ at: 5m, deployment: default/web, change: ${change} }]
   actors: [${actors}]
 `);
   const { cluster } = clusterOf(compiled);
@@ -120,4 +124,15 @@ describe("a rollout whose new pod does not fit", () => {
     const { stateAt } = stuck("{ name: early, at: 2m, do: [{ rolloutUndo: deployment/web }] }");
     expect(stateAt(4)).toMatchObject({ revisions: [1, 1, 1, 1], ready: 4 });
   });
+});
+
+it("fails a Recreate rollout whose pods never become Ready, which triggers the runbook", () => {
+  const { stateAt } = stuck(
+    "{ name: on-call, when: { rolloutFailed: deployment/web }, after: 2m, do: [{ rolloutUndo: deployment/web }] }",
+    "{ type: Recreate }",
+    "{ ready: false }",
+  );
+  expect(stateAt(6.5)).toEqual({ reason: "ReplicaSetUpdated", revisions: [2, 2, 2, 2], ready: 0 });
+  expect(stateAt(8.5).reason).toBe("ProgressDeadlineExceeded");
+  expect(stateAt(15)).toEqual({ reason: "NewReplicaSetAvailable", revisions: [1, 1, 1, 1], ready: 4 });
 });
