@@ -9,6 +9,7 @@
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { Problems } from "../../kube/read/problems.js";
+import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.js";
 import { reducedManifest } from "../../kube/read/reduce/reduce.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { lineAndColumn, splitDocuments } from "../../kube/read/yaml-parts.js";
@@ -76,7 +77,7 @@ export function editedTexts(before: unknown, after: unknown): string[] {
 export function shownValue(manifest: Mapping, path: YamlPath): unknown {
   const value = valueAt(manifest, path);
   if (typeof value === "string" ? hasOnlySettings(value) : typeof value !== "object") return value;
-  return valueAt(reducedManifest(manifest), path) ?? "***";
+  return valueAt(reducedMetalLbObject(manifest) ?? reducedManifest(manifest), path) ?? "***";
 }
 
 function hasCommentWithValue(line: string): boolean {
@@ -101,5 +102,6 @@ function isPrivate(data: unknown, path: YamlPath, reduced: Map<Mapping, Mapping>
   const object = valueAt(data, path.slice(0, depth));
   if (!isMapping(object) || value === undefined) return true;
   if (!reduced.has(object)) reduced.set(object, reducedManifest(object));
-  return valueAt(reduced.get(object), path.slice(depth)) !== value;
+  const kept = [reduced.get(object), reducedMetalLbObject(object)];
+  return kept.every((copy) => valueAt(copy, path.slice(depth)) !== value);
 }

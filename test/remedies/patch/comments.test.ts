@@ -39,6 +39,15 @@ describe("a comment", () => {
   });
 });
 
+it.each([
+  ["L2Advertisement", "ipAddressPools: [public], nodeSelectors: [{matchLabels: {zone: a}}]", []],
+  ["L2Advertisement", "ipAddressPools: [public], note: hidden", [4]],
+  ["BGPPeer", "holdTime: 9s, password: hidden", [4]],
+])("keeps of a %s with %s the lines %j out of a patch", (kind, spec, expected) => {
+  const text = `apiVersion: metallb.io/v1beta1\nkind: ${kind}\nmetadata: {name: public}\nspec: {${spec}}\n`;
+  expect([...privateIn(text).ifChanged]).toEqual(expected);
+});
+
 // Each character is a line. `#` is a comment with a value, and `.` is a plain one.
 describe.each(["\n", "\r\n"])("with the line break %j, the printed command applies", (newline) => {
   const lineOf = (sign: string): string => ({ "#": "# user=hidden", ".": "# plain" })[sign] ?? `${sign}: 1`;
