@@ -1,6 +1,8 @@
 /** Keeps the pods of a workload off spot nodes. */
-import { valueAt } from "../../../base/units/plain-data.js";
+
+import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
 import { PROVIDERS } from "../../../kube/providers/table.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { itemsAt, setMembers } from "../../workloads/remedy.js";
 import { fixOf } from "../fix.js";
 import { ofWorkload } from "../workloads.js";
@@ -22,10 +24,19 @@ export const ON_DEMAND_NODES = fixOf((situation) => {
     if (source === undefined || affinity === undefined) return undefined;
     const path = [...affinity, "nodeAffinity", REQUIRED];
     const terms = itemsAt(source.manifest, [...path, "nodeSelectorTerms"]);
+    // Any other rule on the label stays, because it can exclude further kinds of nodes.
+    const requiresSpot = (other: Mapping): boolean =>
+      other.key === key && other.operator === "In" && isDeepEqual(other.values, [value]);
     const nodeSelectorTerms = (terms.length > 0 ? terms : [{}]).map((term) => ({
       ...term,
-      matchExpressions: [...itemsAt(term, ["matchExpressions"]).filter((other) => other.key !== key), rule],
+      matchExpressions: [
+        ...itemsAt(term, ["matchExpressions"]).filter(
+          (other) => !requiresSpot(other) && !isDeepEqual(other, rule),
+        ),
+        rule,
+      ],
     }));
+    const hasSpotAffinity = terms.some((term) => itemsAt(term, ["matchExpressions"]).some(requiresSpot));
     const asksForSpot =
       nodeSelector !== undefined &&
       valueAt(source.manifest, [...nodeSelector, "nodeSelector", key]) === value;
@@ -36,12 +47,13 @@ export const ON_DEMAND_NODES = fixOf((situation) => {
         ...(asksForSpot ? setMembers(source, [...nodeSelector, "nodeSelector"], { [key]: undefined }) : []),
       ],
       caveat: "On-demand nodes cost more, and the pods stay Pending if those are full.",
-      question: asksForSpot
-        ? {
-            text: `May ${workload.metadata.name} leave the spot nodes?`,
-            detail: "Its nodeSelector asks for them.",
-          }
-        : undefined,
+      question:
+        asksForSpot || hasSpotAffinity
+          ? {
+              text: `May ${workload.metadata.name} leave the spot nodes?`,
+              detail: `Its ${asksForSpot ? "nodeSelector" : "nodeAffinity"} asks for them.`,
+            }
+          : undefined,
     };
   })(situation);
 });

@@ -11,6 +11,7 @@ import {
   wholeValue,
 } from "../../../base/units/quantity.js";
 import { quantityOf } from "../../../scenario/scalars.js";
+import { holdsData } from "../../manifests/replication.js";
 import { ifChanged, itemsAt, type Remedy, setMembers } from "../../workloads/remedy.js";
 import { fixOf, type Proposal } from "../fix.js";
 import { ofWorkload } from "../workloads.js";
@@ -34,7 +35,16 @@ export const RESOURCE_LIMIT = fixOf((situation) => {
   const { requestBytes, usedBytes } = root.holder;
   const limit = mebibytes(Math.max(requestBytes, usedBytes / 2));
   const cost = "The pods are then killed whenever they reach that limit.";
-  return ofWorkload(raising(root.resource, { limits: (old) => old ?? quantityOf(limit) }, cost))(situation);
+  const limiting = raising(root.resource, { limits: (old) => old ?? quantityOf(limit) }, cost);
+  return ofWorkload((target, context) => {
+    const change = limiting(target, context);
+    // The limit is below the use that the run has shown, and only the owner knows whether that is a leak.
+    const question = {
+      text: `Does ${target.name} need less than ${limit} of ${root.resource} when it works correctly?`,
+      objection: holdsData(target) ? "It holds data, and each kill interrupts its writes." : undefined,
+    };
+    return change && "edits" in change ? { ...change, question } : change;
+  })(situation);
 });
 
 export const HIGHER_CPU_LIMIT = fixOf(
@@ -67,7 +77,7 @@ export const MISSING_REQUESTS = fixOf((situation) => {
     ([name]) => root?.kind !== "noRequest" || name === root.resource,
   );
   const amounts = wanted.map(([name, amount]) => `${amount} of ${name}`).join(" and ");
-  const change = ofWorkload(({ source, paths: { pod } }) => {
+  const change = ofWorkload(({ source, name: workloadName, paths: { pod } }) => {
     if (source === undefined || pod === undefined) return undefined;
     const edits = ["initContainers", "containers"].flatMap((list) =>
       itemsAt(source.manifest, [...pod, list]).flatMap(({ resources }, index) => {
@@ -86,7 +96,10 @@ export const MISSING_REQUESTS = fixOf((situation) => {
       summary: "a request for every container",
       edits,
       caveat: "Fewer pods then fit on a node.",
-      question: undefined,
+      question: {
+        text: `Does each such container of ${workloadName} use about ${amounts}?`,
+        detail: "An autoscaler measures the utilization against the request.",
+      },
     });
   })(situation);
   return change && "edits" in change ? { ...change, assumes: `such a container needs ${amounts}` } : change;
