@@ -5,6 +5,7 @@ import { amountText } from "../base/metrics/metric-text.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import type { FailureOutcome } from "../outages/types.js";
+import { stoppedWayBackRemedies } from "../remedies/list/way-back.js";
 import { capacitySentences } from "./survivor-text.js";
 
 /** Returns a sentence for the first step that was refused, if there is one. */
@@ -17,25 +18,9 @@ export function refusalSentences({ timeline }: FailureOutcome): string[] {
 }
 
 /** Says how to correct a way back that stopped at a step. Returns undefined if it did not. */
-export function wayBackRemedy({ timeline }: Pick<FailureOutcome, "timeline">): string | undefined {
-  const { steps = [], repairedSeconds = 0 } = timeline?.wayBack ?? {};
-  const refused = steps.find(({ refusal }) => refusal !== undefined);
-  if (refused === undefined) return undefined;
-  const { runbook, kind, refusal } = refused;
-  const remedy =
-    kind === "switchover" && refusal === "replicaBehind"
-      ? `In runbook "${runbook}", bring the member back with rebuildReplica before the step switchover.`
-      : `In runbook "${runbook}", remove the reason for which the step ${kind} was refused.`;
-  // A member that cannot join raises the quorum, so this step can stop etcd until the repair.
-  const isEarly = [...(timeline?.steps ?? []), ...steps].some(
-    (step) =>
-      step.kind === "addMember" &&
-      step.fromSeconds < repairedSeconds &&
-      (step.toSeconds ?? Infinity) >= repairedSeconds,
-  );
-  return isEarly
-    ? `${remedy} Its step addMember began before the repair, so let it wait until the lost place is reachable.`
-    : remedy;
+export function wayBackRemedy(outcome: Pick<FailureOutcome, "timeline">): string | undefined {
+  const remedies = stoppedWayBackRemedies(outcome);
+  return remedies.length === 0 ? undefined : remedies.map(({ text }) => text).join(" ");
 }
 
 /** Returns the sentences that follow a timeline, the most important first. */

@@ -11,7 +11,7 @@ import { capitalised, listText, nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import type { PlacementHistory } from "../outages/placement-kinds.js";
 import { textOf } from "../remedies/list/remedy.js";
-import { PENDING_BEFORE_FAILURE } from "../remedies/list/risks.js";
+import { keepPodsApart, PENDING_BEFORE_FAILURE } from "../remedies/list/risks.js";
 import { missClause } from "./miss-text.js";
 import { stateClause } from "./state-text.js";
 import type { Explanation } from "./summary/types.js";
@@ -182,10 +182,7 @@ export function riskFixText(
     return { remedy: "Run the scenario below, which names the cause and its remedy." };
   if (fix === null)
     return {
-      remedy:
-        kind === "pending"
-          ? `${capitalised(textOf(PENDING_BEFORE_FAILURE))}.`
-          : `Keep the pods of ${nameText(of)} apart, or add nodes or replicas.`,
+      remedy: `${capitalised(textOf(kind === "pending" ? PENDING_BEFORE_FAILURE : keepPodsApart(of)))}.`,
     };
   const alike = all.filter((one) => one.of !== of && isDeepEqual(one.fix?.changes, fix.changes));
   const [edit] = fix.edits;

@@ -172,6 +172,8 @@ const longhorn = (replicas: string, spec?: Fields) => db(store.longhorn(replicas
 const LOSS = { name: "lost", kind: "power", scope: { site: "city" }, at: "2m" };
 const RECOVERY = { name: "dr", when: { unreachable: { location: "city", for: "1m" } }, after: "7m" };
 const PROMOTE = { promoteReplica: { of: PG, in: "far" }, duration: "2m" };
+const FORCE = { forceNewCluster: "etcd-far-0" };
+const REPAIR = { waitUntil: { reachable: "city" } };
 const disaster = (subject: string, steps: readonly object[], spec?: object): FixCase =>
   company(
     {
@@ -455,6 +457,18 @@ export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
   restart: {
     "no way back": web([workload("web", 2)], {
       risk: { history: "siteLoss", topologyKeys: [ZONE], repair: { site: "eu", place: "region eu" } },
+    }),
+  },
+  rebuildBeforeSwitchover: {
+    "no rebuild": disaster("dr", [PROMOTE, REPAIR, { switchover: { of: PG, to: "city" } }]),
+  },
+  addMemberAfterRepair: {
+    "no wait": disaster("dr", [FORCE, { addMember: "all" }], { failures: [{ ...LOSS, for: "5m" }] }),
+  },
+  returnMembers: { etcd: disaster("etcd", [FORCE, REPAIR]), "a store": disaster(PG, [PROMOTE, REPAIR]) },
+  returnToSyncReplication: {
+    "a relaxed store": disaster(PG, [PROMOTE, { relaxReplication: { of: PG } }, REPAIR], {
+      applications: { rules: [{ of: PG, profile: "patroni", replication: { mode: "sync" } }] },
     }),
   },
   parallelSteps: {

@@ -644,3 +644,17 @@ export const ROOT_DESIGNS = {
     },
   ],
 } satisfies Partial<Record<FixName, readonly RootDesign[]>>;
+
+/** A database with one pod on `a-w-0`, whose volume is lost with `scope`. */
+export function onePodStore(scope: object, provisioner: string): RootDesign {
+  const container = {
+    image: "postgres:17",
+    volumeMounts: [{ name: "data", mountPath: "/var/lib/postgresql" }],
+  };
+  return {
+    objects: [store(1, { spec: CLAIMS, container }), { ...DISKS, provisioner }],
+    zones: AB,
+    workload: { ...placed(STORE, "a-w-0"), traffic: [{ service: "default/web", from: { eu: "1/s" } }] },
+    spec: { horizon: "90m", data: [{ of: STORE, writes: "1/s" }], ...lost(scope) },
+  };
+}

@@ -12,13 +12,14 @@ import { FIXES } from "../../src/remedies/fixes/table.js";
 import { Workspace } from "../app/cli/harness.js";
 import {
   LACKS_CONFIG_MAP,
+  onePodStore,
   ROOT_DESIGNS,
   type RootDesign,
   scenarioOfRoot,
   TWO_ZONES,
 } from "./root-designs.js";
 import { openedIn } from "./situations.js";
-import { WEB } from "./workload-scenarios.js";
+import { STORE, WEB } from "./workload-scenarios.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -95,6 +96,26 @@ it("creates the ConfigMap that a standby lacks, which ends the doubt", async () 
   );
   const fixed = await present(candidate, "it applies").files.compile();
   expect([model, fixed.compiled.model].map(({ inputDoubts = [] }) => inputDoubts.length)).toEqual([1, 0]);
+});
+
+it.each([
+  ["zone", { zone: "a" }, "ebs.csi.aws.com"],
+  ["node", { node: "a-w-0" }, "rancher.io/local-path"],
+])("restores a store with one pod from a backup after the loss of its %s", async (_, scope, provisioner) => {
+  const original = new ChangeSet(await openedIn(workspace, scenarioOfRoot(onePodStore(scope, provisioner))));
+  const before = await simulated(original);
+  const need = present(
+    needsOf(before, { kind: "data", of: STORE }).find(({ fix }) => fix === "backupAndRestore"),
+    "the diagnosis asks for it",
+  );
+  const candidate = original.with(need, present(FIXES[need.fix].alternatives[0], "it has an alternative"));
+  const after = await simulated(present(candidate, "it applies"));
+  const [lost, restored] = [before, after].map(
+    ({ table }) => table.failures[0]?.stores.find(({ store }) => store === STORE)?.rpo,
+  );
+  expect([lost?.censored, restored?.censored]).toEqual([true, false]);
+  // The backup is taken every hour.
+  expect(restored?.value).toBeLessThanOrEqual(3600);
 });
 
 async function diagnosed(design: RootDesign, fix: string) {

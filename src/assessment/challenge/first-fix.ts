@@ -15,31 +15,14 @@ import { ChangeSet, caveatsOf } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { FIXES } from "../../remedies/fixes/table.js";
-import { FIX_RANKS } from "../../remedies/list/remedy.js";
+import { FIX_RANKS, type Remedies, textOf } from "../../remedies/list/remedy.js";
+import { SWITCH_BACK, UNDO_SCALE_DOWN } from "../../remedies/list/risks.js";
 import { needsOf } from "../fixes/needs.js";
 import type { VersionResults } from "../version-results.js";
 import { poolLimitNeeds, raisesMinimumInVain } from "./futile-fixes.js";
 import type { PlacementSearch } from "./placements.js";
 import type { PlacementFindings, RiskFix, SubjectMiss } from "./risks.js";
 import { mergedRisks, type RiskEvidence } from "./witnessed-risks.js";
-
-/** No manifest can keep a role in its place, so this is work for people. */
-const SWITCH_BACK: RiskFix = {
-  changes: ["move the primary and its standbys back after each failover or upgrade"],
-  edits: [],
-  caveats: [],
-  simulated: false,
-};
-
-/** A scale-down ignores every constraint, and only a search can tell which minimum leaves enough pods elsewhere. */
-const UNDO_SCALE_DOWN: RiskFix = {
-  changes: [
-    "raise minReplicas, or let a descheduler restore the spread (RemovePodsViolatingTopologySpreadConstraint)",
-  ],
-  edits: [],
-  caveats: [],
-  simulated: false,
-};
 
 const ROLE_KINDS: readonly ExposureKind[] = ["primary", "standby", "syncCopies"];
 
@@ -65,9 +48,13 @@ export function fixForMisses(
 
 function firstFix(evidence: RiskEvidence, files: EditedFiles): RiskFix | null {
   if (evidence.blamedTrials.every(({ placement }) => placement.history === "scaleDown"))
-    return UNDO_SCALE_DOWN;
+    return withoutEdits(UNDO_SCALE_DOWN);
   const fix = firstPatchable(needsOfRisk(evidence), files, evidence.risk.of);
-  return fix ?? (hasOnlyMovedRoles(evidence) ? SWITCH_BACK : null);
+  return fix ?? (hasOnlyMovedRoles(evidence) ? withoutEdits(SWITCH_BACK) : null);
+}
+
+function withoutEdits(remedies: Remedies): RiskFix {
+  return { changes: [textOf(remedies)], edits: [], caveats: [], simulated: false };
 }
 
 function firstPatchable(

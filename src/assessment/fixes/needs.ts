@@ -14,6 +14,7 @@ import { greatest } from "d3-array";
 import { ownerOf } from "../../base/metrics/bad-states.js";
 import { type CauseRow, failedIn } from "../../base/metrics/causes.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
@@ -28,6 +29,7 @@ import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { needsFor, needsForLatePods } from "../../remedies/list/list.js";
 import { lossOf, storeThatLost } from "../../remedies/list/losses.js";
 import { FIX_RANKS, listed, type Need, needOf } from "../../remedies/list/remedy.js";
+import { stoppedWayBackRemedies } from "../../remedies/list/way-back.js";
 import { isMissed } from "../judgement/judge.js";
 import type { VersionResults } from "../version-results.js";
 
@@ -138,9 +140,16 @@ function requestNeeds(run: CompactRun, subject: string | undefined, outcome?: Fa
   const isInVain = (need: Need): boolean =>
     isTimer(need) && causes[0]?.ongoing === true && !need.cause?.ongoing;
   const runbooks = (outcome?.timeline?.stages ?? []).flatMap(({ runbook }) => runbook ?? []);
+  const isAboutRunbook = subject !== undefined && parseSubject(subject).kind === "actor";
+  const wayBackNeeds = (outcome ? stoppedWayBackRemedies(outcome) : []).flatMap((remedy) =>
+    needOf(remedy, subject ?? "cluster", isAboutRunbook || causes[0]?.ongoing === true),
+  );
+  // The outage before the repair has no part in a refused step of the way back.
+  if (isAboutRunbook && wayBackNeeds.length > 0) return wayBackNeeds;
   return [
     ...missingReplicaNeeds(run, causes),
     ...causes.flatMap((cause) => needsFor(diagnose(run, cause), allCauses)).filter((need) => !isInVain(need)),
+    ...wayBackNeeds,
     ...(outcome?.noQuorum?.value ? ETCD_NEEDS : []),
     ...runbooks.map((runbook) => ({ fix: "parallelSteps", subject: runbook }) as const),
     ...runbooks.map((runbook) => ({ fix: "stepOrder", subject: runbook }) as const),

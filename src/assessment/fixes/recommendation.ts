@@ -74,7 +74,8 @@ export function goalFor({ whole }: VersionResults): FixGoal {
   const { reasons } = judgeResults(whole);
   if (reasons.some(threatensObjective)) return "pass";
   const hasFixableHarm = reasons.some(
-    (reason) => harmKindOf(reason) !== undefined && !isUnboundedHarm(reason),
+    (reason) =>
+      reason.kind === "unrestored" || (harmKindOf(reason) !== undefined && !isUnboundedHarm(reason)),
   );
   return hasFixableHarm && requiresAnything(requirementsIn(whole)) ? "pass" : "gain";
 }

@@ -7,11 +7,14 @@
  * to another node and cuts the RTO to 80 seconds, the key is the same, and the size 80.
  */
 
+import { present } from "../../base/assert.js";
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { operationKey } from "../../base/operations.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
+import { needOf } from "../../remedies/list/remedy.js";
+import { unrestoredRemedy } from "../../remedies/list/way-back.js";
 import { isChosen } from "../challenge/chosen-runs.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
 import { judgeResults } from "../judgement/judge-scenario.js";
@@ -131,6 +134,7 @@ function needsForReason(
   const { of, failure } = reason;
   if (reason.kind === "atRisk" || reason.kind === "doubt")
     return witnesses.filter((witness) => witness.of === of).flatMap(({ needs }) => needs);
+  if (reason.kind === "unrestored") return unrestoredNeeds(reason, results);
 
   const kind = harmKindOf(reason);
   const diagnosed = kind === undefined ? [] : needsOf(results, { kind, of, failure });
@@ -144,6 +148,20 @@ function needsForReason(
   const blamedRisks = risks.filter((risk) => diagnosed.some(({ subject }) => subject === risk.of));
   const placementNeeds = (blamedRisks.length > 0 ? blamedRisks : risks).flatMap(({ needs }) => needs);
   return [...placementNeeds, ...diagnosed];
+}
+
+/** The challenge has found it in a run of its own, and the fix reads only the runbooks. */
+function unrestoredNeeds(
+  { of, lost, place }: Reason<"unrestored">,
+  { model, runs }: VersionResults,
+): DiagnosedNeed[] {
+  const run = present(runs[0], "a challenged scenario has a run");
+  return needOf(unrestoredRemedy(lost, place), of).map((need) => ({
+    ...need,
+    model,
+    run,
+    failures: model.failures,
+  }));
 }
 
 function sizeOf(reason: Reason, { table, verdicts, runs }: VersionResults): number {

@@ -141,7 +141,10 @@ export class ScenarioTrials {
     if (goal === "gain") return { results, challenge, flaws: flawsOfHarms(results) };
 
     const { scenario } = await this.#compiled(candidate, OWN_SEED);
-    const witnesses = await unlessStopped(() => diagnoseWitnesses(scenario, challenge, this.#options));
+    const isUnchanged = candidate.moves.length === 0;
+    const witnesses = await unlessStopped(() =>
+      diagnoseWitnesses(scenario, challenge, this.#options, isUnchanged),
+    );
     if (witnesses === undefined) return undefined;
     const reasons = reasonsAsFlaws(results, scope.failures);
     return { results, challenge, flaws: flawsOfReasons(reasons, results, witnesses) };

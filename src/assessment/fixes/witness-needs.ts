@@ -6,7 +6,15 @@
 import { present } from "../../base/assert.js";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { needsForDoubt } from "../../remedies/list/doubts.js";
+import { listed, type Need, needOf, type Remedies } from "../../remedies/list/remedy.js";
+import {
+  keepPodsApart,
+  PENDING_BEFORE_FAILURE,
+  SWITCH_BACK,
+  UNDO_SCALE_DOWN,
+} from "../../remedies/list/risks.js";
 import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../assess.js";
+import type { Risk } from "../challenge/risks.js";
 import { FailureTrials } from "../challenge/trials.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
 import { judgeResults } from "../judgement/judge-scenario.js";
@@ -24,10 +32,12 @@ export interface DiagnosedWitness {
   readonly needs: readonly DiagnosedNeed[];
 }
 
+/** `isUnchanged` is set for the user's own files, which are the ones that a report gives its general advice for. */
 export async function diagnoseWitnesses(
   { opened, ...version }: Omit<AssessedScenario, "outcomes">,
   challenge: ChallengeRecord | undefined,
   { progressOf: _, ...runner }: AssessOptions,
+  isUnchanged: boolean,
 ): Promise<DiagnosedWitness[]> {
   const { risks = [], deciding = [] } = challenge?.findings ?? {};
   const doubts = deciding.map((doubt) => ({
@@ -35,10 +45,15 @@ export async function diagnoseWitnesses(
     misses: [doubt.miss],
     history: undefined,
     needs: needsForDoubt(doubt),
+    advised: [],
+  }));
+  const advisedRisks = risks.map((risk) => ({
+    ...risk,
+    advised: isUnchanged || risk.fix !== null ? advisedNeeds(risk) : [],
   }));
   const trials = new FailureTrials(version, 0, { ...runner, depth: "full", purpose: version.purpose });
   const diagnosed: DiagnosedWitness[] = [];
-  for (const { of, misses, history, needs = [], witness } of [...risks, ...doubts]) {
+  for (const { of, misses, history, needs = [], advised, witness } of [...advisedRisks, ...doubts]) {
     const failures = misses.map(({ failure }) => failure);
     // A witness that states no failures of its own is run under the scenario's failure that it misses first.
     const injected = witness.fields.failures
@@ -47,15 +62,29 @@ export async function diagnoseWitnesses(
     const results = await trials.witnessed(opened, witness.fields, injected);
     const { model } = results;
     const run = present(results.runs[0], "a witness has a run");
-    const placementNeeds = needs.map((need) => ({ ...need, model, run, failures: model.failures }));
+    const inRun = (need: Need): DiagnosedNeed => ({ ...need, model, run, failures: model.failures });
     diagnosed.push({
       of,
       failures,
       isOfNewCluster: history === "new",
-      needs: [...placementNeeds, ...outageNeeds(results)],
+      needs: [...needs.map(inRun), ...outageNeeds(results), ...advised.map(inRun)],
     });
   }
   return diagnosed;
+}
+
+/** Returns what a report advises for a risk whose fix has no edits. Only the causes of a run can tell where nodes are missing. */
+function advisedNeeds(risk: Risk): Need[] {
+  return listed(adviceWithoutEdits(risk))
+    .flatMap((remedy) => needOf(remedy, risk.of))
+    .filter(({ fix }) => fix !== "nodes");
+}
+
+function adviceWithoutEdits({ of, kind, history, fix }: Risk): Remedies {
+  if (fix !== null)
+    return fix.edits.length > 0 ? "" : history === "scaleDown" ? UNDO_SCALE_DOWN : SWITCH_BACK;
+  if (kind === "anyPlacement") return "";
+  return kind === "pending" ? PENDING_BEFORE_FAILURE : keepPodsApart(of);
 }
 
 function outageNeeds(results: VersionResults): DiagnosedNeed[] {

@@ -8,12 +8,19 @@ export const ADVICE_ONLY = fixOf(({ advice, notSimulatedBecause }) => ({
   obstacle: `${quoted(advice)}, because ${present(notSimulatedBecause, "a remedy without a fix has a reason")}.`,
 }));
 
+const UNDO_LIMIT = "Seatrial adds only a documented step that the runbook for a lost site lacks";
+
 /** What a fix is limited to, as a clause. The other fixes edit one setting wherever they find it. */
 const LIMITS: Partial<Record<FixName, string>> = {
   runbookStep:
     "Seatrial adds only a documented step that the runbook for a lost centre, site or cluster lacks",
   parallelSteps: "Seatrial divides only a runbook with slow steps for several independent stores",
   stepOrder: "Seatrial knows no better order of the steps of this runbook",
+  rebuildBeforeSwitchover: "the runbook has that step already, or the product documents no rebuild",
+  addMemberAfterRepair:
+    "Seatrial moves only a step that precedes the wait for a lost centre, site or cluster",
+  returnMembers: UNDO_LIMIT,
+  returnToSyncReplication: UNDO_LIMIT,
   thirdPlace:
     "Seatrial adds a place only for the loss of a whole centre or site, and for pods that are not pinned",
   restart: "Seatrial restarts only Deployments with rolling updates and without data",

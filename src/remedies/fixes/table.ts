@@ -90,6 +90,12 @@ import { RUNBOOK_STEP } from "./runbook-step.js";
 import { DELETE_LOST_NODES, RECOVER_ETCD_SPACE, ROLLBACK } from "./runbooks/new-runbooks.js";
 import { STEP_ORDER } from "./runbooks/step-order.js";
 import { SURGE_UPGRADE } from "./runbooks/surge-upgrade.js";
+import {
+  ADD_MEMBER_AFTER_REPAIR,
+  REBUILD_BEFORE_SWITCHOVER,
+  RETURN_MEMBERS,
+  RETURN_TO_SYNC_REPLICATION,
+} from "./runbooks/way-back.js";
 import { DNS_REPLICAS, FULL_STANDBY, LARGER_DISKS, ONE_AUTOSCALER } from "./scheduling/capacity-settings.js";
 import { LARGER_NODES } from "./scheduling/larger-nodes.js";
 import {
@@ -241,6 +247,10 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   restartAfterOutage: RESTART_AFTER_OUTAGE,
   parallelSteps: PARALLEL_STEPS,
   leaveSlowCentre: LEAVE_SLOW_CENTRE,
+  rebuildBeforeSwitchover: REBUILD_BEFORE_SWITCHOVER,
+  addMemberAfterRepair: ADD_MEMBER_AFTER_REPAIR,
+  returnMembers: RETURN_MEMBERS,
+  returnToSyncReplication: RETURN_TO_SYNC_REPLICATION,
 
   // The network
   rerouting: REROUTING,

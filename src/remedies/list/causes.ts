@@ -352,3 +352,10 @@ function preStopSleep(facts: CauseFacts): string {
     "lengthen the preStop sleep so that it",
   );
 }
+
+/** The entry `noHealthyCentre` in fewer words, for a wait that is only a part of an outage. */
+export function soonerHealthyCentre(facts: CauseFacts): Remedies {
+  const check = unlessSet(facts, "oneCheckSuccess", "check.successes", "check.every");
+  const fallback = unlessSet(facts, "dnsFallback", " or name a fallback in whenAllUnhealthy");
+  return worded(`lower ${check}${fallback}`, [fix("soonerHealthy"), fix("fasterChecks"), fix("dnsFallback")]);
+}

@@ -69,7 +69,7 @@ export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: 
           fix("replicas"),
           fix("replicatedStore"),
           fix("spanningStorage"),
-          isTotal ? fix("backupPlace") : backup,
+          isTotal ? [fix("backupPlace"), fix("backupAndRestore")] : backup,
         ],
       ),
     ];

@@ -126,6 +126,10 @@ export const FIX_RANKS = {
   restartAfterOutage: 0,
   parallelSteps: 0,
   leaveSlowCentre: 0,
+  rebuildBeforeSwitchover: 0,
+  addMemberAfterRepair: 0,
+  returnMembers: 0,
+  returnToSyncReplication: 0,
 
   // The network
   rerouting: 0,

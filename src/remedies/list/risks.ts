@@ -1,4 +1,5 @@
 /** The remedies for a placement on which a failure has missed an objective. Those for the causes of that run follow them. */
+import { nameText } from "../../base/words.js";
 import type { ExposureKind, PlacementHistory, RepairedSite } from "../../outages/placement-kinds.js";
 import { fix, notSimulated, type Remedies, worded } from "./remedy.js";
 
@@ -10,6 +11,30 @@ export const PENDING_BEFORE_FAILURE: Remedies = [
     "the warm-up is a part of the question",
   ),
 ];
+
+/** No manifest can keep a role in its place, so this is work for people. */
+export const SWITCH_BACK: Remedies = notSimulated(
+  "move the primary and its standbys back after each failover or upgrade",
+  "Seatrial can write no runbook that follows every failover and upgrade",
+);
+
+/** A scale-down ignores every constraint, and only a search can tell which minimum leaves enough pods elsewhere. */
+export const UNDO_SCALE_DOWN: Remedies = [
+  fix("replicas", "raise minReplicas"),
+  notSimulated(
+    "let a descheduler restore the spread (RemovePodsViolatingTopologySpreadConstraint)",
+    "Seatrial simulates only a descheduler that your files have",
+  ),
+];
+
+/** For a risk for which no change was found without a simulation. */
+export function keepPodsApart(subject: string): Remedies {
+  return worded(`keep the pods of ${nameText(subject)} apart, or add nodes or replicas`, [
+    fix("spread"),
+    fix("replicas"),
+    fix("nodes"),
+  ]);
+}
 
 /** A fix that prevents a placement. */
 export interface RiskNeed {

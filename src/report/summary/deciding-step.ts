@@ -9,6 +9,7 @@ import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import { nameText } from "../../base/words.js";
 import { wasStarting } from "../../outages/recovery-time.js";
+import { unrestoredRemedy } from "../../remedies/list/way-back.js";
 import { horizonFlag } from "../recovery-text.js";
 import { witnessCommand } from "../risk-text.js";
 import type { FactSources } from "./facts/fact.js";
@@ -29,11 +30,8 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
       return reason.stuckAt === undefined
         ? `Run it again with --horizon ${reason.horizonMinutes}m.`
         : `Add the steps that this wait needs to runbook "${reason.of}", before it.`;
-    case "unrestored": {
-      const forMembers = reason.of === "etcd" ? "addMember" : "rebuildReplica";
-      const step = reason.lost.lacks === "members" ? forMembers : "restoreReplication";
-      return `End the runbook with a way back that waits for ${reason.place}, and then runs ${step} for ${name}.`;
-    }
+    case "unrestored":
+      return unrestoredRemedy(reason.lost, reason.place).text;
     case "lateHarm":
       return "Run it with --each-failure, which gives each failure time to settle.";
     case "sharedRuns":

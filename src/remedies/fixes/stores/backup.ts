@@ -14,7 +14,7 @@ import { ALERT_TIME, newRunbook } from "../runbooks/new-runbooks.js";
 import { sparedCentres } from "../store.js";
 
 /** The rate decides only how many writes a loss counts, and not the RPO. */
-const ASSUMED_WRITES = "1/s";
+export const ASSUMED_WRITES = "1/s";
 const RESTORE_COST = "A restore loses the writes since the backup.";
 
 /** The second alternative is for a store that has its backup already. */
@@ -53,14 +53,17 @@ function backup(situation: Situation): ReturnType<Proposal> {
 }
 
 function restoreStep(situation: Situation): ReturnType<Proposal> {
-  const { files, model, subject: of, cause } = situation;
+  const { files, model, subject: of, run } = situation;
   const place = files.field([...(itemOf(files, of) ?? []), "backup", "in"]);
-  if (typeof place !== "string" || cause === undefined) return undefined;
+  if (typeof place !== "string") return undefined;
   // The step needs the backup, so no patch has it without that.
   const isWorkByHand = files.original.field([...(itemOf(files.original, of) ?? []), "backup"]) === undefined;
   const [loss] = failuresBehind(situation).flatMap((failure) => lossIn(failure, model.topology) ?? []);
   const [successor] = loss?.successors ?? [];
   if (loss === undefined || successor === undefined) {
+    // A loss of data has no cause of its own, so the trigger is the outage that comes with it.
+    const cause = situation.cause ?? run.causes?.find(({ object }) => object === of);
+    if (cause === undefined) return undefined;
     const { namespace, name } = parseSubject(cause.of);
     const { sites, centres, nodes } = model.topology;
     const site = sites.find(({ id }) => nodes.some(({ centre }) => centres[centre]?.site === id));

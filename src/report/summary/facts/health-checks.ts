@@ -1,7 +1,8 @@
 /** Explains an outage that is longer than the health checks and the TTL of a DNS name add up to. */
 import { durationText } from "../../../base/units/duration-text.js";
 import { nameText } from "../../../base/words.js";
-import { unlessSet } from "../../../remedies/list/remedy.js";
+import { soonerHealthyCentre } from "../../../remedies/list/causes.js";
+import { textOf } from "../../../remedies/list/remedy.js";
 import { type Fact, type FactSources, outcomeIn } from "./fact.js";
 
 /** A wait that explains a smaller fraction of the failed requests is not worth a sentence. */
@@ -24,7 +25,7 @@ export function allUnhealthyFacts(sources: FactSources): Fact[] {
   const { failure, objects, worst } = longest;
   const sentences = [
     `${failure === undefined ? "Every" : `Under ${failure}, every`} location failed the health check of ${nameText(objects[0] ?? "")}, which kept users from a working one for ${durationText(worst.durationUs)}.`,
-    `To shorten that, lower ${unlessSet(longest, "oneCheckSuccess", "check.successes", "check.every")}${unlessSet(longest, "dnsFallback", " or name a fallback in whenAllUnhealthy")}.`,
+    `To shorten that, ${textOf(soonerHealthyCentre(longest))}.`,
   ];
   return [{ severity: "detail", sentences, ...(failure && { failure }) }];
 }

@@ -34,7 +34,7 @@ export interface Store {
 
 export const LAG = "2s";
 const WRITES = "100/s";
-const COPY = { size: "10GB", copyRate: "1Gbit/s" };
+export const COPY = { size: "10GB", copyRate: "1Gbit/s" };
 export const BACKUP = { every: "1h", restore: "30m" };
 
 /** The most common way to replicate each product whose profile has another name. */
