@@ -26,7 +26,12 @@ export function solutionTitle(solution: Solution): string {
   const money = price
     ? `, for ${currencyPrefix(currency)}${amountText(Math.abs(price), "times")} a month ${price > 0 ? "more" : "less"}`
     : "";
-  const verb = (word: string): string => `${subject} ${word}${isOne ? "s" : ""}`;
+  // The result depends on these steps, so the title must not credit it to the patch alone.
+  const hasSteps = changes.some(({ isWorkByHand, manualSteps }) => !isWorkByHand && manualSteps.length > 0);
+  const verb = (word: string): string =>
+    hasSteps
+      ? `${subject} and ${isOne ? "its" : "their"} steps by hand ${word}`
+      : `${subject} ${word}${isOne ? "s" : ""}`;
   if (!isConfirmed)
     return `No PASS was found. ${subject} failed ${isOne ? "its" : "their"} confirmation, so do not apply ${isOne ? "it" : "them"}`;
   const inPatch = patchShareText(solution);
@@ -100,7 +105,9 @@ export function effectSentences(
 /** Work by hand states its assumptions itself. */
 export function assumedSentence({ changes }: Solution): string {
   const assumed = changes.flatMap(({ assumes, isWorkByHand }) => (isWorkByHand ? [] : (assumes ?? [])));
-  return assumed.length === 0 ? "" : `The changes assume that ${listText(assumed)}; enter your own values.`;
+  // Each can be a list itself.
+  const clauses = assumed.map((clause) => `that ${clause}`);
+  return clauses.length === 0 ? "" : `The changes assume ${listText(clauses)}; enter your own values.`;
 }
 
 /** The place of its first edit. It is "" for work by hand, which is not done in a file. */

@@ -157,6 +157,6 @@ it("the table of one pool shows a missed requirement", async () => {
 
 it("--try-fixes finds the change that meets the requirements", async () => {
   expect(await outputOf("run", fileWith({}), "--try-fixes")).toMatch(
-    /meets the objectives, for 730 a month more.* 1\. centre b: 1 -> 2 nodes/,
+    /meet the objectives, for 730 a month\s+more.* 1\. centre b: 1 -> 2 nodes/,
   );
 });

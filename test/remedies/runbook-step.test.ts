@@ -90,7 +90,7 @@ it("writes the runbook of init for a site that has none, and states its times", 
       do: [timed(fence("etcd")), timed(ETCD, "12m"), REPAIR, { addMember: "all" }],
     },
   ]);
-  expect(change?.assumes).toBe("the decision takes 25m, fence takes 1m, forceNewCluster takes 12m");
+  expect(change?.assumes).toBe("the decision takes 25m, fence takes 1m and forceNewCluster takes 12m");
 });
 
 it("lets users return to a repaired site", async () => {

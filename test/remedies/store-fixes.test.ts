@@ -137,7 +137,7 @@ describe("replication", () => {
       scenario(pair("bitnami/mysql:8.4", "MYSQL_REPLICATION_MODE")),
     );
     expect([manualSteps, isInRule]).toEqual([
-      [expect.stringMatching(/^Set rpl_semi_sync_source_enabled.*only in the scenario/)],
+      [expect.stringMatching(/^Change rpl_semi_sync_source_enabled.*only in the scenario/)],
       true,
     ]);
   });

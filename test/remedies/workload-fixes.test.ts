@@ -187,6 +187,17 @@ describe("isolation", () => {
     ]);
   });
 
+  it("removes a list of zones only as the last resort too", async () => {
+    const matchExpressions = [{ key: "topology.kubernetes.io/zone", operator: "In", values: ["a", "b"] }];
+    const nodeAffinity = {
+      requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+    };
+    const objects = [workload("web", 2, { pod: { affinity: { nodeAffinity } } })];
+    expect((await proposed({ objects }, { fix: "unpin" })).texts).toEqual([
+      expect.stringMatching(/nodeAffinity.*DoNotSchedule/),
+    ]);
+  });
+
   it("keeps an anti-affinity that also selects other workloads", async () => {
     const relaxed = async (labelSelector: object) =>
       (

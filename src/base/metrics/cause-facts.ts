@@ -10,7 +10,7 @@ import type { StorageFault } from "./storage-faults.js";
 /**
  * A replicated volume of Longhorn, one that Longhorn releases from a lost node, one with a single replica, a MongoDB
  * arbiter, a Redis that needs more than a majority of its pods, or a primary that waits for all of several replicas.
- * A managed database can have a standby only in its own region, or only in another.
+ * A managed database can have a standby only in its own region, or only in another, and it can be a single instance.
  */
 export type StoreTrait =
   | "longhornVolume"
@@ -20,6 +20,7 @@ export type StoreTrait =
   | "redisQuorum"
   | "allConfirm"
   | "lowParity"
+  | "singleInstance"
   | "standbyInOwnRegion"
   | "standbyInOtherRegion";
 

@@ -9,7 +9,12 @@ import { majorityOf } from "../applications/rules/quorum.js";
 import type { Model } from "../model/model.js";
 
 /** The keys are the subjects of workloads and external services. */
-export function storeTraits({ objects, applications = [], external = [] }: Model): Map<string, StoreTrait> {
+export function storeTraits({
+  objects,
+  applications = [],
+  external = [],
+  placedStores = [],
+}: Model): Map<string, StoreTrait> {
   const traits = new Map<string, StoreTrait>();
   for (const one of objects) {
     if (one.kind !== "StorageClass" || one.replicas?.product !== "longhorn") continue;
@@ -33,5 +38,8 @@ export function storeTraits({ objects, applications = [], external = [] }: Model
   }
   for (const { of, standbyIn } of external)
     if (standbyIn) traits.set(of, standbyIn === "ownRegion" ? "standbyInOwnRegion" : "standbyInOtherRegion");
+  for (const { name, centres, standby, election } of placedStores)
+    if (centres.length === 1 && standby === undefined && election === "none")
+      traits.set(name, "singleInstance");
   return traits;
 }

@@ -169,7 +169,12 @@ function chainOf(
     return [{ kind: "lostApiEndpoint", node: facts.lostApiEndpoint }];
   // If requests failed before the eviction, a longer toleration would not have helped.
   if (facts.evictedUs !== undefined && facts.evictedUs < fromUs) return [{ kind: "evictedWhileCutOff" }];
-  if (facts.outage === "noFailover") return [{ kind: "noFailover" }];
+  if (facts.outage === "noFailover")
+    return [
+      facts.storeTrait === "singleInstance"
+        ? { kind: "oneReplica", autoscaler: undefined }
+        : { kind: "noFailover" },
+    ];
   if (facts.outage === "noSyncReplica" && facts.hasCopies) return [{ kind: "blockedMirror" }];
   if (operator !== undefined)
     return [
@@ -260,7 +265,7 @@ function runbookChain(
   if (root?.kind === "tooFewMembers" && root.over?.domain === "site")
     return replaces("quorum", "forceQuorum", "restoreData");
   if (root !== undefined) return [];
-  if (outage === "noCandidate" || outage === "lagAboveLimit")
+  if (outage === "noCandidate" || outage === "lagAboveLimit" || outage === "fenced")
     return replaces("primary", "promoteReplica", "restoreData");
   if (outage === "noCopy") return needs("restoreData");
   if (outage === "notPromoted") return replaces("cluster", "promoteReplica", "forceQuorum", "restoreData");

@@ -27,7 +27,7 @@ const LIMITS: Partial<Record<FixName, string>> = {
   spread: "Seatrial knows no stricter spread that it can write for these pods",
   replicas: "Seatrial adds at most a third replica, and only to a workload whose manifest it can edit",
   members: "Seatrial grows a store to at most 7 members, and only if it can edit its manifest",
-  unpin: "Seatrial removes only a pin to one region, zone or node, from a manifest that it can edit",
+  unpin: "Seatrial removes only a pin to a region, to zones or to one node, from a manifest that it can edit",
 };
 
 /** The obstacle of an advice none of whose fixes has a proposal for these files. */

@@ -3,6 +3,7 @@
 import { assert, present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isMapping } from "../../base/units/plain-data.js";
+import { listText } from "../../base/words.js";
 import { distinctQuestions, mayWrite, type Question, questionText } from "../safety.js";
 import type { EditedFiles } from "./files.js";
 import type { Alternative, Change, DiagnosedNeed } from "./fix.js";
@@ -156,7 +157,10 @@ function merged(made: readonly MadeChange[]): ShownChange {
   const current = all.filter(
     (change, index) => !all.slice(index + 1).some(({ topic }) => topic && topic === change.topic),
   );
-  const assumes = current.flatMap((change) => change.assumes ?? []).join(", ");
+  const assumes = listText(
+    current.flatMap((change) => change.assumes ?? []),
+    Infinity,
+  );
   return {
     ...all[0],
     summary: current.map(({ summary }) => summary).join(", "),

@@ -72,7 +72,7 @@ export function withSteps(situation: Situation, loss: Loss, part: RunbookPart): 
     actor ??
     actorOf({ loss: { location: loss.name, centres: loss.centres }, survivor: successor, steps, wayBack });
   const times = steps.flatMap((one) => (one.duration ? `${kindOf(one)} takes ${one.duration}` : []));
-  const assumes = [...(actor ? [] : [`the decision takes ${TIMES.decide}`]), ...times].join(", ");
+  const assumes = listText([...(actor ? [] : [`the decision takes ${TIMES.decide}`]), ...times], Infinity);
   const isOld = files.opened.parsed.scenario.spec.actors?.some(({ name }) => name === own.name);
   const added = steps.length > 0 ? steps : wayBack;
   const store = added.map(storeIn).find((one) => one !== undefined);

@@ -131,7 +131,7 @@ function storeRecovery({ model, subject, cause }: Situation, loss: Loss, nth: nu
   return { steps, wayBack: canReturn ? wayBack : [], cost };
 }
 
-function damageOf({ outage, storage }: CauseFacts): StoreLoss | undefined {
+function damageOf({ outage, storage, placement }: CauseFacts): StoreLoss | undefined {
   switch (storage?.reason ?? outage) {
     case "noFailover":
     case "noCandidate":
@@ -141,6 +141,9 @@ function damageOf({ outage, storage }: CauseFacts): StoreLoss | undefined {
     case "tooFewMembers":
     case "membersCutOff":
       return { lacks: "quorum" };
+    // A fence hides what the survivors lack.
+    case "fenced":
+      return { lacks: placement?.kind === "tooFewMembers" ? "quorum" : "primary" };
     case "notPromoted":
       return { lacks: "cluster" };
     case "notRestored":

@@ -51,7 +51,7 @@ export const LEAVE_SLOW_CENTRE = fixOf(({ files, run: { causes = [] } }) => {
         `Give the people on call the runbook ${name}, with an alert for ${service.namespace}/${service.name}. Begin it with a check that ${centre} is the slow centre`,
       ),
     ],
-    assumes: `the alert takes ${REACTION}, the decision ${REACTION}${fences ? `, fence ${FENCE_TIME}` : ""}`,
+    assumes: `the alert and the decision take ${REACTION} each${fences ? `, and the fence takes ${FENCE_TIME}` : ""}`,
   };
 });
 

@@ -60,7 +60,7 @@ export function ofStore(
     const { summary, topic, cost, edits, setting, stepsBefore = [], stepsAfter = [] } = change;
     const steps = edits
       ? updateSteps(files, edits)
-      : [scenarioOnlyStep(`Set ${setting} for ${nameText(subject)} to match "${summary}"`)];
+      : [scenarioOnlyStep(`Change ${setting} for ${nameText(subject)} in the same way`)];
     return withManualSteps(
       changeTo(subject, summary, [...(edits ?? []), ...ruleEdits(files, store, change)], cost, topic),
       [...stepsBefore, ...steps, ...stepsAfter],

@@ -5,7 +5,6 @@ import { valueAt } from "../../base/units/plain-data.js";
 import { nameText } from "../../base/words.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { isLatest, pullsAlways } from "../../kube/api/containers.js";
-import { LABEL_REGION } from "../../kube/api/well-known.js";
 import { manifestKey } from "../manifests/edits.js";
 import { secondPodQuestion } from "../manifests/evidence.js";
 import { hasClaimTemplate, votersOf } from "../manifests/replication.js";
@@ -38,7 +37,7 @@ export const OWN_MANIFESTS = {
 };
 
 /** `seatrial check` does not offer it, because it knows no other region. */
-export const unpinRegion: Remedy = (target) => unpinned(target, [LABEL_REGION]);
+export const unpinRegion: Remedy = (target) => unpinned(target, true);
 
 /** Lets a pod start from the image on its node. `seatrial check` does not offer it, because it loses no registry. */
 export const pullIfNotPresent: Remedy = ({ source, paths: { pod }, workload, name }) => {

@@ -3,20 +3,27 @@ import { isDeepEqual } from "../../base/units/plain-data.js";
 import { changeText } from "../fixes/change-set.js";
 import type { EditedFiles } from "../fixes/files.js";
 import type { Change } from "../fixes/fix.js";
+import { scenarioOnlyStep } from "../fixes/manual-steps.js";
 import type { FieldEdit, SolutionChange } from "./types.js";
 
 /** `files` has the edits of all the changes. */
 export function describedChanges(changes: readonly Change[], files: EditedFiles): SolutionChange[] {
-  return changes.map(({ edits, assumes, unblocks, questions = [], manualSteps = [], ...change }) => ({
-    text: changeText(change),
-    costs: change.caveats,
-    edits: files.fieldEdits(edits),
-    questions,
-    manualSteps,
-    ...(unblocks && { unblocks }),
-    ...(assumes !== undefined && { assumes }),
-    ...(change.isWorkByHand && { isWorkByHand: true, ...(change.of !== undefined && { of: change.of }) }),
-  }));
+  return changes.map(({ edits, assumes, unblocks, questions = [], manualSteps = [], ...change }) => {
+    const fields = files.fieldEdits(edits);
+    // The patched scenario would pass although nothing real has changed.
+    const lacksStep =
+      !change.isWorkByHand && manualSteps.length === 0 && fields.every(({ object }) => object === null);
+    return {
+      text: changeText(change),
+      costs: change.caveats,
+      edits: fields,
+      questions,
+      manualSteps: lacksStep ? [scenarioOnlyStep("Make this change in the real system")] : manualSteps,
+      ...(unblocks && { unblocks }),
+      ...(assumes !== undefined && { assumes }),
+      ...(change.isWorkByHand && { isWorkByHand: true, ...(change.of !== undefined && { of: change.of }) }),
+    };
+  });
 }
 
 /** Lists the edited fields of `files`, and marks those that only describe work by hand. */

@@ -11,10 +11,15 @@ export function externalAdvice({ outage, storeTrait }: CauseFacts, store: string
         `choose a product for ${store} that fails over sooner (preset or failover in spec.external)`,
       );
     case "noFailover":
-      return fix(
-        "placedReplicas",
-        `give ${store} a second replica and an automatic failover (centres and election in spec.external), or promote a replica with promoteReplica in a runbook`,
-      );
+      return storeTrait === "singleInstance"
+        ? fix(
+            "placedReplicas",
+            `give ${store} a second replica and an automatic failover (centres and election in spec.external)`,
+          )
+        : worded(
+            `give ${store} an automatic failover to a replica that survives (centres and election in spec.external), or promote one with promoteReplica in a runbook`,
+            [fix("placedReplicas"), fix("automaticFailover")],
+          );
     case "noSyncReplica":
       return fix(
         "semiSync",

@@ -88,9 +88,12 @@ export function questionAboutRestart(target: FixTarget): Question | undefined {
   const store = dataStoreOf(workload.template.spec) ?? signOfLocalData(target);
   if (isPersistent || store === undefined || isInterchangeable(target)) return undefined;
   // A cache fills again, and a rollout replaces the members of a replicated store one at a time.
-  const isRefilled = dataStoreKind(workload.template.spec) === "cache" || (votersOf(target) ?? 0) > 1;
+  const isReplicated = (votersOf(target) ?? 0) > 1;
+  const isRefilled = dataStoreKind(workload.template.spec) === "cache" || isReplicated;
   return questionFor(
-    `Can ${name} lose its data?`,
+    isReplicated
+      ? `Does a new pod of ${name} copy the data before it is Ready?`
+      : `Can ${name} lose its data?`,
     `It looks like a data store (${store}) without a persistent volume, and the change replaces its pods.`,
     !isRefilled,
   );

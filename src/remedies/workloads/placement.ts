@@ -2,7 +2,7 @@
 
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import type { TopologySpreadConstraint } from "../../kube/api/affinity.js";
-import { LABEL_HOSTNAME, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.js";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { workloadSize } from "../../kube/rules/workload-kinds.js";
 import { signOfSelfHosting } from "../manifests/cluster-signs.js";
@@ -28,7 +28,8 @@ import {
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
-const PINS: readonly unknown[] = [LABEL_ZONE, LABEL_ZONE_BETA, LABEL_HOSTNAME];
+const ZONE_LABELS = [LABEL_ZONE, LABEL_ZONE_BETA];
+const PINS: readonly unknown[] = [...ZONE_LABELS, LABEL_HOSTNAME];
 
 const VOLUMES_STAY =
   "Existing volumes stay in their zones, so a member moves only when its claim is deleted and it copies the data again.";
@@ -145,9 +146,13 @@ export const dropMinDomains: Remedy = ({ source, paths, name }) => {
 /** Removes what ties the pods to one zone or node: a node name, selector or affinity, or an affinity to each other. */
 export const unpin: Remedy = (target) => unpinned(target);
 
-/** Removes what ties the pods to one zone or node, or to one value of the `further` labels. */
-export function unpinned(target: FixTarget, further: readonly string[] = []): ReturnType<Remedy> {
-  const pins = [...PINS, ...further];
+/**
+ * Removes what ties the pods to one zone or node. With `leavesRegion`, it also removes what ties them to a region, which can be
+ * a list of its zones.
+ */
+export function unpinned(target: FixTarget, leavesRegion = false): ReturnType<Remedy> {
+  const pins = leavesRegion ? [...PINS, LABEL_REGION] : PINS;
+  const lists = leavesRegion ? ZONE_LABELS : [];
   const { source, paths } = target;
   if (source === undefined || paths.nodeSelector === undefined || paths.affinity === undefined)
     return undefined;
@@ -156,7 +161,11 @@ export function unpinned(target: FixTarget, further: readonly string[] = []): Re
   const removals = {
     nodeName: paths.pod === undefined ? [] : setMembers(source, paths.pod, { nodeName: undefined }),
     nodeSelector: setMembers(source, selector, Object.fromEntries(pins.map((key) => [key, undefined]))),
-    nodeAffinity: setMembers(source, nodeAffinity, withoutPins(pins, valueAt(source.manifest, nodeAffinity))),
+    nodeAffinity: setMembers(
+      source,
+      nodeAffinity,
+      withoutPins(pins, lists, valueAt(source.manifest, nodeAffinity)),
+    ),
     podAffinity: withoutOwnTerms(target, "podAffinity", () => true),
   };
   const fields = Object.entries(removals).flatMap(([field, edits]) => (edits.length > 0 ? [field] : []));
@@ -199,13 +208,13 @@ export const relaxAntiAffinity: Remedy = (target) => {
   };
 };
 
-/** Returns the members of a node affinity without the expressions that name one zone or node. */
-function withoutPins(pins: readonly unknown[], affinity: unknown): Mapping {
+/** Returns the members of a node affinity without the expressions that name one value of `pins`, or any number of `lists`. */
+function withoutPins(pins: readonly unknown[], lists: readonly unknown[], affinity: unknown): Mapping {
   const isPin = ({ key, operator, values }: Mapping): boolean =>
     [...pins, "metadata.name"].includes(key) &&
     operator === "In" &&
     Array.isArray(values) &&
-    values.length === 1;
+    (values.length === 1 || lists.includes(key));
   const loosened = (term: unknown): Mapping =>
     Object.fromEntries(
       Object.keys(isMapping(term) ? term : {})

@@ -104,7 +104,7 @@ export const FASTER_TAKEOVER = fixOf(
       return {
         summary: `advert ${durationText(entry.advertUs)} -> ${advert}`,
         edits: files.set(path, { advert }),
-        assumes: `another host takes over after three missed advertisements, or with a Lease of that length`,
+        assumes: "another host takes over after three missed advertisements, or after a Lease of that length",
         caveats: [GLITCHES],
       };
     if (entry.kind !== "bgp" || entry.bfd === undefined || entry.bfd.intervalUs <= durationUs(bfdInterval))

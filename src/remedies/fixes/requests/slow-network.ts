@@ -31,7 +31,7 @@ function leaveCentre(nth: number): Proposal {
         do: [{ shiftTrafficFrom: centre }],
       }),
       isWorkByHand: true,
-      assumes: `the alert takes ${REACTION}, the decision ${REACTION}`,
+      assumes: `the alert and the decision take ${REACTION} each`,
       caveats: ["The other locations must carry all the traffic."],
     };
   };

@@ -102,7 +102,9 @@ export const MISSING_REQUESTS = fixOf((situation) => {
       },
     });
   })(situation);
-  return change && "edits" in change ? { ...change, assumes: `such a container needs ${amounts}` } : change;
+  return change && "edits" in change
+    ? { ...change, assumes: `a container without a request needs ${amounts}` }
+    : change;
 });
 
 function coveringUse(factor: number): Proposal {

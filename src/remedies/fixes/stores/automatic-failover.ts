@@ -4,7 +4,8 @@ import { ROLES } from "../../../cluster/applications/rules/model.js";
 import type { Edit } from "../../manifests/edits.js";
 import { itemsAt } from "../../workloads/remedy.js";
 import { itemOf } from "../data.js";
-import { fixOf, type Situation } from "../fix.js";
+import { type Change, fixOf, type Situation } from "../fix.js";
+import { ofEntry, type PlacedEntry } from "../placed-stores.js";
 import { ruleOf } from "../store.js";
 
 /** Patroni's default `ttl`, and about the time that it needs for a promotion. */
@@ -13,7 +14,27 @@ const TIMES = { detection: "30s", promotion: "10s" } as const;
 /** An operator needs no quorum of members, so two of them are enough. The clients ask which pod is the primary. */
 const MANAGED = { election: "operator", clients: "direct", ...TIMES } as const;
 
-export const AUTOMATIC_FAILOVER = fixOf((situation) => {
+export const AUTOMATIC_FAILOVER = fixOf(ofWorkloads, ofEntry(ofExternal));
+
+/** The entry keeps its own `failover`, which the scenario requires. */
+function ofExternal(
+  { path, election, centres = [] }: PlacedEntry,
+  { files, subject }: Situation,
+): Change | undefined {
+  if (election !== "none" || centres.length < 2) return undefined;
+  const name = nameText(subject);
+  return {
+    of: name,
+    summary: "automatic failover to a replica",
+    edits: files.set(path, { election: "provider" }),
+    caveats: [`A failover of ${name} loses the writes that its replica does not have yet.`],
+    manualSteps: [`Turn on the automatic failover of ${name}, and let its clients follow the primary.`],
+    assumes: "a failover takes the time that the scenario states",
+    isWorkByHand: true,
+  };
+}
+
+function ofWorkloads(situation: Situation): Change {
   const name = nameText(situation.subject);
   const edits = ofCopies(situation) ?? ofApplication(situation);
   return {
@@ -27,7 +48,7 @@ export const AUTOMATIC_FAILOVER = fixOf((situation) => {
     assumes: `the failover of ${name} takes ${TIMES.detection} to begin and ${TIMES.promotion} to end`,
     isWorkByHand: true,
   };
-});
+}
 
 function ofApplication({ files, model, subject }: Situation): Edit[] {
   const application = model.applications?.find(({ members }) =>

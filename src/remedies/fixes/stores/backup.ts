@@ -47,7 +47,7 @@ function backup(situation: Situation): ReturnType<Proposal> {
       : files.set(["data", length], { of: subject, writes: ASSUMED_WRITES, ...settings }),
     caveats: ["Backups take storage and I/O."],
     manualSteps: [`Back up ${name} every ${BACKUP.every} to ${place.name}, and rehearse its restore.`],
-    assumes: `a restore of ${name} takes ${BACKUP.restore}${item ? "" : `, it has ${ASSUMED_WRITES} writes`}`,
+    assumes: `a restore of ${name} takes ${BACKUP.restore}${item ? "" : ` and it gets writes at ${ASSUMED_WRITES}`}`,
     isWorkByHand: true,
   };
 }
