@@ -63,7 +63,8 @@ describe("a result file that cannot be written", () => {
     const ended = await workspace.inProcess("etcd", "study.yaml", "--out", "blocked-etcd");
     expect(ended.stderr).toMatch(/blocked-etcd\/elections\.csv could not be written: .*EISDIR/);
     expect(ended.code).toBe(2);
-    expect(ended.stdout).toMatch(/^small: /m);
+    expect(ended.stdout).toMatch(/^Time without a leader: 0s\.$/m);
+    expect(ended.stdout).toMatch(/^Table: .*blocked-etcd\/summary\.csv$/m);
     expect(workspace.has("blocked-etcd/summary.csv")).toBe(true);
   });
 });

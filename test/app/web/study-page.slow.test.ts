@@ -107,7 +107,7 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 1_200_000 }, (
     await press(page, "Apply and run");
     await navigating(page, () => page.getByLabel("Scenario").selectOption({ label: "slow-centre.yaml" }));
     expect(await page.innerText("#reproduce pre")).toBe("seatrial run ./slow-centre.yaml");
-    expect(await page.innerText(".view")).toContain("at most 7m");
+    expect(await page.innerText(".view")).toContain("within the objective of 7m");
   });
 
   it("asks for the sites of a table, runs the study that init writes, and finds its margins", async () => {
