@@ -1,6 +1,7 @@
 /** Every number on the first screen of an etcd study follows from its CSV files, or is a setting of the input. */
 import { testLaw } from "../../laws/law.js";
 import { auditedCommand, picker } from "./audited-command.js";
+import { differencesOf, intervalCell, marginOf, pairsNeeded } from "./paired-runs.js";
 import {
   AMOUNT,
   anyOf,
@@ -19,6 +20,8 @@ const METRICS: Readonly<Record<string, string>> = {
   Elections: "elections",
 };
 const [WARM_UP_SECONDS, HORIZON_SECONDS] = [8, 22];
+/** The fewest replications that the screen recommends when the runs give no estimate. */
+const FEW_RUNS = 5;
 const MEMBERS = { "2+1+0": "{ a: 2, b: 1 }", "1+1+1": "{ a: 1, b: 1, c: 1 }" };
 
 interface Input {
@@ -83,6 +86,9 @@ function checkScreen(
     boundSeconds === undefined
       ? []
       : csv("objectives.csv").filter(({ variant = "", met }) => rowOf(variant) === name && met === "false");
+  const runCount = valuesOf(names[0] ?? "", primary).length;
+  const changesOf = (name: string, baseline: string): number[] =>
+    differencesOf(valuesOf(name, primary), valuesOf(baseline, primary));
   const differenceOf = (name: string, baseline: string): Expected => {
     if (name === baseline) return "";
     const [row] = where(csv("differences.csv"), {
@@ -91,13 +97,10 @@ function checkScreen(
       baseline,
       candidate: name,
     });
-    const margins = numbersOf(row ? [row] : [], "margin").map((margin) =>
-      margin < 10 ? Number(margin.toPrecision(2)) : margin,
-    );
-    return joined([
-      joined([meanOf(name) - meanOf(baseline), ...margins], " ± "),
-      row?.clear === "true" ? " *" : "",
-    ]);
+    const change = meanOf(name) - meanOf(baseline);
+    if (runCount === 1) return change;
+    const margin = marginOf(changesOf(name, baseline), Number(row?.comparisons));
+    return intervalCell(change, margin, -meanOf(baseline), 1, Math.abs(change) > margin + 1e-9 ? " *" : "");
   };
 
   const table = audit.table(names, (name, title) => {
@@ -116,7 +119,6 @@ function checkScreen(
   );
 
   const name = `(${anyOf(names)})`;
-  const runCount = valuesOf(names[0] ?? "", primary).length;
   const means = names.map((row) => meanOf(row));
   const simulated = audit.sentence(
     `Simulated: ${AMOUNT} variants, each in ${AMOUNT} runs? of ${AMOUNT}`,
@@ -146,6 +148,16 @@ function checkScreen(
     `write outage \\([a-z]+\\)(?: in each of ${AMOUNT} runs)? \\(${AMOUNT}(?: to ${AMOUNT})?\\)`,
     () => [runCount, Math.min(...means), Math.max(...means)],
   );
+  audit.sentence(`about ${AMOUNT} replications would test it`, () => {
+    // A lead that held in every run needs as many pairs as its least certain difference.
+    const best = table.names[0] ?? "";
+    const needed = where(csv("differences.csv"), { table: "ties", metric: primary, baseline: best })
+      .filter(({ replicationsToSeparate }) => replicationsToSeparate !== "")
+      .map(({ candidate = "", comparisons }) => ({ changes: changesOf(candidate, best), comparisons }))
+      .filter(({ changes }) => changes.every((change) => change > 0))
+      .map(({ changes, comparisons }) => pairsNeeded(changes, Number(comparisons)));
+    return [needed.length > 0 ? Math.max(...needed) : Math.max(FEW_RUNS, 2 * runCount)];
+  });
   audit.sentence(`(?:Means of|With only|which|each of) ${AMOUNT} runs`, () => [runCount]);
   audit.sentence(`(?:[Tt]he|All) ${AMOUNT} (?:variants|values)`, () => [names.length]);
   const separation = `About ${AMOUNT} replications might separate ${name} from ${name}`;

@@ -28,14 +28,15 @@ export function pairsNeeded(differences: readonly number[], comparisons: number)
 
 /** What a cell must show for `centre ± margin`, if it cannot be below `lowest`. `scale` is 1 for seconds, and 100 for fractions. */
 export function intervalCell(centre: number, margin: number, lowest: number, scale = 1, star = ""): Expected {
+  const shown = (value: number): number => (scale === 1 ? shownSeconds(value) : scale * value);
   return centre - margin < lowest - 1e-9
-    ? { template: `# (# to #)${star}`, values: [centre, scale * lowest, scale * (centre + margin)] }
-    : { template: `# ± #${star}`, values: [centre, scale === 1 ? shownSeconds(margin) : scale * margin] };
+    ? { template: `# (# to #)${star}`, values: [centre, shown(lowest), shown(centre + margin)] }
+    : { template: `# ± #${star}`, values: [centre, shown(margin)] };
 }
 
-/** A margin of less than ten seconds is printed with two digits. */
+/** A margin or a bound of less than ten seconds is printed with two digits. */
 function shownSeconds(seconds: number): number {
-  return seconds < 10 ? Number(seconds.toPrecision(2)) : seconds;
+  return Math.abs(seconds) < 10 ? Number(seconds.toPrecision(2)) : seconds;
 }
 
 function studentQuantile(degrees: number, probability: number): number {
