@@ -4,7 +4,7 @@
  * a new sentence needs a claim.
  */
 
-import { sum } from "d3-array";
+import { greatest, sum } from "d3-array";
 import type { EventRow, PodRow, Replication } from "../../../../src/base/metrics/replication.js";
 import { groupedBy } from "../../../../src/base/units/lists.js";
 import { MINUTE } from "../../../../src/base/units/time.js";
@@ -236,6 +236,11 @@ const CLAIMS: readonly Claim[] = [
     ([count = 0], [, name], { run }) => count <= podsOf(run, name).filter(({ node }) => node !== "").length,
   ],
   [
+    /(\d+) pods?(?: of [^.:]*?)? violated the required (constraint|isolation rule) (\S+)/,
+    ([count = 0], [, kind, rule = ""], { run }) =>
+      isViolationCount(count, run, kind === "constraint" ? "manifest" : "scenario", rule),
+  ],
+  [
     /(\S+) kept (?:its|the) (\d+) replicas?/,
     ([, count = 0], [name], { run: { series } }) =>
       series.rows.some(
@@ -332,6 +337,23 @@ const CLAIMS: readonly Claim[] = [
     ([all = 0, reached = 0], _, { model }) => reached <= all && all <= model.topology.nodes.length,
   ],
 ];
+
+/** The count is the peak of the rule's longest violation, and the workload had at least that many pods on nodes by its end. */
+function isViolationCount(count: number, run: Replication, source: string, rule: string): boolean {
+  const violations = (run.isolation?.rules ?? []).filter(
+    (row) =>
+      row.source === source && row.rule === rule && row.level === "required" && !row.facts?.keptMinimum,
+  );
+  const longest = greatest(violations, ({ violatedUs }) => violatedUs);
+  if (longest === undefined || longest.fromUs === null) return false;
+  const bound = run.pods.filter(
+    ({ workload, scheduledUs }) =>
+      (longest.workload === "" || workload === longest.workload) &&
+      scheduledUs !== null &&
+      scheduledUs <= (longest.untilUs ?? Infinity),
+  );
+  return count > 0 && count === longest.worstPods && count <= bound.length;
+}
 
 function harmed({ requests = [] }: Replication): number {
   return requests.filter(({ failed }) => failed >= 0.5).length;
