@@ -22,7 +22,7 @@ export interface StudyDetails {
   readonly verdicts: readonly VariantVerdict[];
   /** The candidates that the verdict says to choose. */
   readonly recommended?: readonly string[];
-  /** If anything is required: the result of each candidate, by its name. */
+  /** If anything is required, and this is not a shard: the result of each candidate, by its name. */
   readonly results?: Readonly<Record<string, CandidateResult>>;
   /** If the study tunes the scheduler: the longest RTO of each variant in the study's own runs. */
   readonly worstRtos?: readonly (Recovery & { readonly isLessSafe: boolean })[];

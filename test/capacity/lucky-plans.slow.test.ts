@@ -103,6 +103,7 @@ describe("a plan whose trials have one seed", () => {
       "--replications",
       "1",
     );
-    expect(text).toContain("needs fix today: in a new cluster, both pods of web");
+    expect(text).toMatch(/ today \d[^✓]* needs fix /);
+    expect(text).toContain("today: in a new cluster, both pods of web");
   });
 });

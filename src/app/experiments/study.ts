@@ -127,7 +127,8 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       runs,
       verdicts,
       recommended: recommendedVariants(choice, tuning, head.lenientPolicies),
-      ...(hasRequirements(head) && { results: candidateResults(judgements) }),
+      // A shard has only some of the runs, so its variants are judged after the merge.
+      ...(hasRequirements(head) && head.shard === undefined && { results: candidateResults(judgements) }),
       ...(tuning && { tuning, worstRtos }),
     };
     const differences = differencesCsv(

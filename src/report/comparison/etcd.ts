@@ -5,7 +5,7 @@ import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
-import { countText, listText } from "../../base/words.js";
+import { countText, listText, rangeText } from "../../base/words.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
 import { etcdRankedName, etcdRankings } from "../../experiments/results/rankings.js";
@@ -102,9 +102,9 @@ function tableAnswer(
   return { ...answer, verdict: { ...verdict, ...verdictOf(verdict.status, sentences) } };
 }
 
-function simulatedText({ study: { cells, replications } }: EtcdExperimentResult): string {
+function simulatedText({ study: { cells, replications }, complete }: EtcdExperimentResult): string {
   const lengths = new Set(cells.map(({ horizonUs, warmUpUs }) => durationText(horizonUs - warmUpUs)));
-  const runs = `${countText(replications, "run")} of ${[...lengths].join(" or ")} after the warm-up`;
+  const runs = `${complete ? "" : "up to "}${countText(replications, "run")} of ${[...lengths].join(" or ")} after the warm-up`;
   return cells.length === 1 ? `Simulated: ${runs}.` : `Simulated: ${cells.length} variants, each in ${runs}.`;
 }
 
@@ -151,7 +151,6 @@ function etcdTable(
       : [{ column: objectivesColumn(names.map((name) => byRow.get(name) ?? [])), priority: 0 }]),
   ];
   const contenders = primary.rows.filter(({ name, tie }) => tie && chosen.includes(name));
-  const means = study.replications > 1 ? `Means of ${countText(study.replications, "run")}` : "One run each";
   return {
     noun: study.rankBy === undefined ? ["variant", "variants"] : ["value", "values"],
     heading: study.rankBy,
@@ -162,11 +161,16 @@ function etcdTable(
     })),
     columns: withinFirstScreen(offered, Math.max(...names.map((name) => (name || study.name).length))),
     notes: [
-      `${means}${study.cells.length > names.length ? ", each in the value's least favourable variant" : ""}.`,
+      `${meansText(result, primary)}${study.cells.length > names.length ? ", each in the value's least favourable variant" : ""}.`,
       ...tieSentences({ ...primary, rows: contenders }).slice(0, 1),
     ],
     file: "summary.csv",
   };
+}
+
+function meansText({ study, complete }: EtcdExperimentResult, { rows }: Ranking): string {
+  const counts = complete ? [study.replications] : rows.map(({ runs }) => runs);
+  return counts.every((count) => count === 1) ? "One run each" : `Means of ${rangeText(counts, "run")}`;
 }
 
 /** Ranks by each of the `metrics` once, unless it is among those that are `shown`, or no run has it. */
@@ -194,6 +198,7 @@ function eventMetrics({ study }: EtcdExperimentResult): MetricRef[] {
 
 function objectivesColumn(verdictsOfRows: readonly (readonly VariantVerdict[])[]): ComparisonColumn {
   const results = verdictsOfRows.map((verdicts): CandidateResult => {
+    if (verdicts.length === 0) return { result: "untested", isAtRisk: false };
     const unmet = verdicts.filter(({ met }) => !met);
     if (unmet.length > 0)
       return {

@@ -158,12 +158,15 @@ function estimateColumn(
       ...(rows.some((row) => row?.censored) ? [CENSORED_NOTE] : []),
       ...(rows.some((row) => row?.untilRepair) ? [REPAIR_NOTE] : []),
       ...(column.notes ?? []),
-      ...neverNotes(rows),
+      ...neverNotes(rows).map((note) => `${note}.`),
     ],
   };
 }
 
-/** A node that is down is not in use, so under a failure this figure says little about a parameter such as a timer. */
+/**
+ * A node that is down is not in use, so under a failure this figure says little about a parameter such as a timer. It then
+ * needs space beside the other columns, and starts no second block.
+ */
 function nodesColumn({ head, summary }: StudyDetails, candidates: readonly NamedRow[]): OfferedColumn {
   const name = rankedMetric(NODES_IN_USE, summary.rows);
   const cells = summaryRowsOf(name, summary, candidates).map((row) => ({
@@ -176,7 +179,7 @@ function nodesColumn({ head, summary }: StudyDetails, candidates: readonly Named
     cells,
     ...(includesFailure && { notes: ["The nodes in use are a mean that includes the failure."] }),
   };
-  return { column, priority: includesFailure && !comparesPolicies ? Infinity : 0, width: 6 };
+  return { column, priority: includesFailure && !comparesPolicies ? 1 : 0, width: 6 };
 }
 
 /** A run with a failure has the metric `rto`, even if no Service was affected. */

@@ -79,12 +79,13 @@ export function plannedLossText(
 /** Marks a sentence about the file's own cluster, beside a table of the planned ones. */
 export const OWN_CLUSTER = "With the file's own nodes and failures";
 
-export function ownMissSentence(policies: readonly string[]): string | undefined {
-  const verb = policies.length === 1 ? "does" : "do";
-  return (
-    policies[0] &&
-    `The FAIL is for the file's own nodes and failures, with which ${listText(policies)} ${verb} not meet every objective.`
-  );
+/** After a choice, the sentence must say that the label is not about it. */
+export function ownMissSentence(policies: readonly string[], followsChoice: boolean): string | undefined {
+  if (policies.length === 0) return undefined;
+  const clause = `${listText(policies)} ${policies.length === 1 ? "does" : "do"} not meet every objective`;
+  return followsChoice
+    ? `The FAIL is for the file's own nodes and failures, with which ${clause}.`
+    : `${OWN_CLUSTER}, ${clause}.`;
 }
 
 export function needCaveats(need: PolicyNeed | undefined): string[] {

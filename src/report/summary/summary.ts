@@ -129,11 +129,13 @@ function plannedAnswer(planned: ScenarioResults, own: ComparisonAnswer): Compari
   );
   const first = present(policies[0], "a policy has a plan");
   const { miss, sentences, ...answer } = comparisonAnswer(planned, { ...first, facts: [] }, policies);
-  return {
-    ...answer,
-    sentences: [...sentences, ...(miss === undefined ? [] : [miss])],
-    miss: ownMissSentence(own.policyTable?.rows.flatMap((row) => (fails(row) ? row.policy : [])) ?? []),
-  };
+  const ofPlans = [...sentences, ...(miss === undefined ? [] : [miss])];
+  const failing = own.policyTable?.rows.flatMap((row) => (fails(row) ? row.policy : [])) ?? [];
+  const hasChoice = (answer.choice?.recommended ?? []).length > 0;
+  const ownMiss = ownMissSentence(failing, hasChoice);
+  // Without a policy to choose, the reason for the FAIL comes first.
+  if (ownMiss !== undefined && !hasChoice) return { ...answer, sentences: [ownMiss, ...ofPlans] };
+  return { ...answer, sentences: ofPlans, miss: ownMiss };
 }
 
 /** Returns the results under each failure that an objective covers, or under all if they share their runs. */

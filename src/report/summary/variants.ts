@@ -100,9 +100,12 @@ export function studyAnswer(
   const advice = isUnsaid
     ? [`${chooseText(recommended, cautions.length > 0)} meets every objective.`, ...all]
     : all;
+  // That sentence can already name every variant that meets the objectives.
+  const isHeadline = isUnsaid && [...judgements.keys()].filter(meets).length === recommended.length;
+  const position = fails(judgement) ? advice.length : 1 + cautions.length;
   const ordered =
     meeting.length > 0 && recommended.length > 0 && recommended.every(meets)
-      ? advice.toSpliced(fails(judgement) ? advice.length : 1 + cautions.length, 0, ...meeting)
+      ? advice.toSpliced(position, 0, ...(isHeadline ? [] : meeting))
       : [...meeting, ...all];
   const statements = ordered.toSpliced(1, 0, ...reasons);
   const verdict = verdictOf(statusOf(judgement), [...statements, ...calleeSentences(judgements, chosen)]);

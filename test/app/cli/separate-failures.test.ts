@@ -69,6 +69,13 @@ describe("a study whose failures take turns", () => {
     );
   });
 
+  it("shows the table of a shard without results, because only the merge judges the variants", async () => {
+    const { code, stdout } = await run("run", "study.yaml", "--no-challenge", "--shard=1/2", "--out=shard");
+    expect(code).toBe(0);
+    expect(stdout).toContain("Worst failure");
+    expect(stdout).not.toContain("Objectives");
+  });
+
   it("does not take the difference between its failures for random variation", async () => {
     const { stdout } = await run("run", "until.yaml", "--details", "--no-challenge", "--out", "until");
     expect(stdout).toContain("1 variant of study in 20 runs");
