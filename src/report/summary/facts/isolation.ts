@@ -59,16 +59,20 @@ export function brokenRuleFacts({ results }: FactSources): Fact[] {
   return Array.from(
     groupedBy(rows, ({ rule }) => rule),
     ([rule, ofRule]): Fact => {
-      const { source, violatedUs, fromUs, untilUs, worstPods } = present(ofRule[0], "a group has a row");
-      const workloads = [
-        ...new Set(ofRule.flatMap(({ workload }) => (workload === "" ? [] : nameText(workload)))),
-      ];
+      const { source, workload, violatedUs, fromUs, untilUs, worstPods } = present(
+        ofRule[0],
+        "a group has a row",
+      );
+      const others = [...new Set(ofRule.map((row) => row.workload))]
+        .filter((other) => other !== "" && other !== workload)
+        .map(nameText);
       const name = source === "manifest" ? `constraint ${rule}` : `isolation rule ${rule}`;
-      const whose = workloads.length === 0 ? "" : ` of ${listText(workloads)}`;
+      const whose = workload === "" ? "" : ` of ${nameText(workload)}`;
       const from = fromUs === null ? "" : ` from ${durationText(fromUs)}`;
       const length = untilUs === null ? " to the end of the run" : `, for ${durationText(violatedUs)}`;
       const sentence = `${worstPods > 1 ? "Up to " : ""}${counted(worstPods, "pod")}${whose} violated the required ${name}${from}${length}.`;
-      return { severity: "detail", of: `isolation/${rule}`, sentences: [sentence], isFinding: true };
+      const sentences = [sentence, ...(others.length > 0 ? [`So did pods of ${listText(others)}.`] : [])];
+      return { severity: "detail", of: `isolation/${rule}`, sentences, isFinding: true };
     },
   );
 }
