@@ -112,7 +112,7 @@ export interface ScenarioResults extends StoreTraits {
   readonly failure?: string;
   /** If the failures take turns: the one that is worst for each policy. `rankings` and `comparison` cover only those runs. */
   readonly worstFailures?: readonly { readonly policy: string; readonly failure: string }[];
-  /** Of `worstFailures`, that of the policy with the worst result. */
+  /** The entry of `worstFailures` for the policy with the worst result. */
   readonly rankedUnder?: string;
   /** A table for each policy whose runs had a failure. */
   readonly recovery?: readonly RecoveryTable[];

@@ -74,7 +74,7 @@ export interface DoubtedPart {
   readonly clusters?: readonly string[];
   /** What they lack, such as "Secret shop/db". */
   readonly lacks?: string;
-  /** The objects behind `lacks`, if pods need them. */
+  /** The objects that `lacks` names, if pods need them. */
   readonly missing?: readonly MissingObject[];
   /** The cloud provider of a load balancer that is not simulated. */
   readonly provider?: string;

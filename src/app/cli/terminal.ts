@@ -31,7 +31,7 @@ export interface Terminal {
   readonly program?: string | undefined;
   /** Receives what `--json` prints, whichever format was asked for, so that one simulation can give both. */
   readonly onJson?: (text: string) => void;
-  /** Likewise receives what `--details` prints about an experiment. */
+  /** Receives what `--details` prints about an experiment, whichever format was asked for. */
   readonly onDetails?: (lines: readonly Line[]) => void;
 }
 

@@ -43,8 +43,8 @@ export async function planPolicies(
   const needs: PolicyNeed[] = [];
   const planned: ScenarioResults[] = [];
   for (const [index, { name, argument }] of policies.entries()) {
-    const own = `plans/${index}-${name.replace(/[^\w-]+/g, "-").slice(0, 60)}`;
-    const out = join(present(folder, "a plan needs a results folder"), own);
+    const planFolder = `plans/${index}-${name.replace(/[^\w-]+/g, "-").slice(0, 60)}`;
+    const out = join(present(folder, "a plan needs a results folder"), planFolder);
     try {
       const plan = await planCapacity(
         file,
@@ -59,7 +59,7 @@ export async function planPolicies(
         },
       );
       assert(plan.kind === "multiPool", "a plan that survives a loss covers all pools");
-      const need = { policy: name, survive, ...given({ drained }), folder: own, ...needOf(plan) };
+      const need = { policy: name, survive, ...given({ drained }), folder: planFolder, ...needOf(plan) };
       needs.push(need);
       if (need.nodes !== null && plan.planned && !runner.signal?.aborted) {
         const asked = {
@@ -80,7 +80,7 @@ export async function planPolicies(
         policy: name,
         survive,
         ...given({ drained }),
-        folder: own,
+        folder: planFolder,
         nodes: null,
         price: null,
         result: "error",

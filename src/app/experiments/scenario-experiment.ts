@@ -248,9 +248,10 @@ function withReportOptions(
 ): ScenarioModel {
   const playback = options.playback ?? (options.replication !== undefined || !isPlainJobLog(scenario.model));
   const { policies } = scenario;
-  const own = policies.length > 1 ? measuringSkew(scenario.model) : scenario.model;
+  const withSkew = policies.length > 1 ? measuringSkew(scenario.model) : scenario.model;
   // Every comparison shows the nodes in use, which a failure would lower.
-  const model = policies.length > 1 && own.failures.length > 0 ? measuringBeforeFailure(own) : own;
+  const model =
+    policies.length > 1 && withSkew.failures.length > 0 ? measuringBeforeFailure(withSkew) : withSkew;
   return { ...scenario, model, options: { ...scenario.options, playback, controlRun: true, ...more } };
 }
 

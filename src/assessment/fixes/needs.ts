@@ -144,7 +144,7 @@ function requestNeeds(run: CompactRun, subject: string | undefined, outcome?: Fa
   const wayBackNeeds = (outcome ? stoppedWayBackRemedies(outcome) : []).flatMap((remedy) =>
     needOf(remedy, subject ?? "cluster", isAboutRunbook || causes[0]?.ongoing === true),
   );
-  // The outage before the repair has no part in a refused step of the way back.
+  // The outage before the repair is not the reason why a step of the way back was refused.
   if (isAboutRunbook && wayBackNeeds.length > 0) return wayBackNeeds;
   return [
     ...missingReplicaNeeds(run, causes),

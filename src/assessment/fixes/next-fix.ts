@@ -109,7 +109,7 @@ export class FixChooser {
     }
   }
 
-  /** Rule 1, and the place of work by hand. */
+  /** Applies rule 1, and decides whether work by hand comes before or after the other changes. */
   *#inOrder(base: ChangeSet, changes: Iterable<PossibleChange>): Generator<PossibleChange> {
     const start = this.#needsWorkByHand;
     const beginsByHand = start !== undefined && !base.hasWorkByHand(start);

@@ -150,7 +150,7 @@ function needsForReason(
   return [...placementNeeds, ...diagnosed];
 }
 
-/** The challenge has found it in a run of its own, and the fix reads only the runbooks. */
+/** The challenge has found this flaw in a separate run. Any run serves here, because the fix reads only the runbooks. */
 function unrestoredNeeds(
   { of, lost, place }: Reason<"unrestored">,
   { model, runs }: VersionResults,

@@ -28,7 +28,7 @@ type ScenarioTrial = FixTrial<ScenarioEvidence>;
 export interface MeasuredWorkByHand {
   /** The changes that enter the patch. */
   readonly patched: ChangeSet;
-  /** Their trial. It is absent if there are none. */
+  /** The trial of the patch alone. It is absent if the patch has no changes. */
   readonly patchAlone?: ScenarioTrial | undefined;
   /** All changes of the solution, those of the patch first. */
   readonly changes: readonly MeasuredChange[];
@@ -107,7 +107,7 @@ async function measured(
   return { change, without, gain: better.find(({ measure }) => measure !== "objective") ?? better[0] };
 }
 
-/** A miss in the own runs decides the label, so the challenge is saved unless it has been made already. */
+/** A miss in the scenario's own runs decides the label, so the challenge is skipped unless its result exists already. */
 function decidingTrial(candidate: ChangeSet, log: TrialLog<ScenarioEvidence>): Promise<ScenarioTrial> {
   const isAssessed = log
     .trialsOf(candidate)

@@ -33,7 +33,7 @@ export function cutInterval(mean: number, halfWidth: number, quantity: Bounded):
   return cutAt(rangeOf(quantity, mean, mean), mean, halfWidth);
 }
 
-/** Does the same for a difference, which cannot take the baseline's mean beyond the bounds. */
+/** Cuts the interval of a difference, which cannot take the baseline's mean beyond the bounds. */
 export function cutDifference(
   {
     mean,

@@ -111,7 +111,7 @@ export function checkStoreChoices(
 ): void {
   const centres = model.topology.centres.map(({ name }) => name);
   for (const [index, entry] of fixed.entries()) {
-    const store = stores.find((one) => one.fixed === entry);
+    const store = stores.find((candidate) => candidate.fixed === entry);
     const refuse = (field: string, message: string): void =>
       addProblem(place, [index, field], { message }, problems);
     if (store === undefined) {

@@ -50,7 +50,7 @@ export interface InputDoubt {
   readonly assumes: string;
   /** What the cluster lacks, such as "Secret shop/db". */
   readonly lacks?: string;
-  /** The objects behind `lacks`, if pods need them. */
+  /** The objects that `lacks` names, if pods need them. */
   readonly missing?: readonly MissingObject[];
   /** The cloud provider of a load balancer that is not simulated. */
   readonly provider?: string;

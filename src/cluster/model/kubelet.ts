@@ -58,9 +58,9 @@ export interface KubeletModel {
 export interface ImagePullModel {
   /** The centres that host the registry or a mirror. A node needs to reach one of them. */
   readonly registries: readonly number[];
-  /** For each node. It is Infinity if there is no limit. */
+  /** The number of simultaneous pulls that a node allows. It is Infinity if there is no limit. */
   readonly parallelPullsMax: number;
-  /** More simultaneous pulls than these share a node's bandwidth. */
+  /** The number of simultaneous pulls that a node carries without slowing down. More pulls share that bandwidth. */
   readonly pullsAtFullSpeed: number;
   /** Whether the nodes that exist at the start have every image. */
   readonly isPrePulled: boolean;

@@ -13,42 +13,46 @@ import type { BlamedField, Root } from "./types.js";
 
 /** `workload` is the object of the cause. */
 export function fieldOfRoot(root: Root, workload: string): BlamedField | undefined {
-  const own = (setting: Setting | undefined): BlamedField | undefined =>
+  const ofWorkload = (setting: Setting | undefined): BlamedField | undefined =>
     setting && { object: workload, setting };
   switch (root.kind) {
     case "oneReplica":
       if (workloadKindOfSubject(workload)?.size !== "replicas") return undefined;
-      return root.autoscaler ? { object: root.autoscaler, setting: "minReplicas" } : own("spec.replicas");
+      return root.autoscaler
+        ? { object: root.autoscaler, setting: "minReplicas" }
+        : ofWorkload("spec.replicas");
     case "tooFewMembers":
-      return root.over?.domain === "site" ? undefined : own("spec.replicas");
+      return root.over?.domain === "site" ? undefined : ofWorkload("spec.replicas");
     case "orderedWait":
-      return own("podManagementPolicy");
+      return ofWorkload("podManagementPolicy");
     case "notRerouted":
-      return own("topology.routing");
+      return ofWorkload("topology.routing");
     case "usersCutOff":
-      return root.moveBy === "newName" || root.moveBy === "newCheck" ? own("check.service") : undefined;
+      return root.moveBy === "newName" || root.moveBy === "newCheck"
+        ? ofWorkload("check.service")
+        : undefined;
     case "maxReplicas":
       return { object: root.autoscaler, setting: "maxReplicas" };
     case "pinned":
-      return own(root.rules[0]);
+      return ofWorkload(root.rules[0]);
     case "evictedWhileCutOff":
-      return own("tolerationSeconds");
+      return ofWorkload("tolerationSeconds");
     case "drawnTogether":
-      return own("podAffinity");
+      return ofWorkload("podAffinity");
     case "sharedClaim":
-      return own("volumes");
+      return ofWorkload("volumes");
     case "onePodService":
       return { object: root.service, setting: "spec.selector" };
     case "notKeptApart":
-      return own(root.rule);
+      return ofWorkload(root.rule);
     case "noRule":
-      return own("topologySpreadConstraints");
+      return ofWorkload("topologySpreadConstraints");
     case "rejected":
       if (
         root.immediateClass === undefined ||
         root.reasons.every(({ code }) => code === "resource" || code === "pods")
       )
-        return own(settingOfBinding(root));
+        return ofWorkload(settingOfBinding(root));
       return {
         object: formatSubject({ kind: "storageclass", namespace: "", name: root.immediateClass }),
         setting: "volumeBindingMode",
@@ -56,16 +60,17 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     case "blockedDrain":
       return root.budgets.map(({ of, field }) => ({ object: of, setting: field }))[0];
     case "notAdmitted":
-      return own(root.rejection.by === "priority" ? "priorityClassName" : "securityContext");
+      return ofWorkload(root.rejection.by === "priority" ? "priorityClassName" : "securityContext");
     case "overQuota":
       return root.quota === undefined ? undefined : { object: root.quota, setting: "spec.hard" };
     case "webhook":
-      return own("failurePolicy");
+      return ofWorkload("failurePolicy");
     case "neverReady":
-      return root.lastHealthyPod === "rolledOut" ? strategyOf(workload) : own("image");
+      return root.lastHealthyPod === "rolledOut" ? strategyOf(workload) : ofWorkload("image");
     case "evicted":
-      if (root.by === "scheduler") return own("priorityClassName");
-      if (root.by === "descheduler") return own(root.threshold ? "targetThresholds" : "DeschedulerPolicy");
+      if (root.by === "scheduler") return ofWorkload("priorityClassName");
+      if (root.by === "descheduler")
+        return ofWorkload(root.threshold ? "targetThresholds" : "DeschedulerPolicy");
       if ("nodePool" in root && (root.by === "expiry" || root.forcedAfterUs !== undefined)) {
         const object = formatSubject({ kind: "nodepool", namespace: "", name: root.nodePool });
         return {
@@ -75,7 +80,7 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
       }
       return root.budgets?.[0]
         ? { object: root.budgets[0].of, setting: root.budgets[0].field }
-        : own("PodDisruptionBudget");
+        : ofWorkload("PodDisruptionBudget");
     case "shortage":
       return fieldOfShortage(root);
     case "overlappingJobs":
@@ -83,15 +88,15 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     case "newNodes":
       return fieldOfNewNodes(root);
     case "daemonPod":
-      return own("priorityClassName");
+      return ofWorkload("priorityClassName");
     case "zeroMaxUnavailable":
       return strategyOf(workload);
     case "rolloutWait":
       return root.waitsFor === "deletion" ? strategyOf(workload) : undefined;
     case "brokenRevision":
-      return own("image");
+      return ofWorkload("image");
     case "blockedMirror":
-      return own("copies");
+      return ofWorkload("copies");
     case "slow": {
       if (root.by === "commit") {
         const setting = root.delayedBy === "primary" ? "primaryIn" : root.setting;

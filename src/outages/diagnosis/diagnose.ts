@@ -77,8 +77,12 @@ export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
   const atEnd = cause.ongoing ? refusalsToScale(run) : [];
   const conditions = [...new Set([...conditionsDuring(run, cause), ...atEnd])];
   const direct = commitChain(run, cause) ?? chainOf(conditions, cause);
-  const own = direct.length > 0 ? direct : orderedChain(cause);
-  const chain = [...own, ...refusedReplacements(run, cause), ...runbookChain(run, conditions, cause, own)];
+  const roots = direct.length > 0 ? direct : orderedChain(cause);
+  const chain = [
+    ...roots,
+    ...refusedReplacements(run, cause),
+    ...runbookChain(run, conditions, cause, roots),
+  ];
   const root = chain.at(-1);
   return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(run, cause) };
 }

@@ -1,9 +1,9 @@
-/** Says why an advice was not simulated, so that `--try-fixes` never passes over one in silence. */
+/** Says why a recommended remedy was not simulated, so that `--try-fixes` never skips one silently. */
 import { present } from "../../base/assert.js";
 import type { FixName, Need } from "../list/remedy.js";
 import { fixOf } from "./fix.js";
 
-/** It stands for a remedy without a fix, whose reason thus reaches the report like any other obstacle. */
+/** A placeholder for a remedy that has no fix. It passes the reason to the report like any other obstacle. */
 export const ADVICE_ONLY = fixOf(({ advice, notSimulatedBecause }) => ({
   obstacle: `${quoted(advice)}, because ${present(notSimulatedBecause, "a remedy without a fix has a reason")}.`,
 }));
@@ -30,13 +30,13 @@ const LIMITS: Partial<Record<FixName, string>> = {
   unpin: "Seatrial removes only a pin to a region, to zones or to one node, from a manifest that it can edit",
 };
 
-/** The obstacle of an advice none of whose fixes has a proposal for these files. */
+/** The obstacle to report if no fix of a recommended remedy has a proposal for these files. */
 export function inapplicableAdvice({ fix, advice }: Need): string {
   const limit = LIMITS[fix] ?? "the files have no such setting that Seatrial can change further";
   return `${quoted(advice)}, because ${limit}.`;
 }
 
-/** An advice is a clause, or else full sentences. */
+/** The advice is either a clause or full sentences. */
 function quoted(advice: string | undefined): string {
   const text = present(advice, "only an advice is reported").replace(/\.$/, "");
   return `"${text.charAt(0).toUpperCase()}${text.slice(1)}"`;

@@ -16,9 +16,9 @@ export interface Move {
   readonly alternative: Alternative;
 }
 
-/** The changes of one object, as one. */
+/** All changes to one object, merged into a single change. */
 export interface ShownChange extends Change {
-  /** Those that made it. */
+  /** The moves that were merged into this change. */
   readonly moves: readonly Move[];
 }
 

@@ -68,21 +68,21 @@ export function withSteps(situation: Situation, loss: Loss, part: RunbookPart): 
   const wayBack = returns ? part.wayBack.filter(isNew) : [];
   const [successor] = loss.successors;
   if (successor === undefined || (part.steps.length > 0 ? steps : wayBack).length === 0) return undefined;
-  const own =
+  const runbook =
     actor ??
     actorOf({ loss: { location: loss.name, centres: loss.centres }, survivor: successor, steps, wayBack });
   const times = steps.flatMap((one) => (one.duration ? `${kindOf(one)} takes ${one.duration}` : []));
   const assumes = listText([...(actor ? [] : [`the decision takes ${TIMES.decide}`]), ...times], Infinity);
-  const isOld = files.opened.parsed.scenario.spec.actors?.some(({ name }) => name === own.name);
+  const isOld = files.opened.parsed.scenario.spec.actors?.some(({ name }) => name === runbook.name);
   const added = steps.length > 0 ? steps : wayBack;
   const store = added.map(storeIn).find((one) => one !== undefined);
   const change = {
-    of: `${isOld ? "" : "new "}runbook ${own.name}`,
+    of: `${isOld ? "" : "new "}runbook ${runbook.name}`,
     summary: `add ${listText(added.map(kindOf))}${store ? ` for ${nameText(store)}` : ""}`,
     caveats: [],
     ...(assumes !== "" && { assumes }),
   };
-  if (actor === undefined) return { ...change, edits: files.set(["actors", index], own) };
+  if (actor === undefined) return { ...change, edits: files.set(["actors", index], runbook) };
   // The steps are kept as they are written, with their aliases.
   const written = files.field(["actors", index, "do"]) as unknown[];
   const all = steps.reduce((list, step) => list.toSpliced(placeOf(step, list), 0, step), actor.do);

@@ -248,7 +248,7 @@ export interface Need {
   readonly risk?: RiskNeed["risk"];
   /** The words in which a report advises it. They are absent if only the search tries it. */
   readonly advice?: string;
-  /** For the fix `adviceOnly`. */
+  /** The reason that the fix `adviceOnly` reports. */
   readonly notSimulatedBecause?: string;
 }
 

@@ -1,4 +1,4 @@
-/** The one writer of a topology spread constraint, for `check`, `run` and `plan`, and what its callers share. */
+/** Writes the topology spread constraints that `check`, `run` and `plan` propose, and has the helpers that they share. */
 
 import { ROLES } from "../../cluster/applications/rules/model.js";
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";

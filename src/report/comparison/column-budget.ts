@@ -12,9 +12,9 @@ import type { ComparisonColumn } from "./types.js";
 
 export interface OfferedColumn {
   readonly column: ComparisonColumn;
-  /** Lower ones get space first. Priority 0 is always on the first screen, and Infinity never. */
+  /** Columns with a lower number get space first. Priority 0 is always on the first screen, and Infinity never is. */
   readonly priority: number;
-  /** The characters of a usual cell, if that is wider than a mean with its star. */
+  /** The width of a usual cell in characters, if that is wider than a mean with its star. */
   readonly width?: number;
 }
 

@@ -120,7 +120,7 @@ function tableOf(plan: DesignPlan): ComparisonTable {
   const hidesLatency = columns.some(({ id, isDetail }) => id === "requestLatency" && isDetail);
   return {
     noun: ["design", "designs"],
-    // The dearer designs that fail can be left out where space is short.
+    // The more expensive designs that fail can be left out if space is short.
     rows: designs.map((rated) => ({
       name: designName(rated.design, plan),
       isChosen: rated === best && !isRefuted(plan),

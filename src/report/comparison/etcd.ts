@@ -24,7 +24,7 @@ import { answerParts, rankedNotes } from "./notes.js";
 import { type CandidateResult, resultColumn } from "./result-column.js";
 import type { ComparisonColumn, ComparisonNote, ComparisonTable, ComparisonView } from "./types.js";
 
-/** They follow the metrics that the study names, in order of importance. */
+/** These metrics follow the ones that the study names, in order of importance. */
 const GENERAL_METRICS: readonly MetricRef[] = [
   { metric: "writeOutageLongest", of: "clients" },
   { metric: "writeOutage", of: "clients" },

@@ -52,7 +52,7 @@ const CLASSES: readonly FailureClass[] = [
   "anyDrain",
 ];
 
-/** Returns at most `groupsMax`, which is 2 or more. */
+/** Returns at most `groupsMax` groups. That limit must be 2 or more. */
 export function failureGroups(
   { ranked, shared, unshared }: LayoutRanking,
   isEachFailure: boolean,
@@ -60,7 +60,7 @@ export function failureGroups(
 ): FailureGroup[] {
   const cells = ranked.flatMap((layout) => layout.cells);
   const names = [...shared, ...unshared];
-  // Failures that only some files list would make a column of several mean something else in each row.
+  // A shared column would cover other failures in each row if it included those that only some files list.
   const shown = names.length <= groupsMax || shared.length === 0 ? names : shared;
   const groups = isEachFailure ? classGroups(cells) : shown.map(groupOfOne);
   const isJudged = ({ failures }: FailureGroup): boolean =>
@@ -170,7 +170,7 @@ function missesRpo(cells: readonly LayoutCell[], { store }: StoreOutcome): boole
 
 function harmTexts(cells: readonly LayoutCell[], showsCapacity: boolean): string[] {
   const outcomes = cells.flatMap((cell) => outcomeOf(cell) ?? []);
-  // Without requests that succeed, the time says it all. The capacity of `network.standby` is not simulated.
+  // An outage that lasts until the repair needs no further figures. The capacity of `network.standby` is not simulated.
   const recovered = cells.some(({ hasStandby }) => hasStandby)
     ? []
     : outcomes.filter(({ rto }) => rto?.course !== "untilRepair");

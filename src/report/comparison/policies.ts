@@ -45,7 +45,7 @@ export function policyComparison(
     ...parts,
     simulated: [
       { text: simulatedText(summary, cluster), rank: 0 },
-      // The sentences below the table have the bounds of those that are unmet.
+      // The sentences below the table state the bounds of the unmet objectives.
       ...(others.length > 0 ? objectiveNotes([...others, ...unmet], summary) : []),
       ...uncoveredNotes(summary.worseRecovery ?? summary.recovery, terms).map((text) => ({ text, rank: 0 })),
     ],

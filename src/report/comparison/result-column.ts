@@ -8,7 +8,7 @@ export interface CandidateResult {
   readonly result: JudgedResult;
   /** Whether a result of `warn` is about a risk to the objectives, and not about other harm. */
   readonly isAtRisk: boolean;
-  /** Set where they are counted. */
+  /** The number of missed objectives, if this kind of comparison counts them. */
   readonly missedObjectives?: number;
 }
 

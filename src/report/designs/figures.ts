@@ -15,7 +15,7 @@ export interface FailureColumn {
   readonly has: (trial: TriedFailure) => boolean;
 }
 
-/** A table of 80 characters has room for this many. */
+/** A table of 80 characters has space for this many columns of failures. */
 const COLUMNS_MAX = 2;
 const PLACE_COLUMNS = 4;
 
@@ -80,7 +80,7 @@ export function resultText({ result, misses }: RatedDesign): string {
     : "fails";
 }
 
-/** By price. */
+/** Returns the designs of the table, the cheapest first. */
 export function shownDesigns({ shown }: DesignPlan): DesignPlan["shown"] {
   const priceOf = ({ nodes, price }: RatedDesign): number => (nodes === undefined ? Number.MAX_VALUE : price);
   return shown.toSorted((a, b) => priceOf(a.assessment) - priceOf(b.assessment));

@@ -51,7 +51,7 @@ export function weaknessClause({ harm, rival, rivalValue, isRivalWorseElsewhere 
 
 /** For example `survives the loss of any centre on 51 nodes, against 57 with default`. */
 export function needClause(
-  own: PolicyNeed,
+  need: PolicyNeed,
   rival: PolicyNeed | undefined,
   terms: TopologyTerms | undefined,
 ): string {
@@ -60,12 +60,12 @@ export function needClause(
   const against =
     rival?.nodes == null
       ? ""
-      : rival.isUnconfirmed && !own.isUnconfirmed
+      : rival.isUnconfirmed && !need.isUnconfirmed
         ? `; the plan for ${rival.policy} is not confirmed`
-        : size(own) === size(rival)
+        : size(need) === size(rival)
           ? `, as ${rival.policy} does`
           : `, against ${size(rival)} with ${rival.policy}`;
-  return `${own.isUnconfirmed ? "is planned to survive" : "survives"} the loss of ${plannedLossText(own, terms)} on ${size(own)}${against}`;
+  return `${need.isUnconfirmed ? "is planned to survive" : "survives"} the loss of ${plannedLossText(need, terms)} on ${size(need)}${against}`;
 }
 
 /** For example `any centre with 1 node drained`. */

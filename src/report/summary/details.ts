@@ -42,8 +42,8 @@ export interface DetailItem {
   readonly witnesses?: readonly WitnessFile[];
 }
 
-export interface FurtherDetails {
-  /** Those for a WARN. Under another label, they are among the findings. */
+interface FurtherDetails {
+  /** The reasons for a WARN. Under another label, they are among the findings. */
   readonly reasons: readonly DetailItem[];
   readonly risks: readonly DetailItem[];
   readonly causes: readonly DetailItem[];
@@ -111,7 +111,7 @@ class SeenText {
 
 /** The tables have the missed objectives, and the risks have a list of their own. */
 const SHOWN_ELSEWHERE: readonly ReasonKind[] = [...SELF_EXPLAINED, "objective", "atRisk"];
-/** The table of failures or a finding says the same. So they are worded only as the reasons for a WARN. */
+/** The table of failures or a finding already states these, so they get a sentence only as the reasons for a WARN. */
 const OBSERVED: readonly ReasonKind[] = ["lastingOutage", "openOutage", "badState", "obstacle"];
 
 /** The reasons against a PASS, apart from the one with which the verdict opens. */

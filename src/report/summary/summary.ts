@@ -123,14 +123,14 @@ function withFacts(sources: FactSources) {
 }
 
 /** With `--survive`, the planned clusters give the answer. Of the file's own, it keeps the misses that decide the exit code. */
-function plannedAnswer(planned: ScenarioResults, own: ComparisonAnswer): ComparisonAnswer {
+function plannedAnswer(planned: ScenarioResults, fileAnswer: ComparisonAnswer): ComparisonAnswer {
   const policies = (planned.apart ?? []).flatMap((one) =>
     one.policies.map((policy) => sourcesOf(one, policy, inputsByFailure(one))),
   );
   const first = present(policies[0], "a policy has a plan");
   const { miss, sentences, ...answer } = comparisonAnswer(planned, { ...first, facts: [] }, policies);
   const ofPlans = [...sentences, ...(miss === undefined ? [] : [miss])];
-  const failing = own.policyTable?.rows.flatMap((row) => (fails(row) ? row.policy : [])) ?? [];
+  const failing = fileAnswer.policyTable?.rows.flatMap((row) => (fails(row) ? row.policy : [])) ?? [];
   const hasChoice = (answer.choice?.recommended ?? []).length > 0;
   const ownMiss = ownMissSentence(failing, hasChoice);
   // Without a policy to choose, the reason for the FAIL comes first.

@@ -83,7 +83,7 @@ export interface Summary extends Answer {
   readonly worseRecovery?: RecoveryTable;
   /** If the failures take turns: the one that is worst for each policy on the file's own nodes. The `rankings` cover its runs. */
   readonly worstFailures?: readonly { readonly policy: string; readonly failure: string }[];
-  /** Of those, the failure of the policy with the worst result. */
+  /** The worst failure of the policy with the worst result. */
   readonly rankedUnder?: string;
   /** Everything that can be said about `policy`, the most important first. */
   readonly facts: readonly RankedFact[];

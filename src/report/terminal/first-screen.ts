@@ -41,7 +41,7 @@ export interface ScreenLayout {
 }
 
 /** The parts that do not come from the summary. */
-export interface ScreenFrame {
+interface ScreenFrame {
   /** Follows the verdict. */
   readonly incomplete: readonly Line[];
   readonly isolation: readonly Line[];

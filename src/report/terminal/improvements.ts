@@ -22,11 +22,13 @@ export function improvementLines(improvements: Improvements, fullWidth: number, 
   if (showAll) {
     // A solution has these lines itself.
     const leftOut = improvements.solution ? [] : allLeftOutLines(improvements, width);
-    const all = helpful.flatMap((one, index) => detailLines(one, index, improvements, width));
+    const all = helpful.flatMap((improvement, index) => detailLines(improvement, index, improvements, width));
     return [...wrapped(heading, width, "  "), ...unfixed, ...leftOut, ...all, ...remainder.flat()];
   }
   const blocks =
-    helpful.length > 0 ? helpful.map((one, index) => briefLines(one, index, improvements, width)) : remainder;
+    helpful.length > 0
+      ? helpful.map((improvement, index) => briefLines(improvement, index, improvements, width))
+      : remainder;
   const fitting = leftOutSection(improvements, width).filter(
     ({ rank, lines }) => rank === 0 || lines.length <= LINES_MAX,
   );
@@ -39,12 +41,12 @@ export function improvementLines(improvements: Improvements, fullWidth: number, 
   return [...wrapped(heading + hint, width, "  "), ...unfixed, ...lines];
 }
 
-function briefLines(one: Improvement, index: number, all: Improvements, width: number): Line[] {
-  const { title, better, worse, cost } = improvementText(one, all);
+function briefLines(improvement: Improvement, index: number, all: Improvements, width: number): Line[] {
+  const { title, better, worse, cost } = improvementText(improvement, all);
   const head = cut(wrapped(`${index + 1}. ${title}`, width - 2, "   "), TITLE_LINES_MAX, width - 2);
   // What becomes worse has its own lines, so that it is never the part that is cut off.
   const warnings = [
-    ...(one.objections ?? []).map((text) => `Unsafe: ${text}`),
+    ...(improvement.objections ?? []).map((text) => `Unsafe: ${text}`),
     ...(worse ? [`Worse: ${worse}.`] : []),
   ];
   const harm = cut(wrapped(warnings.join(" "), width - 5), 2, width - 5);
@@ -60,8 +62,8 @@ function briefLines(one: Improvement, index: number, all: Improvements, width: n
   ];
 }
 
-function detailLines(one: Improvement, index: number, all: Improvements, width: number): Line[] {
-  const { title, cost, edits } = improvementText(one, all);
+function detailLines(improvement: Improvement, index: number, all: Improvements, width: number): Line[] {
+  const { title, cost, edits } = improvementText(improvement, all);
   // The first is the solution, if there is one. That is printed with its cost, its questions and its manual steps.
   const isSolution = index === 0 && all.solution !== undefined;
   const labelled = (label: string, texts: readonly string[]): Line[] =>
@@ -74,12 +76,14 @@ function detailLines(one: Improvement, index: number, all: Improvements, width: 
       "bold",
     ),
     ...labelled("Edit", edits),
-    ...labelled("Better", one.better.map(effectText)),
-    ...labelled("Worse", one.worse.map(effectText)),
+    ...labelled("Better", improvement.better.map(effectText)),
+    ...labelled("Worse", improvement.worse.map(effectText)),
     ...labelled("Cost", isSolution ? [] : [cost]),
     ...labelled(
       "Risk",
-      !isSolution && one.caveats.length > 0 ? [`Not simulated: ${one.caveats.join(" ")}`] : [],
+      !isSolution && improvement.caveats.length > 0
+        ? [`Not simulated: ${improvement.caveats.join(" ")}`]
+        : [],
     ),
   ];
 }

@@ -1,7 +1,7 @@
 /** A scatter plot in text. The y axis is linear, and the x axis is logarithmic with a separate area for 0. */
 import { shortest } from "./estimates.js";
 
-export interface PlotPoint {
+interface PlotPoint {
   readonly letter: string;
   readonly x: number;
   readonly y: number;

@@ -48,7 +48,9 @@ export function designClusters(
       remote.includes(name) ? ofHomeSite : 0,
     );
   }
-  const kinds = new Set(model.objects.filter(isScalable).map((one) => `${subjectOf(one).split("/")[0]}/*`));
+  const kinds = new Set(
+    model.objects.filter(isScalable).map((object) => `${subjectOf(object).split("/")[0]}/*`),
+  );
   const fraction =
     layout === "coldStandby" ? 0 : layout === "warmStandby" ? warmFraction(input) : goal.capacity;
   return [
@@ -82,9 +84,9 @@ export function scaleSteps(
   if (layout === "warmStandby" && capacity <= warmFraction(input)) return [];
   if (capacity === 1) return [{ scaleUp: cluster }];
   const applications = stores.map(({ application }) => application);
-  return model.objects.filter(isScalable).flatMap((one): StepInput | [] => {
-    const of = subjectOf(one);
-    const isPartial = isReduced(one, applications);
+  return model.objects.filter(isScalable).flatMap((object): StepInput | [] => {
+    const of = subjectOf(object);
+    const isPartial = isReduced(object, applications);
     const replicas = Math.ceil((isPartial ? capacity : 1) * (input.sizes.get(of) ?? 0));
     return isPartial || layout === "backups" ? { scale: { of, replicas }, cluster } : [];
   });
@@ -96,7 +98,7 @@ export function standbyName({ model: { topology }, homeSite }: DesignInput): str
   return only !== undefined && second === undefined ? only.name : "standby";
 }
 
-/** A part of one replica is one replica, so a standby of such Deployments runs everything and needs no scale-up. */
+/** A fraction of one replica is rounded up, so a standby of such Deployments runs everything and needs no scale-up. */
 function warmFraction({ model, stores, sizes }: DesignInput): number {
   const applications = stores.map(({ application }) => application);
   const isReducible = model.objects.some(
@@ -143,7 +145,7 @@ function clustersPerCentre(
 /** Whether a percentage in a cluster's `replicas` applies to this workload. */
 function isReduced(workload: KubernetesObject, stores: readonly ApplicationModel[]): boolean {
   const kept = stores.flatMap(({ members, operators }) => [
-    ...members.map((one) => one.workload),
+    ...members.map((member) => member.workload),
     ...operators,
   ]);
   return (

@@ -14,7 +14,7 @@ export function designNetwork(design: Arrangement, input: DesignInput): Scenario
   const { spec, homeSite, stores, model } = input;
   const { standby, globalServices, entryPoints, ...network } = spec.network ?? {};
   const isPlace = (name: string): boolean =>
-    [...model.topology.sites, ...model.topology.centres].some((one) => one.name === name);
+    [...model.topology.sites, ...model.topology.centres].some((location) => location.name === name);
   const isAtHome = design.layout === "homeOnly" || design.layout === "witness";
   const hasDns = entryPoints?.some(({ kind }) => kind === "dns") === true;
   // Without any entry point, the users of one cluster move to another centre by themselves.

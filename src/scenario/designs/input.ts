@@ -48,7 +48,7 @@ function centresAround(homeSite: string, { topology }: Model): Pick<DesignInput,
       ),
     );
   const remote = topology.centres
-    .filter((one) => !home.includes(one))
+    .filter((centre) => !home.includes(centre))
     .sort((a, b) => distanceUs(a.id) - distanceUs(b.id));
   return { home: home.map(({ name }) => name), remote: remote.map(({ name }) => name) };
 }
@@ -56,9 +56,12 @@ function centresAround(homeSite: string, { topology }: Model): Pick<DesignInput,
 /** The objects of several clusters have the sizes of the manifests, without the overrides. */
 export function sizesOf({ objects }: Model, { workload }: ScenarioFields): Map<string, number> {
   const overridden = (of: string) =>
-    workload?.overrides?.findLast((one) => one.replicas !== undefined && fullReference(one.of) === of)
-      ?.replicas;
+    workload?.overrides?.findLast(
+      (override) => override.replicas !== undefined && fullReference(override.of) === of,
+    )?.replicas;
   return new Map(
-    objects.filter(isScalable).map((one) => [subjectOf(one), overridden(subjectOf(one)) ?? one.replicas]),
+    objects
+      .filter(isScalable)
+      .map((object) => [subjectOf(object), overridden(subjectOf(object)) ?? object.replicas]),
   );
 }

@@ -12,8 +12,8 @@ import { stepsBeforeRepair } from "./times.js";
 /** The user's own steps for this loss are kept, because the store is the same in every design. */
 export function placedSteps(loss: LostPlace, input: DesignInput): RunbookPart[] {
   return fixedStores(input).flatMap((store) => {
-    const own = ownSteps(store.name, loss, input);
-    return own.length > 0 ? { steps: own, wayBack: [] } : (neededSteps(store, loss, input) ?? []);
+    const declared = ownSteps(store.name, loss, input);
+    return declared.length > 0 ? { steps: declared, wayBack: [] } : (neededSteps(store, loss, input) ?? []);
   });
 }
 
@@ -34,7 +34,7 @@ function ownSteps(of: string, loss: LostPlace, { spec, model: { topology } }: De
   // A design does not have today's clusters.
   const namesCluster = steps
     .map(targetOf)
-    .some((one) => one?.in !== undefined && centresAt(one.in).length === 0);
+    .some((target) => target?.in !== undefined && centresAt(target.in).length === 0);
   return namesCluster ? [] : steps.map(({ cluster: _, ...step }) => step);
 }
 
@@ -47,7 +47,7 @@ function neededSteps(store: PlacedStoreModel, loss: LostPlace, input: DesignInpu
   const left = (ids: readonly number[]): string[] =>
     ids
       .flatMap((id) => input.model.topology.centres[id]?.name ?? [])
-      .filter((one) => !loss.centres.includes(one));
+      .filter((centre) => !loss.centres.includes(centre));
   const [replicas, voters, standbys] = [
     left(centres),
     [...centres, ...witnesses],

@@ -140,7 +140,7 @@ export function effectiveReplication(
   if (!store.choosesSync) return undefined;
   if (replication === "async") return today.confirmations === 0 ? "asToday" : replication;
   if (replicas < 2) return undefined;
-  if (replication === "remote" && !centres?.some((one) => remote.includes(one))) return undefined;
+  if (replication === "remote" && !centres?.some((centre) => remote.includes(centre))) return undefined;
   const confirmations = confirmationsFor(choice, home);
   if (confirmations === today.confirmations) return "asToday";
   return confirmations === confirmationsFor({ ...choice, replication: "nearest" }, home)

@@ -109,7 +109,7 @@ export function recoveriesOf(design: Arrangement, input: DesignInput, goal: Desi
 function singleStores({ stores }: Arrangement, { model }: DesignInput): { of: string; hasClaims: boolean }[] {
   return stores.filter(isSingle).map(({ store: { of } }) => ({
     of,
-    hasClaims: model.objects.some((one) => subjectOf(one) === of && hasRenewableClaims(one)),
+    hasClaims: model.objects.some((object) => subjectOf(object) === of && hasRenewableClaims(object)),
   }));
 }
 
@@ -190,8 +190,8 @@ function survivalParts(
 
 /** A design can add replicas to a store that has one workload. */
 function withReplicas({ store, replicas }: StoreChoice): ApplicationModel {
-  const members = store.application.members.map((one) =>
-    store.isPlaced && one.workload === store.of ? { ...one, replicas } : one,
+  const members = store.application.members.map((member) =>
+    store.isPlaced && member.workload === store.of ? { ...member, replicas } : member,
   );
   return { ...store.application, members };
 }

@@ -22,14 +22,14 @@ export interface DesignStore {
   readonly choosesSync: boolean;
   /** The centres that keep its backups. */
   readonly backupIn: readonly string[];
-  /** What the user has fixed. */
+  /** The settings of this store that the user has fixed for all designs. */
   readonly fixed: NonNullable<LayoutsInput["stores"]>[number] | undefined;
 }
 
 /** What one design does with a store. */
 export interface StoreChoice {
   readonly store: DesignStore;
-  /** In the primary cluster. They are undefined if the store is not placed. */
+  /** The centres of its replicas in the primary cluster. They are undefined if the design does not place the store. */
   readonly centres: readonly string[] | undefined;
   readonly replicas: number;
   readonly replication: ReplicationChoice;

@@ -37,10 +37,12 @@ export function timesOf({ actors = [], data = [], plan }: ScenarioFields): Times
       .flatMap(stepsBeforeRepair)
       .flatMap((step) => (kinds.some((kind) => step[kind] !== undefined) ? (step.duration ?? []) : []))
       .sort((a, b) => meanUs(b) - meanUs(a))[0];
-  const own = {
+  const stated = {
     decide: slowest?.after,
     // A fence without a duration in the user's own runbook states that it takes no time.
-    fence: longest("fence") ?? (runbooks.some((one) => one.do.some(({ fence }) => fence)) ? "0s" : undefined),
+    fence:
+      longest("fence") ??
+      (runbooks.some((runbook) => runbook.do.some(({ fence }) => fence)) ? "0s" : undefined),
     restoreEtcd: longest("forceNewCluster", "restore"),
     promote: longest("promoteReplica", "forceQuorum"),
     addNodes: longest("addNodes"),
@@ -53,11 +55,11 @@ export function timesOf({ actors = [], data = [], plan }: ScenarioFields): Times
   const waits = slowest
     ? stepsBeforeRepair(slowest).flatMap(({ wait }) => (wait === undefined ? [] : { wait }))
     : [];
-  const isUsed = Object.entries({ ...own, ...others, waits: waits[0] }).some(
+  const isUsed = Object.entries({ ...stated, ...others, waits: waits[0] }).some(
     ([key, time]) => time !== undefined && !Object.hasOwn(times, key),
   );
   return {
-    ...own,
+    ...stated,
     ...times,
     trigger: slowest && times.decide === undefined ? triggerOf(slowest) : "0s",
     others,
@@ -76,7 +78,7 @@ export function withOtherTimes(
   const firstScale = steps.find((step) => (step.scaleUp ?? step.scale) !== undefined);
   const timed = steps.map((step) => {
     const kind = (["fence", "relaxReplication", "restoreData"] as const).find(
-      (one) => step[one] !== undefined,
+      (key) => step[key] !== undefined,
     );
     const duration = step.duration ?? (step === firstScale ? scaleUp : kind && times[kind]);
     return duration === undefined ? step : { ...step, duration };

@@ -29,9 +29,9 @@ export interface FaultRuns {
   readonly count?: number;
   /** The number of runs that could have the fault. */
   readonly runs: number;
-  /** Set if the failures take turns, and the runs are those of this one. */
+  /** If the failures take turns: the failure whose runs are counted. */
   readonly failure?: string;
-  /** For a slow recovery: that of the slowest run that is counted. */
+  /** If the fault is a slow recovery: the slowest recovery among the counted runs. */
   readonly slowest?: SlowestRecovery;
 }
 

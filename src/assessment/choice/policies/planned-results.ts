@@ -9,7 +9,7 @@ import { isChosen } from "../../challenge/chosen-runs.js";
 import type { ScenarioResults } from "../../scenario-results.js";
 import { roundsUnder, worstFailureOf } from "./worst-failures.js";
 
-/** Up to this many losses, each gets the comparison's replications, because a mean covers only one. More share those runs. */
+/** A mean covers only one loss, so up to this many losses each get all replications. A larger number of losses share these runs. */
 export const LOSSES_IN_FULL_MAX = 5;
 
 /** Returns undefined if no policy has a planned cluster. */

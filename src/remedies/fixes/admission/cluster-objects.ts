@@ -12,7 +12,7 @@ import { itemsAt, type Obstacle, setMembers } from "../../workloads/remedy.js";
 import type { Situation } from "../fix.js";
 import { OWN_MANIFESTS } from "../workloads.js";
 
-export interface EditableObject {
+interface EditableObject {
   readonly manifest: Mapping;
   /** Continues the object's name in a message, such as " in cluster dr". It is "" if all clusters share the object. */
   readonly inCluster: string;

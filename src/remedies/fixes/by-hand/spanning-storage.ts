@@ -44,7 +44,7 @@ const FILES: StorageKind = {
   isShared: true,
 };
 
-/** As for any storage whose scenario states no time (scenario/storage/products.ts). */
+/** The default failover time of storage for which the scenario states none (scenario/storage/products.ts). */
 const FAILOVER = "30s";
 
 export const SPANNING_STORAGE = fixOf(spanningStorage(FILES), spanningStorage(DISKS));
@@ -62,12 +62,12 @@ export const MORE_STORAGE_ZONES = fixOf((situation) => {
   )
     return undefined;
   const entries = itemsAt(files.field(["storage"]), []);
-  const own = entries.find((entry) => entry.class === name);
-  const entry = { ...own, class: name, centres, replication: { mode: "semiSync" } };
+  const existing = entries.find((entry) => entry.class === name);
+  const entry = { ...existing, class: name, centres, replication: { mode: "semiSync" } };
   return {
     of: nameText(subject),
     summary: `keep a replica of each volume in ${centres.length} zones`,
-    edits: files.set([], { storage: [...entries.filter((other) => other !== own), entry] }),
+    edits: files.set([], { storage: [...entries.filter((other) => other !== existing), entry] }),
     isWorkByHand: true,
     assumes: "the product allows that",
     caveats: ["Volumes take more disk space, and writes wait for more zones."],

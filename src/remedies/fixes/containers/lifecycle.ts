@@ -16,7 +16,7 @@ export const LONGER_TERMINATION = fixOf(...GRACE_SECONDS.map(longerTermination))
 
 export const MIN_READY = fixOf(...MIN_READY_SECONDS.map(minReady));
 
-/** The application works on its requests for all of the grace period that its preStop hook leaves, but for a second. */
+/** The application finishes its requests during the grace period that its preStop hook leaves, minus one second. */
 export const GRACEFUL_STOP = fixOf(({ files, model: { kubelet }, subject }) => {
   const spec = files.manifests().target(subject)?.workload.template.spec;
   if (spec === undefined) return undefined;

@@ -56,7 +56,7 @@ function nodeForMember(situation: Situation): ReturnType<Proposal> {
   };
 }
 
-/** No place keeps half of the members. Those that it has beyond that move to the further places. */
+/** Moves members of etcd to the further places, so that no place keeps half of them. */
 function etcdMember(situation: Situation): ReturnType<Proposal> {
   const { files } = situation;
   const cluster = clusterIn(situation);

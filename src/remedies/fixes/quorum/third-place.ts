@@ -24,7 +24,7 @@ import { lossIn } from "../runbook-edits.js";
 /** A majority survives the loss of any one of this many places. */
 const PLACES_MIN = 3;
 
-export interface FurtherCentre {
+interface FurtherCentre {
   readonly name: string;
   /** Such as `zone c` or `a new zone c`. */
   readonly text: string;
@@ -33,7 +33,7 @@ export interface FurtherCentre {
 
 export interface FurtherPlaces {
   readonly centres: readonly FurtherCentre[];
-  /** They add the new ones to the topology, without nodes. */
+  /** The edits that add the new centres to the topology, without nodes. */
   readonly edits: readonly Edit[];
   readonly assumes: string | undefined;
   /** Returns what a centre has in common with those that fail together with it. */

@@ -56,7 +56,7 @@ export const LONGER_PROVISION_TIME = fixOf(
   timer("maxNodeProvisionTime", (oldUs) => 2 * oldUs, "A node that never arrives is then given up later."),
 );
 
-/** It stays above the time in which nearly every node of the large clouds joins. */
+/** The shorter limit stays above the time that nearly every node of the large clouds needs to join. */
 export const SHORTER_PROVISION_TIME = fixOf(
   timer(
     "maxNodeProvisionTime",

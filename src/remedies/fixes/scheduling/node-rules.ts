@@ -1,4 +1,4 @@
-/** Lets a Pending pod use nodes that one of its own rules keeps it from. Each rule may be deliberate, so each change asks. */
+/** Lets a Pending pod use nodes that one of its rules excludes. A rule may be deliberate, so each change comes with a question. */
 import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import { Placements } from "../../../cluster/results/placement.js";

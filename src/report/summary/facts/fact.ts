@@ -36,7 +36,7 @@ export interface Fact {
    * other first word is put in lower case after "With POLICY, ". The released formats do not have this key.
    */
   readonly startsWithName?: boolean;
-  /** Set if the table of failures has a part of the sentences. These are the others. The released formats do not have this key. */
+  /** The remaining sentences, if the table of failures already shows some. The released formats do not have this key. */
   readonly beyondTable?: readonly string[];
   /** The sentences already say which failure they are about. */
   readonly namesFailure?: boolean;

@@ -61,7 +61,7 @@ export function goalOf(sites: readonly Site[]): DesignGoal {
   return { places, recovered: ["anyCentre", "anyIsolation", "anySite"], capacity: 1 };
 }
 
-/** A store without a backup gets one where the first runbook would restore it. The other runbooks must do with that. */
+/** A store without a backup gets one where the first runbook would restore it. The other runbooks use the same backup. */
 export function runbooksWithBackups(
   design: Arrangement,
   input: DesignInput,
