@@ -11,7 +11,7 @@
 import { readFileSync } from "node:fs";
 
 const BUDGETS = {
-  answers: { total: 1_250, file: 480 },
+  answers: { total: 1_440, file: 480 },
   quick: { total: 1_720, file: 45 },
   slow: { total: 15_600, file: 370 },
 };

@@ -1,3 +1,6 @@
-import { testAnswers } from "./harness/answers.js";
+import { answersOf, isOfFixes, testAnswers } from "./harness/answers.js";
 
-testAnswers("run");
+testAnswers(
+  "run",
+  answersOf("run").filter((name) => !isOfFixes(name)),
+);

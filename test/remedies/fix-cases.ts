@@ -190,7 +190,7 @@ const disaster = (subject: string, steps: readonly object[], spec?: object): Fix
 
 const SLOW_CHECK = { check: { every: "30s" } };
 
-/** root-fixes.test.ts simulates the others, whose proposals read the root of a real diagnosis. */
+/** root-fixes.slow.test.ts simulates the others, whose proposals read the root of a real diagnosis. */
 export type ListedFix = Exclude<FixName, keyof typeof ROOT_DESIGNS | "adviceOnly">;
 
 export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {

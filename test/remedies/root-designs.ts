@@ -1,4 +1,4 @@
-/** Tiny designs with one root each, by the fix that helps. root-fixes.test.ts simulates them. */
+/** Tiny designs with one root each, by the fix that helps. root-fixes.slow.test.ts simulates them. */
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import type { FixName } from "../../src/remedies/list/remedy.js";
 import {
@@ -279,7 +279,7 @@ export const ROOT_DESIGNS = {
       ),
     },
   ],
-  // Only a challenge shows it, so root-fixes.test.ts has a test of its own.
+  // Only a challenge shows it, so root-fixes.slow.test.ts has a test of its own.
   missingObjects: [],
   webhookReplicas: [{ ...GATE }],
   ignoreWebhook: [{ ...GATE }],

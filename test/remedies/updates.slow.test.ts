@@ -45,7 +45,14 @@ describe.skipIf(!hasApiServer)("the edits of every fix", () => {
           "HorizontalPodAutoscaler",
           "PodDisruptionBudget",
         ],
-        ...["PriorityClass", "Service", "ConfigMap", "StorageClass", "ValidatingWebhookConfiguration"],
+        ...[
+          "NetworkPolicy",
+          "PriorityClass",
+          "Service",
+          "ConfigMap",
+          "StorageClass",
+          "ValidatingWebhookConfiguration",
+        ],
       ]),
     );
   });

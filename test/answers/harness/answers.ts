@@ -20,6 +20,11 @@ export function isOfDesigns(name: string): boolean {
   return name.startsWith("design-");
 }
 
+/** Whether an answer of `run` searches for fixes. */
+export function isOfFixes(name: string): boolean {
+  return readFileSync(join(ANSWERS, "run", name, "answer.yaml"), "utf8").includes("--try-fixes");
+}
+
 /** Without `names`, it tests every answer of the command. */
 export function testAnswers(command: Command, names: readonly string[] = answersOf(command)): void {
   // Commands write their results beside their input, so they run in a copy.

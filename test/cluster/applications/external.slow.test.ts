@@ -162,7 +162,7 @@ describe("a service outside the cluster", () => {
 
   it.each<[string, Case]>([
     ["fails over sooner", {}],
-    ["automatic failover (centres", { entry: { election: "none" } }],
+    ["(centres and election", { entry: { election: "none" } }],
     ["add a standby", { failures: [cityLost()] }],
     ["(promoteReplica)", { entry: STANDBY, failures: [cityLost()] }],
   ])("gets the advice: %s", (text, input) => {

@@ -1,0 +1,3 @@
+import { answersOf, isOfFixes, testAnswers } from "./harness/answers.js";
+
+testAnswers("run", answersOf("run").filter(isOfFixes));
