@@ -70,7 +70,14 @@ describe("a study whose failures take turns", () => {
   });
 
   it("shows the table of a shard without results, because only the merge judges the variants", async () => {
-    const { code, stdout } = await run("run", "study.yaml", "--no-challenge", "--shard=1/2", "--out=shard");
+    const { code, stdout } = await run(
+      "run",
+      "study.yaml",
+      "--no-challenge",
+      "--shard=1/2",
+      "--out",
+      "shard",
+    );
     expect(code).toBe(0);
     expect(stdout).toContain("Worst failure");
     expect(stdout).not.toContain("Objectives");
