@@ -19,7 +19,7 @@ interface Addition extends RunbookPart {
 const COSTS = {
   takeover: "A takeover loses the writes that have not reached the survivors.",
   restore: "A restore loses the writes since the backup.",
-  relax: "Writes without a replica give up an RPO of 0 until it is back.",
+  relax: "Until the replica is back, a failover can promote a member that lacks writes.",
   fence: "Fenced members stay out until people let them in again.",
 } as const;
 
