@@ -5,13 +5,13 @@ import type { Acceptance } from "../base/check/review.js";
 import type { FileSource } from "../kube/read/file-source.js";
 import type { Problems } from "../kube/read/problems.js";
 import { CHECK_LIMITS } from "../kube/read/size-limits.js";
+import { type GivenSource, listedSources } from "../repository/given-sources.js";
 import { checkScenario } from "../scenario/checks.js";
 import { jsonSchemaOf } from "../scenario/json-schema.js";
 import { readOnlyDocument } from "../scenario/only-document.js";
 import { durationUs } from "../scenario/scalars.js";
 import { CHECK_OBJECTIVE_DEFAULTS, checkSchemaFor, TRIAL_CLASSES } from "../scenario/schema/check.js";
 import { checkShape } from "../scenario/shape.js";
-import { type GivenSource, listedSources } from "./repository/given-sources.js";
 import { RULE_NAMES, type RuleName } from "./rules/list.js";
 import type { CheckObjective, CheckSettings } from "./types.js";
 

@@ -2,10 +2,11 @@
  * Decides which environments get fixes. The result files have those of all environments, but only production is edited,
  * so a preview of the edits can usually do without the others.
  */
+
+import { lineageOf } from "../repository/fixes/verify.js";
 import type { CheckedInput, FindFixes } from "./environments.js";
+import type { Checked, FixedSources } from "./fixes/at-source.js";
 import type { EnvironmentInput } from "./open-environments.js";
-import type { Checked, FixedSources } from "./repository/fixes/at-source.js";
-import { lineageOf } from "./repository/fixes/verify.js";
 
 interface FixSteps {
   readonly findFixes: FindFixes;

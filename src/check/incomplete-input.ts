@@ -1,7 +1,7 @@
 /** Marks the findings that a missing part of the input may remove, such as a remote component or an encrypted patch. */
 
 import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { namespaceOf, textAt } from "./repository/deployers/context.js";
+import { namespaceOf, textAt } from "../repository/deployers/context.js";
 import type { Defect, Symptom } from "./trials/types.js";
 import type { CheckInput } from "./types.js";
 

@@ -14,10 +14,10 @@ import type {
 import { omissionsIn, uncheckedRecord } from "../base/released-problems.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
+import type { Environment } from "../repository/types.js";
 import { compareHarm } from "./findings.js";
 import { isUndivided } from "./production.js";
 import { rankedFindings } from "./ranking.js";
-import type { Environment } from "./repository/types.js";
 
 export interface EnvironmentReview extends Pick<Environment, "name" | "exclusion" | "partOf"> {
   readonly isProduction: boolean;

@@ -4,9 +4,9 @@ import { stopOrWarn, type Warn } from "../experiments/input/bad-input.js";
 import { declaredKind } from "../experiments/input/file-kind.js";
 import type { FileSource } from "../kube/read/file-source.js";
 import { Problems } from "../kube/read/problems.js";
+import { isLinkOut } from "../repository/checkout.js";
 import { type Baseline, readBaseline } from "../scenario/check/baseline.js";
 import { type CheckConfig, NO_CONFIG, readCheckConfig } from "./config.js";
-import { isLinkOut } from "./repository/checkout.js";
 
 export const CONFIG_NAMES = ["seatrial.yaml", "seatrial.yml"];
 

@@ -10,29 +10,29 @@ import { expandPaths } from "../kube/read/files.js";
 import { joinedIgnoredKinds } from "../kube/read/ignored-objects.js";
 import { omittedPath } from "../kube/read/omissions.js";
 import { distinctProblems, formatProblem, Problems } from "../kube/read/problems.js";
-import type { CheckConfig } from "./config.js";
-import { ConflictingFolders, noWorkloadError, readCheckInput } from "./input.js";
-import { excludesFromAll, fixProduction, isUndivided, withProduction } from "./production.js";
-import { type ReadReleases, readReleases } from "./release-input.js";
-import { openCheckout } from "./repository/checkout.js";
-import { textAt } from "./repository/deployers/context.js";
-import { valuesFilesIn } from "./repository/discovery/chart-roots.js";
-import { normalised, type Scan, scan } from "./repository/discovery/scan.js";
-import { isInside } from "./repository/discovery/walk.js";
-import { isWorkloadKind, sourceFolder } from "./repository/environments.js";
-import { hasMixedPaths } from "./repository/exclusions.js";
-import type { Checked, FixedSources } from "./repository/fixes/at-source.js";
+import { openCheckout } from "../repository/checkout.js";
+import { textAt } from "../repository/deployers/context.js";
+import { valuesFilesIn } from "../repository/discovery/chart-roots.js";
+import { normalised, type Scan, scan } from "../repository/discovery/scan.js";
+import { isInside } from "../repository/discovery/walk.js";
+import { isWorkloadKind, sourceFolder } from "../repository/environments.js";
+import { hasMixedPaths } from "../repository/exclusions.js";
 import {
   type ChartOptions,
   chartOfOptions,
   type GivenSource,
   isAmong,
   ownPathsOf,
-} from "./repository/given-sources.js";
-import { withNeededPlaceholders } from "./repository/listed-placeholders.js";
-import { plainRenderer } from "./repository/render/plain.js";
-import { type RenderedRepository, renderRepository } from "./repository/repository.js";
-import type { EditedTexts, Environment, Release, Render } from "./repository/types.js";
+} from "../repository/given-sources.js";
+import { withNeededPlaceholders } from "../repository/listed-placeholders.js";
+import { plainRenderer } from "../repository/render/plain.js";
+import { type RenderedRepository, renderRepository } from "../repository/repository.js";
+import type { EditedTexts, Environment, Release, Render } from "../repository/types.js";
+import type { CheckConfig } from "./config.js";
+import { type Checked, type FixedSources, fixAtSource } from "./fixes/at-source.js";
+import { ConflictingFolders, noWorkloadError, readCheckInput } from "./input.js";
+import { excludesFromAll, fixProduction, isUndivided, withProduction } from "./production.js";
+import { type ReadReleases, readReleases } from "./release-input.js";
 import { misplacedObjects, strayObjects } from "./stray-objects.js";
 import type { CheckInput } from "./types.js";
 import { unreadFiles } from "./unread.js";
@@ -170,9 +170,10 @@ export async function openEnvironments(
       unlisted: given.length > 0 ? repository.unused.filter(({ affectsVerdict }) => affectsVerdict) : [],
       repository,
       fixAtSource: (checked, unsafeFixes) =>
-        fixProduction(repository, environments, checked, (own, outputs) =>
-          checkout.fixAtSource?.(own, outputs, ownPaths, unsafeFixes, edited),
-        ),
+        fixProduction(repository, environments, checked, (fixable, outputs) => {
+          const files = checkout.sourceFiles?.(ownPaths, fixable.blocked, edited);
+          return files && fixAtSource(fixable, outputs, files, unsafeFixes);
+        }),
       close: checkout.close,
     };
   } catch (error) {

@@ -5,11 +5,11 @@ import type { Problem } from "../base/problem.js";
 import { closestOf } from "../base/spelling.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { formatProblem } from "../kube/read/problems.js";
+import type { RenderedRepository } from "../repository/repository.js";
+import type { Environment } from "../repository/types.js";
 import type { CheckConfig } from "./config.js";
+import type { Checked, FixedSources } from "./fixes/at-source.js";
 import type { OpenedEnvironments, OpenOptions } from "./open-environments.js";
-import type { Checked, FixedSources } from "./repository/fixes/at-source.js";
-import type { RenderedRepository } from "./repository/repository.js";
-import type { Environment } from "./repository/types.js";
 
 type Rated<One> = One & Pick<Environment, "exclusion"> & { readonly isProduction: boolean };
 

@@ -9,13 +9,13 @@ import { formatProblem, Problems, strictErrors } from "../kube/read/problems.js"
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { workloadKindOf } from "../kube/rules/workload-kinds.js";
 import { keyOfManifest } from "../remedies/manifests/edits.js";
+import { textAt } from "../repository/deployers/context.js";
+import { readerOf } from "../repository/deployers/registry.js";
+import { sourceFolder } from "../repository/environments.js";
+import { type Blocked, uncheckedDeployer } from "../repository/expand.js";
+import type { Release } from "../repository/types.js";
 import { isManifest, readWithGroups } from "../scenario/init/manifests.js";
 import { CHECK_READING } from "./input.js";
-import { textAt } from "./repository/deployers/context.js";
-import { readerOf } from "./repository/deployers/registry.js";
-import { sourceFolder } from "./repository/environments.js";
-import { type Blocked, uncheckedDeployer } from "./repository/expand.js";
-import type { Release } from "./repository/types.js";
 import { hasWorkload, unreadObjects } from "./unread.js";
 
 export interface ReadReleases {

@@ -7,8 +7,8 @@ import { omissionAt } from "../kube/read/omissions.js";
 import { Problems } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { namespaceOf, textAt } from "./repository/deployers/context.js";
-import { isCompanionKind } from "./repository/environments.js";
+import { namespaceOf, textAt } from "../repository/deployers/context.js";
+import { isCompanionKind } from "../repository/environments.js";
 
 const REASON = "it is not known which workloads it is deployed with; list the sources in seatrial.yaml";
 

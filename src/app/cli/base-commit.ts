@@ -7,12 +7,12 @@ import { tmpdir } from "node:os";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { valueAt } from "../../base/units/plain-data.js";
 import { CONFIG_NAMES } from "../../check/open-check.js";
-import { remotesOf } from "../../check/repository/checkout.js";
 import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import { isSystemError } from "../../experiments/results/system-errors.js";
 import { fileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
+import { remotesOf } from "../../repository/checkout.js";
 import type { OpenBase } from "../experiments/check-base.js";
 import { exportCommit, isInside, mergeBase, workTreeOf } from "./git.js";
 

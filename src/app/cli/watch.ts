@@ -2,11 +2,11 @@
 import { statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { listText } from "../../base/words.js";
-import { isInside } from "../../check/repository/render/repository-files.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { userFiles } from "../../experiments/input/files.js";
 import { RESERVED_PREFIX } from "../../experiments/results/write-together.js";
 import { attempt, type FileSource, realPathOf } from "../../kube/read/files.js";
+import { isInside } from "../../repository/render/repository-files.js";
 import { RESULTS_FOLDER } from "../experiments/check.js";
 import { resultPaths } from "../experiments/check-folder.js";
 import { checkWith } from "./check.js";

@@ -14,7 +14,6 @@ import { refuseUnlisted } from "../../check/lost.js";
 import { mergeEnvironments } from "../../check/merge-environments.js";
 import { type CheckFileOptions, openCheckFiles } from "../../check/open-check.js";
 import { type OpenOptions, openEnvironments, type SourceOptions } from "../../check/open-environments.js";
-import type { EditedTexts } from "../../check/repository/types.js";
 import { accepts, reviewCheck, staleImportance, unusedEntries } from "../../check/review.js";
 import type { RepeatedTrials } from "../../check/types.js";
 import { projectName } from "../../experiments/import/names.js";
@@ -22,6 +21,7 @@ import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import { userFiles } from "../../experiments/input/files.js";
 import { deliverSignals, type PoolOptions } from "../../experiments/runner/pool.js";
 import type { FileSource } from "../../kube/read/file-source.js";
+import type { EditedTexts } from "../../repository/types.js";
 import { checkBase, type OpenBase } from "./check-base.js";
 import {
   type CheckFolderOptions,

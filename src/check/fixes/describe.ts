@@ -7,17 +7,16 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { listText, nameText } from "../../base/words.js";
-import type { Generated } from "../../kube/read/generated-text.js";
 import { addedResources } from "../../remedies/manifests/added-resources.js";
 import type { Manifests } from "../../remedies/manifests/targets.js";
 import { questionText } from "../../remedies/safety.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
 import { questionsOf } from "../../remedies/workloads/candidates.js";
+import { patchText } from "../../repository/fixes/kustomize-patches.js";
 import { worsening } from "../baseline.js";
 import { worstOfEachKind } from "../findings.js";
 import { ruleOf } from "../rules/list.js";
 import type { CheckAssessment } from "../types.js";
-import { patchText } from "./patches.js";
 import { editsOf } from "./rounds.js";
 import {
   changesOf,
@@ -99,16 +98,6 @@ export function describeFailure(finding: Finding, failure: Failure, original: Ma
     finding.figures.untilRepair && finding.figures.downSeconds > 0 && endsWithRepair && repairText(finding),
   ];
   return sentences.filter(Boolean).join(" ");
-}
-
-/** Says where to make a change to a generated file. */
-export function generatedText(file: string, { template, isVendored }: Generated): string {
-  const name = file === "-" ? "The standard input" : file;
-  if (isVendored)
-    return `${name} seems to be vendored, so an update would undo an edit. Apply the patch with kustomize.`;
-  return template === undefined
-    ? `${name} is marked as generated. Change what generates it, or apply the patch with kustomize.`
-    : `${name} is the output of Helm. Change the chart's values or ${template}, or check the chart itself to find the value.`;
 }
 
 /** Names the workload of a change unless it is the finding's own. */

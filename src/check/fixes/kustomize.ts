@@ -6,7 +6,7 @@ import type { Mapping } from "../../kube/read/operators/manifest.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { ObjectChange } from "../../remedies/manifests/edits.js";
-import { patchOf } from "./patches.js";
+import { patchOf } from "../../repository/fixes/kustomize-patches.js";
 
 /** The user supplies this file. The check does not write it, because whole objects can hold credentials. */
 export const ORIGINAL_FILE = "fixes/original.yaml";

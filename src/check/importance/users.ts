@@ -8,12 +8,12 @@ import { Field } from "../../kube/read/field.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { textAt } from "../../repository/deployers/context.js";
 import { addressesIn } from "../../scenario/evidence/addresses.js";
 import { runs, TELEMETRY_KEY } from "../../scenario/evidence/infer-calls.js";
 import { serviceGraph } from "../../scenario/evidence/service-graph.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { CheckedCluster } from "../cluster.js";
-import { textAt } from "../repository/deployers/context.js";
 import { manifestsIn } from "../unread.js";
 
 export interface Use {

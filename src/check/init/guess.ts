@@ -9,12 +9,12 @@ import { BadInput, stopOnErrors, type Warn } from "../../experiments/input/bad-i
 import type { FileSource } from "../../kube/read/file-source.js";
 import { Problems } from "../../kube/read/problems.js";
 import { withTexts } from "../../kube/read/texts.js";
+import { partName } from "../../repository/exclusions.js";
+import { rootOf } from "../../repository/fixes/verify.js";
+import { isAmong } from "../../repository/given-sources.js";
+import type { Release } from "../../repository/types.js";
 import { type CheckConfig, NO_CONFIG, readCheckConfig } from "../config.js";
 import { type OpenedEnvironments, type OpenOptions, openEnvironments } from "../open-environments.js";
-import { partName } from "../repository/exclusions.js";
-import { rootOf } from "../repository/fixes/verify.js";
-import { isAmong } from "../repository/given-sources.js";
-import type { Release } from "../repository/types.js";
 import { guessImportance } from "./importance.js";
 import { guessEnvironment } from "./production.js";
 import { guessSources } from "./sources.js";

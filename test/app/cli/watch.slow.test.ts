@@ -3,8 +3,8 @@ import { renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { pauseAfter, WatchedInputs } from "../../../src/app/cli/watched-inputs.js";
-import { Disk } from "../../../src/check/repository/render/repository-files.js";
 import { userFiles } from "../../../src/experiments/input/files.js";
+import { Disk } from "../../../src/repository/render/repository-files.js";
 import { deployment, SERVICE, Workspace } from "./harness.js";
 
 let workspace: Workspace;

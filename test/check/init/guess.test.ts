@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { valueAt } from "../../../src/base/units/plain-data.js";
-import { withNeededPlaceholders } from "../../../src/check/repository/listed-placeholders.js";
-import type { Render } from "../../../src/check/repository/types.js";
+import { withNeededPlaceholders } from "../../../src/repository/listed-placeholders.js";
+import type { Render } from "../../../src/repository/types.js";
 import { configText } from "../../report/check/results.js";
 import { app, chart, opened } from "../repository/in-memory.js";
 import { ARGO, argo, folder, guessed, judged, OVERLAYS } from "./repositories.js";

@@ -2,8 +2,8 @@
 import { parse } from "yaml";
 import { guessSettings } from "../../../src/check/init/guess.js";
 import { settingsText } from "../../../src/check/init/text.js";
-import { remembered } from "../../../src/check/repository/render/repository-files.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { remembered } from "../../../src/repository/render/repository-files.js";
 import { app, type Files, object, opened } from "../repository/in-memory.js";
 
 export const folder = (path: string, text = app(path.replaceAll("/", "-"))): Files => ({

@@ -1,7 +1,7 @@
 /** Proposes the entries of `spec.sources` for hand-made releases. */
 import { expect, it } from "vitest";
 import { guessSources } from "../../../src/check/init/sources.js";
-import type { Release, Repository } from "../../../src/check/repository/types.js";
+import type { Release, Repository } from "../../../src/repository/types.js";
 import { type Partly, partly } from "../../hand-made.js";
 import { memory } from "../../scenario/support.js";
 

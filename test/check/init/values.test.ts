@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { completedValues } from "../../../src/check/init/values.js";
-import type { ChartSource, Rendered } from "../../../src/check/repository/types.js";
+import type { ChartSource, Rendered } from "../../../src/repository/types.js";
 import { partly } from "../../hand-made.js";
 
 const TEXT = expect.any(String);

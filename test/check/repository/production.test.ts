@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { SourceOptions } from "../../../src/check/open-environments.js";
-import { isOtherStage } from "../../../src/check/repository/discovery/stages.js";
+import { isOtherStage } from "../../../src/repository/discovery/stages.js";
 import { app, chart, type Files, object, opened } from "./in-memory.js";
 
 const folder = (path: string, name = path.replaceAll("/", "-")): Files => ({

@@ -3,7 +3,7 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { fail } from "../../../../src/base/assert.js";
-import { ChartStage } from "../../../../src/check/repository/render/chart-stage.js";
+import { ChartStage } from "../../../../src/repository/render/chart-stage.js";
 import { partly } from "../../../hand-made.js";
 import { isOnPath } from "../../../real-api-server.js";
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { plainRenderer } from "../../../../src/check/repository/render/plain.js";
 import { loadManifests } from "../../../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../../../src/kube/read/problems.js";
+import { plainRenderer } from "../../../../src/repository/render/plain.js";
 import { memorySource } from "../../../kube/helpers.js";
 import { edited, messages } from "../../../scenario/support.js";
 import { chart, deployment, summary } from "./support.js";

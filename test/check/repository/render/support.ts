@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { beforeAll, onTestFinished, vi } from "vitest";
 import { valueAt } from "../../../../src/base/units/plain-data.js";
-import { type ProgramResult, Programs } from "../../../../src/check/repository/render/programs.js";
-import { createRenderer, type RendererOptions } from "../../../../src/check/repository/render/renderer.js";
-import type { ChartSource, Render, Rendered } from "../../../../src/check/repository/types.js";
+import { type ProgramResult, Programs } from "../../../../src/repository/render/programs.js";
+import { createRenderer, type RendererOptions } from "../../../../src/repository/render/renderer.js";
+import type { ChartSource, Render, Rendered } from "../../../../src/repository/types.js";
 
 export type Files = Readonly<Record<string, string | Uint8Array>>;
 

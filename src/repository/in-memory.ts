@@ -1,0 +1,36 @@
+/** A repository whose files are not on a disk, as in the web page. No program can render it. */
+
+import type { FileSource } from "../kube/read/file-source.js";
+import type { Blocked } from "./expand.js";
+import type { SourceFiles } from "./fixes/source-files.js";
+import { RenderFailure } from "./render/failure.js";
+import { plainRenderer } from "./render/plain.js";
+import type { EditedTexts, Render } from "./types.js";
+
+export interface Checkout {
+  readonly root: string;
+  /** Without Git, `root` is only a guess. */
+  readonly isGit: boolean;
+  /** It reads nothing outside `root`. */
+  readonly from: FileSource;
+  /** The links that `from` has left out of its lists so far, because they lead outside. */
+  readonly linksOut: ReadonlySet<string>;
+  /** The names of the repository, as in the last part of its URLs. */
+  readonly names: readonly string[];
+  readonly render: Render;
+  /** The files in `paths` that a fix may edit. Without it, findings and fixes stay at the rendered objects. */
+  sourceFiles?(paths: readonly string[], blocked: readonly Blocked[], edited: EditedTexts): SourceFiles;
+  /** Removes the temporary files. */
+  close(): void;
+}
+
+export function checkoutInMemory(from: FileSource): Checkout {
+  const render = plainRenderer(
+    from,
+    (program, subject) =>
+      new RenderFailure(
+        `${subject} needs ${program}, which runs only on files on a disk; use the command line`,
+      ),
+  );
+  return { root: ".", isGit: false, from, linksOut: new Set(), names: [], render, close: () => {} };
+}
