@@ -1,0 +1,218 @@
+/**
+ * Reads what CloudNativePG's resources show of a store's backups and of its delayed replica.
+ *
+ * The facts are spread over several objects: a ScheduledBackup has the interval, the Cluster has the archive of the log (WAL),
+ * and the Cluster or the Barman Cloud plugin's ObjectStore has the retention. None shows where a copy is kept, how long a
+ * restore takes, or whether the copy is protected.
+ *
+ * For example, the schedule "0 0 2 * * *" and a Cluster with `backup.barmanObjectStore` and `retentionPolicy: 2w` give a backup
+ * every 24h that is kept for 14d, and whose log is archived every 5m.
+ *
+ * Sources: api/v1 and docs/src (backup.md, wal_archiving.md, replica_cluster.md) of cloudnative-pg/cloudnative-pg, and
+ * api/v1/objectstore_types.go of cloudnative-pg/plugin-barman-cloud.
+ */
+
+import { max, pairs } from "d3-array";
+import { groupedBy } from "../../base/units/lists.js";
+import { DAY, HOUR, MILLISECOND, MINUTE, type Micros, parseDuration, SECOND } from "../../base/units/time.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { groupOf } from "../../kube/read/api-groups.js";
+import { itemsOf } from "../../kube/read/api-rules/rule.js";
+import { type CronInterval, type CronSchedule, parseCron } from "../../kube/read/cron.js";
+import { cronMinutes } from "../../kube/read/cron-times.js";
+import type { Field } from "../../kube/read/field.js";
+import { namespaceOf } from "../../kube/read/operators/custom-resources.js";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import { nameIn, textIn } from "./manifests.js";
+import type { Timer } from "./timers.js";
+
+export interface ShownCopies {
+  /** One for each method that takes backups, the most frequent first. */
+  readonly backups: readonly ShownBackup[];
+  /** For each ScheduledBackup that takes no backup, a clause that says why. */
+  readonly idleSchedules: readonly string[];
+  /** The longest delay of a replica cluster that follows the store. */
+  readonly delay?: Timer;
+}
+
+export interface ShownBackup {
+  /** The longest time between two backups. */
+  readonly every: Timer;
+  readonly retention?: Timer;
+  /** Set if the log is archived, so that the backup can be restored to a point in time. */
+  readonly archiveEvery?: Timer;
+}
+
+const GROUP = "postgresql.cnpg.io";
+const PLUGIN_GROUP = "barmancloud.cnpg.io";
+const BARMAN_PLUGIN = "barman-cloud.cloudnative-pg.io";
+/** The operator's default (pkg/postgres/configuration.go). */
+const ARCHIVE_TIMEOUT = "5min";
+/** Barman counts 31 days for a month (barman/retention_policies.py). */
+const RETENTION_UNITS: Readonly<Record<string, Micros>> = { d: DAY, w: 7 * DAY, m: 31 * DAY };
+const POSTGRESQL_UNITS: Readonly<Record<string, Micros>> = {
+  "": SECOND,
+  ms: MILLISECOND,
+  s: SECOND,
+  min: MINUTE,
+  h: HOUR,
+  d: DAY,
+};
+/** A schedule is followed for two years, or for this many backups. That is more than a week of one each minute. */
+const SCHEDULE = { minutes: (2 * 366 * DAY) / MINUTE, countMax: 12_000 };
+
+/** Returns undefined unless CloudNativePG runs the workload. */
+export function copiesShownFor(
+  workload: KubernetesObject,
+  configuration: PodConfiguration,
+): ShownCopies | undefined {
+  const cluster = configuration.resourceOf(workload);
+  if (cluster === undefined || !isOfKind(cluster, GROUP, "Cluster")) return undefined;
+  const schedules = neighboursOf(cluster, configuration.resources(GROUP, "ScheduledBackup")).filter(
+    (schedule) => textIn(schedule, "spec", "cluster", "name") === nameIn(cluster),
+  );
+  const active = schedules.filter((schedule) => whyIdle(schedule, cluster) === undefined);
+  const backups = [...groupedBy(active, methodOf)].flatMap(([method, ofMethod]): ShownBackup[] => {
+    const every = intervalOf(ofMethod);
+    if (every === undefined) return [];
+    const retention = retentionOf(method, cluster, configuration);
+    const archiveEvery = archiveIntervalOf(cluster, every);
+    return [{ every, ...(retention && { retention }), ...(archiveEvery && { archiveEvery }) }];
+  });
+  const [delay] = configuration
+    .resources(GROUP, "Cluster")
+    .flatMap((replica) => (follows(replica, cluster) && delayOf(replica)) || [])
+    .sort((a, b) => b.us - a.us);
+  return {
+    backups: backups.sort((a, b) => a.every.us - b.every.us),
+    idleSchedules: schedules.flatMap((schedule) => whyIdle(schedule, cluster) ?? []),
+    ...(delay && { delay }),
+  };
+}
+
+export function isBarmanObjectStore(object: Field): boolean {
+  return isOfKind(object, PLUGIN_GROUP, "ObjectStore");
+}
+
+/** Returns `barmanObjectStore`, `volumeSnapshot`, or the name of a plugin. */
+function methodOf(schedule: Field): string {
+  const method = textIn(schedule, "spec", "method") || "barmanObjectStore";
+  return method === "plugin" ? textIn(schedule, "spec", "pluginConfiguration", "name") : method;
+}
+
+function whyIdle(schedule: Field, cluster: Field): string | undefined {
+  const subject = `ScheduledBackup ${nameIn(schedule)}`;
+  if (schedule.in("spec", "suspend").value === true) return `${subject} is suspended`;
+  if (parseSchedule(schedule) === undefined) return `${subject} has no valid schedule`;
+  const method = methodOf(schedule);
+  const isConfigured =
+    cluster.in("spec", "backup", method).present || pluginOf(cluster, method) !== undefined;
+  return isConfigured ? undefined : `Cluster ${nameIn(cluster)} does not configure the method of ${subject}`;
+}
+
+/**
+ * The operator uses robfig/cron v1.2.0, whose first field has the seconds and whose last one is optional. A CronJob's daily
+ * "0 2 * * *" therefore fires each hour. The seconds are left out here, since they shift a backup by less than a minute.
+ */
+function parseSchedule(resource: Field): CronSchedule | CronInterval | undefined {
+  const text = textIn(resource, "spec", "schedule").trim();
+  if (text.startsWith("@")) return parseCron(text);
+  const [seconds, ...fields] = text.split(/\s+/);
+  if (fields.length === 4) fields.push("*");
+  const schedule = parseCron(`${seconds} * * * *`) && parseCron(fields.join(" "));
+  // Unlike later versions, this one takes a `*` with a step for unrestricted, so that a day must match both fields.
+  const hasStar = [fields[2], fields[4]].some((field) => /[*?]/.test(field ?? ""));
+  return schedule && hasStar ? { ...schedule, eitherDay: false } : schedule;
+}
+
+/** Returns undefined if the schedules do not fire twice in two years. */
+function intervalOf(resources: readonly Field[]): Timer | undefined {
+  const series = resources
+    .flatMap((resource) => parseSchedule(resource) ?? [])
+    .map((schedule) => cronMinutes(schedule, 0, SCHEDULE.minutes, undefined, SCHEDULE.countMax));
+  // Beyond the end of a series that was cut short, the gaps would be those of the other schedules alone.
+  const end = Math.min(...series.map((minutes) => minutes[SCHEDULE.countMax - 1] ?? SCHEDULE.minutes));
+  const minutes = series.flat().filter((minute) => minute <= end);
+  const gap = max(pairs(minutes.sort((a, b) => a - b)), ([earlier, later]) => later - earlier);
+  const source = `ScheduledBackup ${resources.map(nameIn).join(" and ")}`;
+  return gap ? { us: Math.round(gap * MINUTE), source } : undefined;
+}
+
+/** The operator deletes no volume snapshot, so the manifests do not show how long one is kept. */
+function retentionOf(method: string, cluster: Field, configuration: PodConfiguration): Timer | undefined {
+  const policyIn = (resource: Field, ...path: string[]): Timer | undefined => {
+    const us = amountUs(textIn(resource, "spec", ...path, "retentionPolicy"), RETENTION_UNITS);
+    return us
+      ? { us, source: `the retentionPolicy of ${textIn(resource, "kind")} ${nameIn(resource)}` }
+      : undefined;
+  };
+  if (method === "barmanObjectStore") return policyIn(cluster, "backup");
+  if (method !== BARMAN_PLUGIN) return undefined;
+  const name = textIn(pluginOf(cluster, method), "parameters", "barmanObjectName");
+  const stores = neighboursOf(cluster, configuration.resources(PLUGIN_GROUP, "ObjectStore"));
+  const store = stores.find((candidate) => nameIn(candidate) === name);
+  return store && policyIn(store);
+}
+
+function archiveIntervalOf(cluster: Field, every: Timer): Timer | undefined {
+  const hasArchive =
+    cluster.in("spec", "backup", "barmanObjectStore").present ||
+    enabledPlugins(cluster).some((plugin) => plugin.at("isWALArchiver").value === true);
+  const isSkipped = textIn(cluster, "metadata", "annotations", "cnpg.io/skipWalArchiving") === "enabled";
+  if (!hasArchive || isSkipped) return undefined;
+  const timeout = textIn(cluster, "spec", "postgresql", "parameters", "archive_timeout") || ARCHIVE_TIMEOUT;
+  // With a timeout of 0, only a full segment is archived, and the one that a backup ends in.
+  const us = Math.min(amountUs(timeout, POSTGRESQL_UNITS) || every.us, every.us);
+  return { us, source: `the archive_timeout of Cluster ${nameIn(cluster)}` };
+}
+
+/** A replica cluster streams from a Service of its source, or reads the archive that has the source's name. */
+function follows(replica: Field, cluster: Field): boolean {
+  const source = textIn(replica, "spec", "replica", "source");
+  const external = itemsOf(replica.in("spec", "externalClusters")).find(
+    (item) => textIn(item, "name") === source,
+  );
+  const host = textIn(external, "connectionParameters", "host");
+  if (host !== "") {
+    const [service = "", namespace = namespaceOf(replica)] = host.split(".");
+    return service.replace(/-(rw|ro|r)$/, "") === nameIn(cluster) && namespace === namespaceOf(cluster);
+  }
+  const serverName =
+    textIn(external, "barmanObjectStore", "serverName") ||
+    textIn(external, "plugin", "parameters", "serverName");
+  return (serverName || source) === nameIn(cluster);
+}
+
+/** The delay applies only while the cluster is a replica (`IsReplica` in api/v1/cluster_funcs.go). */
+function delayOf(cluster: Field): Timer | undefined {
+  const replica = cluster.in("spec", "replica");
+  const isReplica =
+    replica.at("enabled").value ??
+    (textIn(replica, "self") || nameIn(cluster)) !== textIn(replica, "primary");
+  const us = parseDuration(textIn(replica, "minApplyDelay")) ?? 0;
+  return isReplica === true && us > 0
+    ? { us, source: `the minApplyDelay of Cluster ${nameIn(cluster)}` }
+    : undefined;
+}
+
+function pluginOf(cluster: Field, name: string): Field | undefined {
+  return enabledPlugins(cluster).find((plugin) => textIn(plugin, "name") === name);
+}
+
+function enabledPlugins(cluster: Field): Field[] {
+  return itemsOf(cluster.in("spec", "plugins")).filter((plugin) => plugin.at("enabled").value !== false);
+}
+
+function amountUs(text: string, units: Readonly<Record<string, Micros>>): Micros | undefined {
+  const [, amount, unit = ""] = /^(\d{1,6}(?:\.\d+)?) *([a-z]{0,3})$/.exec(text.trim()) ?? [];
+  const unitUs = units[unit];
+  return amount === undefined || unitUs === undefined ? undefined : Math.round(Number(amount) * unitUs);
+}
+
+function neighboursOf(cluster: Field, resources: readonly Field[]): Field[] {
+  return resources.filter((resource) => namespaceOf(resource) === namespaceOf(cluster));
+}
+
+function isOfKind(resource: Field, group: string, kind: string): boolean {
+  return groupOf(resource.at("apiVersion").value) === group && resource.at("kind").value === kind;
+}
