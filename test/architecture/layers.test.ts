@@ -229,6 +229,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "node:crypto": [
     "app/cli",
     "repository/render/helm.ts",
+    "repository/render/random-calls.ts",
     "experiments/execution/job",
     "experiments/input",
     "experiments/results",

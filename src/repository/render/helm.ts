@@ -21,6 +21,7 @@ import { helmMessage } from "./helm-wording.js";
 import { missingValuesIn } from "./missing-values.js";
 import { withPlaceholders } from "./placeholders.js";
 import type { Programs } from "./programs.js";
+import { withFixedCalls } from "./random-calls.js";
 import type { RepositoryFiles } from "./repository-files.js";
 import { positionInTemplate } from "./template-lines.js";
 
@@ -63,7 +64,7 @@ export async function renderChart(
   ];
   if (options?.skipsSchema) chart.removeSchemas();
   for (;;) {
-    const { output, error } = await programs.run("helm", args, chart.stage);
+    const { output, error } = await programs.run("helm", args, withFixedCalls(chart.stage));
     if (error === undefined) return { ...readOutput(output, chart), program: "helm" };
     // Pipelines pass passwords with --set, so the repository lacks them.
     const failed = error.includes("parse error") ? [] : (error.match(/(?<![^\s(])[^\s():"]+(?=:\d+)/g) ?? []);

@@ -41,7 +41,7 @@ function copied(field: string, value: string): string {
 }
 
 const SPREAD = copied("topologySpreadConstraints", "topologySpreadConstraints");
-const RANDOM = "---\napiVersion: v1\nkind: Secret\nmetadata: {name: web}\ndata: {key: {{ randAlpha 16 }}}\n";
+const RANDOM = "---\napiVersion: v1\nkind: Secret\nmetadata: {name: web}\ndata: {key: {{ randBytes 12 }}}\n";
 const BUDGET = `{{- if gt (int .Values.size) 1 }}
 ---
 apiVersion: policy/v1
