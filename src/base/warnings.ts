@@ -97,6 +97,7 @@ const ROWS = {
   afterHorizon: fact("Something is scheduled after the horizon.", "The run ends before it."),
 
   unsimulatedObject: unsimulated("An object of an unknown or unsupported kind, or one that cannot be read."),
+  missingSource: unsimulated("A part of a chart or an overlay is missing, such as a remote chart or base."),
   unsimulatedField: unsimulated("An unknown or unsupported field or setting that may affect the results."),
   unreachedCall: unsimulated("No request reaches a caller that has an objective."),
   differentDrill: unsimulated(
@@ -206,6 +207,10 @@ const ROWS = {
   harmlessKind: harmless(
     "Objects such as Roles and ServiceMonitors are skipped.",
     "They neither place pods nor route requests.",
+  ),
+  harmlessSource: harmless(
+    "A part of a chart or an overlay is skipped or replaced, such as an encrypted Secret.",
+    "It neither places pods nor routes requests.",
   ),
   invalidValue: harmless(
     "The API server or kube-scheduler would refuse a value or an API version, whose meaning is clear.",

@@ -1,20 +1,13 @@
 /** Turns the releases of one environment into the input of a check. What cannot be used is named, and stops nothing. */
 
-import type { Omission, OmissionType, Problem } from "../base/problem.js";
-import { isDeepEqual, isMapping } from "../base/units/plain-data.js";
-import { isMeshObject } from "../kube/api/meshes.js";
-import { Field } from "../kube/read/field.js";
-import { omissionAt, omittedPath } from "../kube/read/omissions.js";
+import type { Omission, Problem } from "../base/problem.js";
+import { omissionAt } from "../kube/read/omissions.js";
 import { formatProblem, Problems, strictErrors } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { workloadKindOf } from "../kube/rules/workload-kinds.js";
-import { keyOfManifest } from "../remedies/manifests/edits.js";
-import { textAt } from "../repository/deployers/context.js";
-import { readerOf } from "../repository/deployers/registry.js";
-import { sourceFolder } from "../repository/environments.js";
-import { type Blocked, uncheckedDeployer } from "../repository/expand.js";
+import { deployedBy, nameField, omissionTypeOf } from "../repository/deployed.js";
+import type { Blocked } from "../repository/expand.js";
 import type { Release } from "../repository/types.js";
-import { isManifest, readWithGroups } from "../scenario/init/manifests.js";
+import { readWithGroups } from "../scenario/init/manifests.js";
 import { CHECK_READING } from "./input.js";
 import { hasWorkload, unreadObjects } from "./unread.js";
 
@@ -30,9 +23,7 @@ export interface ReadReleases {
 }
 
 export function readReleases(releases: readonly Release[], blocked: readonly Blocked[]): ReadReleases {
-  const { distinct, replaced } = lastDefinitions(
-    releases.flatMap(({ documents }) => documents).filter((one) => isManifest(one) && !readerOf(one.data)),
-  );
+  const { documents: distinct, gaps, replaced } = deployedBy(releases, blocked);
   const invalid = new Map<YamlDocument, readonly Problem[]>();
   for (;;) {
     const documents = distinct.filter((document) => !invalid.has(document));
@@ -46,12 +37,6 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
       continue;
     }
     const omissions = problems.omissions();
-    const gaps = [
-      ...releases.flatMap(gapsOf),
-      ...blocked.flatMap((one) =>
-        releases.includes(one.parent) ? uncheckedDeployer(one.document, one.reason) : [],
-      ),
-    ];
     return {
       documents,
       hasWorkload: hasWorkload(objects),
@@ -69,32 +54,6 @@ export function readReleases(releases: readonly Release[], blocked: readonly Blo
       notes: problems.list().filter(({ omissions }) => omissions === undefined),
     };
   }
-}
-
-function gapsOf({ failure, gaps, deployer, source }: Release): readonly Omission[] {
-  if (failure === undefined) return gaps;
-  if (deployer !== undefined) return [uncheckedDeployer(deployer.document, failure)];
-  const values = source.kind === "chart" ? source.values.findLast((one) => one.type === "file") : undefined;
-  const entry = omittedPath(sourceFolder(source), failure);
-  return [values === undefined ? entry : { ...entry, subject: `${entry.subject} with ${values.file}` }];
-}
-
-/** As in a cluster, an object that is applied twice has its last definition. */
-function lastDefinitions(documents: readonly YamlDocument[]) {
-  const byKey = new Map<unknown, YamlDocument>();
-  const replaced: Omission[] = [];
-  for (const document of documents) {
-    const { data } = document;
-    // The reader needs all definitions of Istio's objects, to name the Services that they disagree about.
-    const isKept = textAt(data, "metadata", "name") === "" || isMeshObject({ kind: textAt(data, "kind") });
-    const key = isMapping(data) && !isKept ? keyOfManifest(data) : document;
-    const earlier = byKey.get(key);
-    byKey.set(key, document);
-    if (earlier === undefined || typeOf(earlier) === "feature" || isDeepEqual(earlier.data, data)) continue;
-    const reason = `it is defined twice, and only the definition in ${document.file} was checked`;
-    replaced.push(omissionAt(nameOf(earlier), reason));
-  }
-  return { distinct: [...byKey.values()], replaced };
 }
 
 /** An error names only its file. If no document has it by itself, all documents of that file are left out. */
@@ -120,15 +79,9 @@ function gapError({ file, subject, message }: Omission): Problem {
 
 function invalidEntry(document: YamlDocument, errors: readonly Problem[]): Omission {
   const [first = ""] = errors.map(formatProblem);
-  return omissionAt(nameOf(document), `it is not valid: ${first.replace(/\.$/, "")}`, typeOf(document));
-}
-
-function nameOf(document: YamlDocument): Field {
-  return Field.root(document, new Problems()).in("metadata", "name");
-}
-
-function typeOf({ data }: YamlDocument): OmissionType {
-  const kind = textAt(data, "kind");
-  if (kind === "Service") return "service";
-  return workloadKindOf(kind) === undefined ? "feature" : "workload";
+  return omissionAt(
+    nameField(document),
+    `it is not valid: ${first.replace(/\.$/, "")}`,
+    omissionTypeOf(document),
+  );
 }

@@ -7,7 +7,7 @@ import type { FileSource } from "../kube/read/file-source.js";
 import { expandPaths } from "../kube/read/files.js";
 import { Problems } from "../kube/read/problems.js";
 import { isKustomization } from "../kube/read/unrendered-sources.js";
-import type { YamlDocument } from "../kube/read/yaml-document.js";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import type { WrittenSource } from "../scenario/schema/check-sources.js";
 import { isLinkOut } from "./checkout.js";
 import { parseValues } from "./deployers/context.js";
@@ -15,7 +15,7 @@ import { chartDefaults } from "./discovery/chart-roots.js";
 import { normalised, type Scan } from "./discovery/scan.js";
 import { isInside } from "./discovery/walk.js";
 import type { Checkout } from "./in-memory.js";
-import type { Source, Values } from "./types.js";
+import type { Source, Values, WrittenField } from "./types.js";
 
 export interface GivenSource {
   readonly source: Source;
@@ -40,48 +40,63 @@ export function listedSources(
   from: FileSource,
   problems: Problems,
 ): GivenSource[] {
+  return written.map((entry, index) => {
+    const path = ["spec", "sources", index];
+    return writtenSource(entry, { document, path }, from, (below, message) => {
+      const field = [...path, ...below].reduce(
+        (parent, step) =>
+          typeof step === "string" ? parent.at(step) : (parent.list()[step] ?? fail("it was validated")),
+        Field.root(document, problems),
+      );
+      field.problem(message);
+    });
+  });
+}
+
+/** Resolves an entry of seatrial.yaml or of a scenario. `refuse` gets each of its fields that names nothing. */
+export function writtenSource(
+  entry: WrittenSource,
+  { document, path: entryPath }: WrittenField,
+  from: FileSource,
+  refuse: (below: YamlPath, message: string) => void,
+): GivenSource {
   const folder = posix.dirname(normalised(document.file));
   const pathOf = (path: string): string =>
     normalised(posix.isAbsolute(path) ? path : posix.join(folder, path));
-  return written.map((entry, index) => {
-    const field =
-      Field.root(document, problems).in("spec", "sources").list()[index] ?? fail("it was validated");
-    const { environment, chart = "", kustomization, manifests, repository, version } = entry;
-    if (manifests !== undefined) {
-      const paths = [manifests].flat().map(pathOf);
-      const files = paths.flatMap((path, position) => {
-        const own = expandPaths(isLinkOut(path, from) ? [] : [path], from, new Problems());
-        const place =
-          typeof manifests === "string" ? field.at("manifests") : field.at("manifests").list()[position];
-        if (own.length === 0) place?.problem("expected a path in the repository that has manifests");
-        return own.map(normalised).filter((file) => !isKustomization(posix.basename(file)));
-      });
-      return { environment, paths, source: { kind: "manifests", files: [...new Set(files)] } };
-    }
-    if (kustomization !== undefined) {
-      const path = pathOf(kustomization);
-      if (!from.list(path)?.some(isKustomization))
-        field.at("kustomization").problem("expected a folder with a kustomization.yaml");
-      return { environment, paths: [path], source: { kind: "kustomization", folder: path } };
-    }
-    const path = repository === undefined ? pathOf(chart) : folder;
-    if (repository === undefined && !from.list(path)?.includes("Chart.yaml"))
-      field.at("chart").problem("expected a folder with a Chart.yaml, or a chart's name and its repository");
-    const files = (entry.values ?? []).map((file, position): Values => {
-      if (from.readFile(pathOf(file)) === undefined)
-        field.at("values").list()[position]?.problem("expected a values file that exists");
-      return { type: "file", file: pathOf(file) };
+  const { environment, chart = "", kustomization, manifests, repository, version } = entry;
+  if (manifests !== undefined) {
+    const paths = [manifests].flat().map(pathOf);
+    const files = paths.flatMap((path, position) => {
+      const found = expandPaths(isLinkOut(path, from) ? [] : [path], from, new Problems());
+      const below = typeof manifests === "string" ? ["manifests"] : ["manifests", position];
+      if (found.length === 0) refuse(below, "expected a path in the repository that has manifests");
+      return found.map(normalised).filter((file) => !isKustomization(posix.basename(file)));
     });
-    const writtenIn = { document, path: ["spec", "sources", index, "set"] };
-    const source: Source = {
-      kind: "chart",
-      chart: repository === undefined ? path : { repository, name: chart, ...(version && { version }) },
-      release: entry.release ?? (repository === undefined ? chartDefaults(path, from).release : chart),
-      namespace: entry.namespace ?? "default",
-      values: entry.set === undefined ? files : [...files, { type: "inline", data: entry.set, writtenIn }],
-    };
-    return { environment, paths: [path], source };
+    return { environment, paths, source: { kind: "manifests", files: [...new Set(files)] } };
+  }
+  if (kustomization !== undefined) {
+    const path = pathOf(kustomization);
+    if (!from.list(path)?.some(isKustomization))
+      refuse(["kustomization"], "expected a folder with a kustomization.yaml");
+    return { environment, paths: [path], source: { kind: "kustomization", folder: path } };
+  }
+  const path = repository === undefined ? pathOf(chart) : folder;
+  if (repository === undefined && !from.list(path)?.includes("Chart.yaml"))
+    refuse(["chart"], "expected a folder with a Chart.yaml, or a chart's name and its repository");
+  const files = (entry.values ?? []).map((file, position): Values => {
+    if (from.readFile(pathOf(file)) === undefined)
+      refuse(["values", position], "expected a values file that exists");
+    return { type: "file", file: pathOf(file) };
   });
+  const writtenIn = { document, path: [...entryPath, "set"] };
+  const source: Source = {
+    kind: "chart",
+    chart: repository === undefined ? path : { repository, name: chart, ...(version && { version }) },
+    release: entry.release ?? (repository === undefined ? chartDefaults(path, from).release : chart),
+    namespace: entry.namespace ?? "default",
+    values: entry.set === undefined ? files : [...files, { type: "inline", data: entry.set, writtenIn }],
+  };
+  return { environment, paths: [path], source };
 }
 
 /** Whether the paths on the command line cover a listed source. */

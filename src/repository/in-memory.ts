@@ -3,7 +3,7 @@
 import type { FileSource } from "../kube/read/file-source.js";
 import type { Blocked } from "./expand.js";
 import type { SourceFiles } from "./fixes/source-files.js";
-import { RenderFailure } from "./render/failure.js";
+import { MissingProgram } from "./render/failure.js";
 import { plainRenderer } from "./render/plain.js";
 import type { EditedTexts, Render } from "./types.js";
 
@@ -28,7 +28,8 @@ export function checkoutInMemory(from: FileSource): Checkout {
   const render = plainRenderer(
     from,
     (program, subject) =>
-      new RenderFailure(
+      new MissingProgram(
+        program,
         `${subject} needs ${program}, which runs only on files on a disk; use the command line`,
       ),
   );

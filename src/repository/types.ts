@@ -103,6 +103,8 @@ export interface Rendered {
   readonly program?: string;
   /** Why the source could not be rendered, and the way out, as a clause. It quotes no value, which may be a secret. */
   readonly failure?: string;
+  /** The program for lack of which the source failed, or was read only in part. */
+  readonly missingProgram?: "helm" | "kustomize";
   /** The values of a chart whose absence may be the cause, such as `database.host`. */
   readonly missingValues?: readonly string[];
   /** The parts that are missing from `documents`, such as a dependency that was not downloaded. */

@@ -3,7 +3,7 @@
  * Windows paths are accepted too.
  */
 
-import { dirname, posix, relative, win32 } from "node:path";
+import { dirname, posix, relative, resolve, win32 } from "node:path";
 import { z } from "zod";
 import { withSlashes } from "../kube/read/files.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
@@ -36,6 +36,11 @@ export function shownPath(
 /** Returns the path that `file` would use for `path`, also if that is in another folder. */
 export function relativePath(file: string, path: string): string {
   return withSlashes(relative(dirname(file), path));
+}
+
+/** Returns a form of the path that is the same for all spellings of it. */
+export function absolutePath(path: string): string {
+  return resolve(path);
 }
 
 /** Matches an absolute Windows path, such as `C:\…` or `\\server\…`. */

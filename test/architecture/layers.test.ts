@@ -104,6 +104,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
       [...MODEL, "scenario", ...ANALYSES.slice(0, index), ...(STORE_TEXT.includes(folder) ? [PHRASES] : [])],
     ]),
   ),
+  // Opening a scenario loads the renderer on demand, which closes no cycle when the modules load.
+  experiments: [...MODEL, "scenario", "repository/scenario-sources.ts"],
   // The screening of losses places pods without time. These files import no analysis, so they close no cycle.
   outages: [...MODEL, "scenario", "experiments", "placement/cluster.ts", "placement/small-losses.ts"],
   // Placing pods and explaining why one is Pending need no simulation and no files. Only these sub-folders read a scenario.

@@ -11,6 +11,7 @@ import { checkStudy } from "../../experiments/input/open-study.js";
 import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { checkPolicyFiles } from "../../experiments/input/policy-choice.js";
 import { tryOnSample, tryPolicies } from "../../experiments/input/policy-trial.js";
+import { withRenderedSources } from "../../experiments/input/render-sources.js";
 import { scenarioFile } from "../../experiments/input/shipped.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { loadManifests } from "../../kube/read/manifests.js";
@@ -21,6 +22,7 @@ import { POLICY_EXTENSIONS } from "../../policies/policy-files.js";
 import { isFreeName, POLICY_REGISTRY } from "../../policies/registry.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../scenario/etcd-study/etcd-study.js";
+import { parseScenario } from "../../scenario/scenario.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
 
 /** `traces` is the folder that holds the scenarios' trace files. */
@@ -91,7 +93,9 @@ async function checkScenarioFile(
     ...(traces !== undefined && { tracesFolder: traces }),
     ...(kubernetesVersion && { kubernetesVersion }),
   };
-  const { compiled, problems, scenario } = loadScenario(file, from, overrides);
+  const parsed = parseScenario(file, from).scenario;
+  const rendered = parsed ? await withRenderedSources(parsed, from, options) : from;
+  const { compiled, problems, scenario } = loadScenario(file, rendered, overrides);
   if (compiled === undefined || scenario === undefined) return { file, what: "scenario", problems };
   const skipsPolicies = !loadsPolicies && compiled.policies.some((policy) => policy.file !== undefined);
   if (!skipsPolicies) await checkPolicyFiles(compiled, scenario, problems);

@@ -25,6 +25,7 @@ import { recorded, userFiles } from "./files.js";
 import type { ScenarioOptions } from "./options.js";
 import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
 import { checkPrimary, withPrimary } from "./primary.js";
+import { withRenderedSources } from "./render-sources.js";
 import { scenarioFile } from "./shipped.js";
 
 /** A scenario that was opened with a command's options. */
@@ -39,6 +40,7 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly question: string;
   readonly policies: readonly ChosenPolicy[];
   readonly options: Options;
+  /** It also has the rendered charts and overlays. */
   readonly from: FileSource;
   /** Paths of the files read so far. */
   readonly read: ReadonlySet<string>;
@@ -74,16 +76,17 @@ export async function openScenario<Options extends ScenarioOptions>(
   which: "first" | "all",
   files = userFiles(),
 ): Promise<OpenedScenario<Options>> {
-  const { from, read } = recorded(files);
-  const path = scenarioFile(file, from);
-  refuseOtherKind(path, from, "Scenario");
-  const { scenario } = parseScenario(path, from);
+  const { from: unrendered, read } = recorded(files);
+  const path = scenarioFile(file, unrendered);
+  refuseOtherKind(path, unrendered, "Scenario");
+  const { scenario } = parseScenario(path, unrendered);
   if (scenario === undefined) {
     // The scenario is invalid. Load it again together with its manifests, so that errors in the manifests are
     // reported at the same time.
-    stopOnErrors(loadScenario(path, from).problems);
+    stopOnErrors(loadScenario(path, unrendered).problems);
     throw new BadInput([`${file}: expected a scenario`]);
   }
+  const from = await withRenderedSources(scenario, unrendered, options);
   const problems = new Problems();
   const requested =
     options.policy ?? (which === "all" ? policyNames(scenario) : policyNames(scenario).slice(0, 1));

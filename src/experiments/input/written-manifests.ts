@@ -1,5 +1,6 @@
+import { present } from "../../base/assert.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { FileSource } from "../../kube/read/file-source.js";
+import type { FileSource, Rendering } from "../../kube/read/file-source.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -7,6 +8,7 @@ import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
 import { generatedDocument } from "../../kube/read/yaml-document.js";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { pathBeside } from "../../scenario/paths.js";
+import { renderingOf } from "../../scenario/rendered-sources.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 
 /** Maps each object of a valid scenario to its manifest as the author wrote it, in the order of the files. */
@@ -29,8 +31,14 @@ export function writtenSnapshot(
   const { spec } = parsed.scenario;
   const owner = spec.clusters?.find((one) => one.name === cluster && hasOwnObjects(one)) ?? spec;
   const { manifests = [], objects = [] } = owner.workload ?? {};
-  const paths = manifests.flatMap((path) => expandPaths([pathBeside(parsed.file, path)], from, problems));
-  const documents = [...new Set(paths)].flatMap((path) => [...readDocuments(path, from, problems)]);
+  const inputs = manifests.flatMap<string | Rendering>((entry) =>
+    typeof entry === "string"
+      ? expandPaths([pathBeside(parsed.file, entry)], from, problems)
+      : present(renderingOf(entry, parsed.file, from), "the sources of a valid scenario are rendered"),
+  );
+  const documents = [...new Set(inputs)].flatMap((input) =>
+    typeof input === "string" ? [...readDocuments(input, from, problems)] : input.documents,
+  );
   const inline = objects.map((data) => generatedDocument(parsed.file, data));
   return readWithRaw([...documents, ...inline], problems, { listsOmissions: true });
 }

@@ -1,4 +1,6 @@
 /** Access to input files, whether they are on a disk or in memory. */
+import type { WarningKind } from "../../base/warnings.js";
+import type { YamlDocument, YamlPath } from "./yaml-document.js";
 
 /**
  * Reads files by their "/"-separated path. A missing file or folder gives undefined instead of an exception.
@@ -25,6 +27,30 @@ export interface FileSource {
   readonly isUnwritten?: ((path: string) => boolean) | undefined;
   /** If set, an object without a namespace is in `default` even in the output of `helm template`. */
   readonly keepsDefaultNamespace?: true;
+  /** The charts and overlays that the command has rendered. A source that wraps another passes them on. */
+  readonly renderings?: Renderings | undefined;
+}
+
+export interface Renderings {
+  /** The version for which a reader of this source gets the charts. */
+  readonly kubernetesVersion: string;
+  /** The keys are those of `renderingKey`. All sources of one command share the map, so that nothing is rendered twice. */
+  readonly byKey: Map<string, Rendering>;
+}
+
+/** What a chart or an overlay in a scenario's `workload.manifests` deploys. */
+export interface Rendering {
+  readonly documents: readonly YamlDocument[];
+  readonly problems: readonly RenderingProblem[];
+}
+
+export interface RenderingProblem {
+  /** The field of the entry that it is about. */
+  readonly below: YamlPath;
+  readonly message: string;
+  readonly value?: unknown;
+  /** It is an error without this. */
+  readonly warning?: WarningKind;
 }
 
 export interface ByteRange {

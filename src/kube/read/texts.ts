@@ -17,6 +17,7 @@ export function withTexts(from: FileSource, folder: string, files: readonly Text
   const textOf = (path: string): string | undefined => texts.get(posix.normalize(path));
   return {
     shippedFolder: from.shippedFolder,
+    renderings: from.renderings,
     readFile: (path) => textOf(path) ?? from.readFile(path),
     readChunks: (path, range) => {
       const text = textOf(path) ?? (from.readChunks === undefined ? from.readFile(path) : undefined);
@@ -50,6 +51,8 @@ export function recorded(from: FileSource): {
   const recording: FileSource = {
     ...(from.folder !== undefined && { folder: from.folder }),
     isUnwritten: from.isUnwritten,
+    onRead: from.onRead,
+    renderings: from.renderings,
     shippedFolder: from.shippedFolder,
     list: (folder) => from.list(folder),
     readFile: (path) => record(path, from.readFile(path)),

@@ -10,6 +10,15 @@ export class RenderFailure extends Error {
   }
 }
 
+export class MissingProgram extends RenderFailure {
+  readonly program: "helm" | "kustomize";
+
+  constructor(program: "helm" | "kustomize", message: string) {
+    super(message);
+    this.program = program;
+  }
+}
+
 export type Output = Omit<Rendered, "files" | "failure">;
 
 /** `files` may grow while `render` runs. */
@@ -22,17 +31,24 @@ export async function renderedBy(
   } catch (error) {
     if (!(error instanceof RenderFailure)) throw error;
     const { message: failure, missingValues } = error;
-    return { documents: [], files, failure, gaps: [], ...(missingValues.length > 0 && { missingValues }) };
+    return {
+      documents: [],
+      files,
+      failure,
+      gaps: [],
+      ...(missingValues.length > 0 && { missingValues }),
+      ...(error instanceof MissingProgram && { missingProgram: error.program }),
+    };
   }
 }
 
-export function missingProgram(program: "helm" | "kustomize", what: string): RenderFailure {
+export function missingProgram(program: "helm" | "kustomize", what: string): MissingProgram {
   const needed =
     program === "helm"
       ? "helm, which is not on the PATH; install it"
       : "kustomize or kubectl, and neither is on the PATH; install one of them";
   // A program in the repository is not trusted, even if it is on the PATH.
-  return new RenderFailure(`${what} needs ${needed} outside the repository`);
+  return new MissingProgram(program, `${what} needs ${needed} outside the repository`);
 }
 
 export function missingPath(path: string, namedIn?: string): RenderFailure {

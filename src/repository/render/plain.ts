@@ -33,8 +33,15 @@ export function renderPlain(source: Source, from: FileSource, missing = missingP
       throw missing("helm", "a chart");
     case "manifests":
       return { documents: source.files.flatMap((file) => readPlainFile(file, from, gaps)), gaps };
-    case "kustomization":
-      return { documents: resourcesOf(topKustomization(source, from, gaps), [], from, gaps, missing), gaps };
+    case "kustomization": {
+      let isPartial = false;
+      const noted: typeof missing = (program, what) => {
+        isPartial = true;
+        return missing(program, what);
+      };
+      const documents = resourcesOf(topKustomization(source, from, gaps), [], from, gaps, noted);
+      return { documents, gaps, ...(isPartial ? { missingProgram: "kustomize" } : {}) };
+    }
   }
 }
 

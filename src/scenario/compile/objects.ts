@@ -43,6 +43,7 @@ import type { Calibration } from "../busy/calibration.js";
 import type { Facts } from "../evidence/facts.js";
 import { isEvidence, type RawManifest } from "../evidence/manifests.js";
 import { pathBeside, shownPath } from "../paths.js";
+import { type ManifestsEntry, renderedDocuments } from "../rendered-sources.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
 import type { ArrivalInput } from "../schema/workload.js";
@@ -150,7 +151,7 @@ export type WrittenObjects = ScenarioObjects &
 
 /** Loads the objects that are applied at the start of the run. */
 export function compileObjects(
-  manifests: readonly string[],
+  manifests: readonly ManifestsEntry[],
   inline: readonly Readonly<Record<string, unknown>>[],
   context: ObjectContext,
 ): WrittenObjects {
@@ -198,15 +199,23 @@ export function compileObjects(
 }
 
 /**
- * Returns the documents of all manifest files. A path that matches no file is reported at its position in the
+ * Returns the documents of all manifest files, charts and overlays. A path that matches no file is reported at its position in the
  * scenario.
  */
 export function manifestDocuments(
-  manifests: readonly string[],
+  manifests: readonly ManifestsEntry[],
   { file, from, place, problems }: ObjectContext,
 ): YamlDocument[] {
   const seen = new Set<string>();
   return manifests.flatMap((manifest, index) => {
+    if (typeof manifest !== "string")
+      return renderedDocuments(
+        manifest,
+        file,
+        from,
+        placeBelow(place, "workload", "manifests", index),
+        problems,
+      );
     const localProblems = new Problems();
     const paths = [pathBeside(file, manifest)];
     const files = expandPaths(paths, from, localProblems);

@@ -1,11 +1,12 @@
-/** The schema of `spec.sources` in seatrial.yaml. */
+/** The schema of `spec.sources` in seatrial.yaml, and of a chart or an overlay in a scenario's `workload.manifests`. */
 import { z } from "zod";
 import { optional, withExactlyOneOf } from "../fields.js";
+import { FILE_PATH_TITLE } from "../scalars.js";
 
 const CHART_FIELDS = ["repository", "version", "release", "namespace", "values", "set"] as const;
 
 const text = (expected: string) => z.string({ error: expected }).min(1, { error: expected });
-const path = text("expected a path");
+const path = text("expected a path").meta({ title: FILE_PATH_TITLE });
 
 export const source = withExactlyOneOf(
   z.strictObject({

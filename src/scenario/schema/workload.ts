@@ -19,6 +19,7 @@ import {
   urlPath,
   wholeNumber,
 } from "../scalars.js";
+import { source } from "./check-sources.js";
 import { diskWrite } from "./disks.js";
 import {
   clientBehaviour,
@@ -300,8 +301,12 @@ const override = z.strictObject({
 
 export const workload = z.strictObject({
   manifests: optional(
-    z.array(path),
-    "The files, folders or globs that contain Kubernetes manifests or cluster snapshots.",
+    z.array(
+      z.union([path, source], {
+        error: "expected a path, relative to this file, or a mapping with chart, kustomization or manifests",
+      }),
+    ),
+    "The Kubernetes manifests or cluster snapshots. A path names files, folders or globs, which are read as they are. A mapping names a Helm chart, a kustomization, or manifests with Flux or Argo CD objects, which are rendered as in `seatrial check`.",
     [],
   ),
   objects: optional(

@@ -1,0 +1,31 @@
+/** Renders the charts and overlays of a scenario before it is compiled. */
+
+import type { FileSource } from "../../kube/read/file-source.js";
+import { versionOf } from "../../scenario/compile/version.js";
+import { renderingKey, sourceEntries } from "../../scenario/rendered-sources.js";
+import type { ScenarioFile } from "../../scenario/scenario.js";
+import type { ScenarioOptions } from "./options.js";
+
+type RenderOptions = Pick<ScenarioOptions, "kubernetesVersion">;
+
+/**
+ * Returns the files with which the scenario can be compiled. It renders only what `from` does not have yet, and loads the
+ * renderer only then. What goes wrong is reported when the scenario is compiled, together with its other errors.
+ */
+export async function withRenderedSources(
+  { file, document, scenario: { spec } }: ScenarioFile,
+  from: FileSource,
+  options: RenderOptions = {},
+): Promise<FileSource> {
+  const entries = sourceEntries(spec);
+  if (entries.length === 0) return from;
+  const kubernetesVersion = versionOf(spec, options);
+  const byKey = from.renderings?.byKey ?? new Map();
+  for (const { entry, path } of entries) {
+    const key = renderingKey(entry, file, kubernetesVersion);
+    if (byKey.has(key)) continue;
+    const { renderScenarioSource } = await import("../../repository/scenario-sources.js");
+    byKey.set(key, await renderScenarioSource(entry, { document, path }, from, kubernetesVersion));
+  }
+  return { ...from, renderings: { kubernetesVersion, byKey } };
+}

@@ -1,0 +1,78 @@
+/** What the releases of one environment put into their cluster, and what is missing from that. */
+
+import type { Omission, OmissionType } from "../base/problem.js";
+import { isDeepEqual, isMapping } from "../base/units/plain-data.js";
+import { isMeshObject } from "../kube/api/meshes.js";
+import { Field } from "../kube/read/field.js";
+import { omissionAt, omittedPath } from "../kube/read/omissions.js";
+import { Problems } from "../kube/read/problems.js";
+import type { YamlDocument } from "../kube/read/yaml-document.js";
+import { workloadKindOf } from "../kube/rules/workload-kinds.js";
+import { keyOfManifest } from "../remedies/manifests/edits.js";
+import { isManifest } from "../scenario/init/manifests.js";
+import { textAt } from "./deployers/context.js";
+import { readerOf } from "./deployers/registry.js";
+import { sourceFolder } from "./environments.js";
+import { type Blocked, uncheckedDeployer } from "./expand.js";
+import type { Release } from "./types.js";
+
+export interface Deployed {
+  /** Each object once, without the deployers. */
+  readonly documents: readonly YamlDocument[];
+  /** The sources, and the parts of them, that could not be rendered. */
+  readonly gaps: readonly Omission[];
+  /** The objects that a later definition has replaced. */
+  readonly replaced: readonly Omission[];
+}
+
+export function deployedBy(releases: readonly Release[], blocked: readonly Blocked[]): Deployed {
+  const { distinct, replaced } = lastDefinitions(
+    releases
+      .flatMap(({ documents }) => documents)
+      .filter((document) => isManifest(document) && !readerOf(document.data)),
+  );
+  const gaps = [
+    ...releases.flatMap(gapsOf),
+    ...blocked.flatMap(({ parent, document, reason }) =>
+      releases.includes(parent) ? uncheckedDeployer(document, reason) : [],
+    ),
+  ];
+  return { documents: distinct, gaps, replaced };
+}
+
+function gapsOf({ failure, gaps, deployer, source }: Release): readonly Omission[] {
+  if (failure === undefined) return gaps;
+  if (deployer !== undefined) return [uncheckedDeployer(deployer.document, failure)];
+  const values = source.kind === "chart" ? source.values.findLast((one) => one.type === "file") : undefined;
+  const entry = omittedPath(sourceFolder(source), failure);
+  return [values === undefined ? entry : { ...entry, subject: `${entry.subject} with ${values.file}` }];
+}
+
+/** As in a cluster, an object that is applied twice has its last definition. */
+function lastDefinitions(documents: readonly YamlDocument[]) {
+  const byKey = new Map<unknown, YamlDocument>();
+  const replaced: Omission[] = [];
+  for (const document of documents) {
+    const { data } = document;
+    // The reader needs all definitions of Istio's objects, to name the Services that they disagree about.
+    const isKept = textAt(data, "metadata", "name") === "" || isMeshObject({ kind: textAt(data, "kind") });
+    const key = isMapping(data) && !isKept ? keyOfManifest(data) : document;
+    const earlier = byKey.get(key);
+    byKey.set(key, document);
+    if (earlier === undefined || omissionTypeOf(earlier) === "feature" || isDeepEqual(earlier.data, data))
+      continue;
+    const reason = `it is defined twice, and only the definition in ${document.file} was checked`;
+    replaced.push(omissionAt(nameField(earlier), reason));
+  }
+  return { distinct: [...byKey.values()], replaced };
+}
+
+export function nameField(document: YamlDocument): Field {
+  return Field.root(document, new Problems()).in("metadata", "name");
+}
+
+export function omissionTypeOf({ data }: YamlDocument): OmissionType {
+  const kind = textAt(data, "kind");
+  if (kind === "Service") return "service";
+  return workloadKindOf(kind) === undefined ? "feature" : "workload";
+}

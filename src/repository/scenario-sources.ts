@@ -1,0 +1,197 @@
+/**
+ * Renders a chart or an overlay that a scenario names, as `seatrial check` renders a source of seatrial.yaml.
+ *
+ * A check goes on without a source that fails, because it has others to judge. A scenario is about exactly these objects, so a source
+ * that fails, or needs a program that is not installed, is an error. A part that is not in the repository is a warning, which
+ * turns a PASS into a WARN if the part could matter.
+ *
+ * For example, `clusters/production` has two Flux objects. The Kustomization `apps` is followed and rendered. The HelmRelease
+ * `redis` names a remote chart, so it is reported as missing.
+ */
+
+import { posix } from "node:path";
+import { present } from "../base/assert.js";
+import type { Omission } from "../base/problem.js";
+import { textAt, valueAt } from "../base/units/plain-data.js";
+import { listText } from "../base/words.js";
+import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.js";
+import { renderingOf, sourceEntries } from "../scenario/rendered-sources.js";
+import type { ScenarioFile } from "../scenario/scenario.js";
+import type { WrittenSource } from "../scenario/schema/check-sources.js";
+import { openCheckout } from "./checkout.js";
+import { deployedBy } from "./deployed.js";
+import { readerOf } from "./deployers/registry.js";
+import { valuesFilesIn } from "./discovery/chart-roots.js";
+import { normalised, scan } from "./discovery/scan.js";
+import { commonFolder, isInside } from "./discovery/walk.js";
+import { isWorkloadKind, sourceFolder } from "./environments.js";
+import { type GivenSource, writtenSource } from "./given-sources.js";
+import type { Checkout } from "./in-memory.js";
+import { withNeededPlaceholders } from "./listed-placeholders.js";
+import { type RenderedRepository, renderRepository } from "./repository.js";
+import type { Environment, Release, WrittenField } from "./types.js";
+
+/** An entry of `workload.manifests` that was rendered. Each of its `documents` is one of those of a release. */
+export interface ScenarioSource extends Rendering {
+  /** The entry in the first scenario of the command that has it. */
+  readonly writtenIn: WrittenField;
+  readonly given: GivenSource;
+  /** The releases of the selected environment. */
+  readonly releases: readonly Release[];
+  /** It has this source alone, with all of its environments. It can render again until the command ends. */
+  readonly repository: RenderedRepository;
+  readonly checkout: Checkout;
+}
+
+/** Returns the distinct sources of an opened scenario that is valid, including those of its clusters. */
+export function scenarioSources({
+  parsed,
+  from,
+}: {
+  parsed: ScenarioFile;
+  from: FileSource;
+}): ScenarioSource[] {
+  const renderings = sourceEntries(parsed.scenario.spec).map(({ entry }) =>
+    present(renderingOf(entry, parsed.file, from), "the sources of an opened scenario are rendered"),
+  );
+  return [...new Set(renderings)].filter(
+    (rendering): rendering is ScenarioSource => "repository" in rendering,
+  );
+}
+
+/** The environment of the releases that are not named after one. */
+const UNNAMED = "default";
+
+export async function renderScenarioSource(
+  entry: WrittenSource,
+  writtenIn: WrittenField,
+  from: FileSource,
+  kubernetesVersion: string,
+): Promise<Rendering | ScenarioSource> {
+  const problems: RenderingProblem[] = [];
+  const written = writtenSource(entry, writtenIn, from, (below, message) =>
+    problems.push({ below, message, value: valueAt(entry, below) }),
+  );
+  if (problems.length > 0) return { documents: [], problems };
+  const scenarioFolder = posix.dirname(normalised(writtenIn.document.file));
+  const { checkout, folders } = checkoutOf(written, scenarioFolder, from, kubernetesVersion);
+  const source = await withNeededPlaceholders(written.source, checkout.render, () => {});
+  const given = { source, paths: written.paths };
+  const { documents: top } = await checkout.render(source);
+  // Only Flux and Argo CD objects need the other files, which show whether a URL means this repository.
+  const hasDeployers = top.some(({ data }) => readerOf(data) !== undefined);
+  const repository = await renderRepository({
+    checkout,
+    scanned: scan(hasDeployers ? [checkout.root] : [], checkout.from),
+    folders,
+    inputs: written.paths,
+    given: [given],
+    searches: false,
+    name: UNNAMED,
+    render: checkout.render,
+    accountsForAll: false,
+    dividesEnvironments: false,
+    isProductionChosen: true,
+  });
+  const releases = selectedReleases(repository, hasDeployers ? entry.environment : undefined, problems);
+  problems.push(...releases.flatMap((release) => errorOf(release, from) ?? []));
+  if (problems.length > 0) return { documents: [], problems };
+  const { documents, gaps, replaced } = deployedBy(releases, repository.blocked);
+  const warnings = [...gaps, ...replaced].map(warningOf);
+  return { documents, problems: warnings, writtenIn, given, releases, repository, checkout };
+}
+
+/**
+ * Nothing outside the source's Git checkout is read, apart from its values files. Without Git, an overlay's bases and a
+ * deployer's sources may be anywhere in the folder that it shares with the scenario, if that folder is near.
+ */
+function checkoutOf(
+  { source, paths }: GivenSource,
+  scenarioFolder: string,
+  from: FileSource,
+  kubernetesVersion: string,
+) {
+  const folders = source.kind === "manifests" ? [commonFolder(source.files.map(posix.dirname))] : paths;
+  const options = { kubernetesVersion, values: source.kind === "chart" ? valuesFilesIn(source) : [] };
+  const checkout = openCheckout(folders, from, options);
+  const shared = commonFolder([...folders, scenarioFolder]);
+  const isNear = isInside(shared, ".") || isInside(shared, posix.join(scenarioFolder, ".."));
+  if (source.kind === "chart" || !isNear) return { checkout, folders };
+  const isWider = !checkout.isGit && isInside(checkout.root, shared);
+  const wide = isWider ? openCheckout([shared], from, options) : checkout;
+  return { checkout: wide, folders: isInside(shared, wide.root) ? [shared, ...folders] : folders };
+}
+
+/** A source that deploys workloads to several clusters needs `environment`. */
+function selectedReleases(
+  { environments, blocked }: RenderedRepository,
+  wanted: string | undefined,
+  problems: RenderingProblem[],
+): readonly Release[] {
+  const hasContent = ({ releases }: Environment): boolean => {
+    const { documents, gaps } = deployedBy(releases, blocked);
+    return (
+      documents.some(({ data }) => isWorkloadKind(textAt(data, "kind"))) ||
+      gaps.some(({ affectsVerdict }) => affectsVerdict)
+    );
+  };
+  const candidates = environments.filter(hasContent);
+  const names = candidates.map(({ name }) => name);
+  const isOnlyUnnamed = names.every((name) => name === UNNAMED);
+  const chosen =
+    wanted === undefined || isOnlyUnnamed ? candidates : candidates.filter(({ name }) => name === wanted);
+  if (chosen.length === 1 || candidates.length === 0) {
+    // What has no name and no workload, such as a PriorityClass, may be meant for every cluster.
+    const isShared = (environment: Environment): boolean =>
+      !candidates.includes(environment) && (environment.name === UNNAMED || candidates.length === 0);
+    return environments
+      .filter((environment) => chosen.includes(environment) || isShared(environment))
+      .flatMap(({ releases }) => releases);
+  }
+  const choices = listText(names, names.length);
+  problems.push(
+    wanted === undefined
+      ? {
+          below: [],
+          message: `expected the field environment, because this source deploys several: ${choices}`,
+        }
+      : {
+          below: ["environment"],
+          message: `expected an environment that this source deploys (${choices})`,
+          value: wanted,
+        },
+  );
+  return [];
+}
+
+const INSTALLATION = {
+  helm: "helm is not on the PATH; install it outside the repository (https://helm.sh/docs/intro/install/)",
+  kustomize:
+    "neither kustomize nor kubectl is on the PATH; install one outside the repository (https://kubernetes.io/docs/tasks/tools/)",
+} as const;
+
+function errorOf(
+  { source, deployer, failure, missingProgram }: Release,
+  from: FileSource,
+): RenderingProblem | undefined {
+  if (source.kind === "chart" && typeof source.chart !== "string") return undefined;
+  const subject = `${sourceFolder(source)} cannot be rendered`;
+  if (missingProgram !== undefined) {
+    const reason =
+      from.folder === undefined
+        ? `${missingProgram} runs only on files on a disk; run this scenario with the command line`
+        : INSTALLATION[missingProgram];
+    return { below: [], message: `${subject}: ${reason}` };
+  }
+  return failure === undefined || deployer !== undefined
+    ? undefined
+    : { below: [], message: `${subject}: ${failure}` };
+}
+
+function warningOf({ subject, message, affectsVerdict }: Omission): RenderingProblem {
+  return {
+    below: [],
+    message: `${subject}: ${message}`,
+    warning: affectsVerdict ? "missingSource" : "harmlessSource",
+  };
+}

@@ -1,0 +1,72 @@
+/**
+ * Finds what the charts and overlays in `workload.manifests` deploy. Rendering is asynchronous and compiling is not, so a command
+ * renders them when it opens the scenario (experiments/input/render-sources.ts), and keeps the results with its `FileSource`.
+ * They are found by what an entry says, not by where it is written. A scenario that is derived from another, even one
+ * in a results folder, therefore reuses them.
+ */
+
+import type { FileSource, Rendering } from "../kube/read/file-source.js";
+import type { Problems } from "../kube/read/problems.js";
+import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
+import { absolutePath, mapPaths, pathBeside } from "./paths.js";
+import { source, type WrittenSource } from "./schema/check-sources.js";
+import type { ScenarioSpec } from "./schema/scenario.js";
+import { addProblem, type Place } from "./shape.js";
+
+/** An entry of `workload.manifests`. */
+export type ManifestsEntry = string | WrittenSource;
+
+export interface SourceEntry {
+  readonly entry: WrittenSource;
+  /** Its path in the scenario, which starts with `spec`. */
+  readonly path: YamlPath;
+}
+
+/** Returns the entries that need rendering: those of `spec.workload`, and then those of each cluster. */
+export function sourceEntries({ workload, clusters = [] }: ScenarioSpec): SourceEntry[] {
+  const entriesOf = (owner: YamlPath, manifests: readonly ManifestsEntry[] = []): SourceEntry[] =>
+    manifests.flatMap((entry, index) =>
+      typeof entry === "string" ? [] : { entry, path: [...owner, "workload", "manifests", index] },
+    );
+  return [
+    ...entriesOf(["spec"], workload?.manifests),
+    ...clusters.flatMap((cluster, index) =>
+      entriesOf(["spec", "clusters", index], cluster.workload?.manifests),
+    ),
+  ];
+}
+
+/** Entries have the same key if they name the same files and values. `file` is the scenario that has the entry. */
+export function renderingKey(entry: WrittenSource, file: string, kubernetesVersion: string): string {
+  const resolved = mapPaths(source, entry, (path) => absolutePath(pathBeside(file, path)));
+  return JSON.stringify([kubernetesVersion, resolved], (_, value: unknown) =>
+    typeof value === "bigint" ? { bigint: String(value) } : value,
+  );
+}
+
+export function renderingOf(
+  entry: WrittenSource,
+  file: string,
+  { renderings }: FileSource,
+): Rendering | undefined {
+  return renderings?.byKey.get(renderingKey(entry, file, renderings.kubernetesVersion));
+}
+
+/** Returns the documents of the entry at `place`, and reports there what went wrong or is missing. */
+export function renderedDocuments(
+  entry: WrittenSource,
+  file: string,
+  from: FileSource,
+  place: Place,
+  problems: Problems,
+): readonly YamlDocument[] {
+  const rendering = renderingOf(entry, file, from);
+  if (rendering === undefined) {
+    const message =
+      "expected a path, because a synchronous call cannot render; call openExperiment or validateFiles instead";
+    addProblem(place, [], { message }, problems);
+    return [];
+  }
+  for (const { below, ...problem } of rendering.problems) addProblem(place, below, problem, problems);
+  return rendering.documents;
+}
