@@ -250,7 +250,7 @@ export class Cluster extends ClusterBase<ClusterStore> {
         instances: this.instances,
         entryPoints: this.traffic.entryPoints,
         provider: this.provider,
-        stores: this.applications?.placed,
+        stores: this.applications,
         controllerElection: this.controllerElection,
         schedulerElection: this.schedulerElection,
         kubectl: this.kubectl,

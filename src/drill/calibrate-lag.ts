@@ -62,6 +62,11 @@ function lagsOf(of: string, { spec, model }: CalibrationSources): Lag[] {
             )
           : [],
       ),
-    ...lag(backup?.every, ...data, "backup", "every"),
+    ...[backup ?? []].flat().flatMap(({ every, pointInTime }, index) => {
+      const path = [...data, "backup", ...(Array.isArray(backup) ? [index] : [])];
+      return pointInTime
+        ? lag(pointInTime.archiveEvery, ...path, "pointInTime", "archiveEvery")
+        : lag(every, ...path, "every");
+    }),
   ];
 }

@@ -235,6 +235,7 @@ const LASTING_CONDITIONS: readonly (CauseName | null)[] = [
   "notPromoted",
   "fenced",
   "noCopy",
+  "dataDamaged",
 ];
 
 /** This long after the grace period, a node will not be marked NotReady any more, even if leaders had to be elected. */

@@ -13,6 +13,7 @@ import {
   conditionCauseText,
   type LaunchOutcome,
 } from "../base/metrics/conditions.js";
+import { isNoCleanCopy } from "../base/metrics/damage-facts.js";
 import { percentText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
@@ -211,6 +212,8 @@ function textOf(group: ConditionGroup): string {
           : "writes";
       return `${subjectText(of)} had two writers ${whenWithStart}: its old members in ${detail} were not fenced, and could accept ${lost} that the new primary does not have`;
     }
+    case "dataDamaged":
+      return `the data of ${subjectText(row.of)} was found to be damaged at ${at(row.fromUs)}`;
     case "catchingUp":
       return row.cause === null
         ? `${subjectText(of)} was copying its data to ${detail} ${whenWithStart}`
@@ -479,7 +482,10 @@ function dataLostText(
         : `it was available again at ${at(untilUs)}`;
     return `no copy of the data of ${owner} was left at ${when}: ${suffix}`;
   }
+  if (isNoCleanCopy(cause)) return `all data of ${owner} was lost at ${when}: ${CAUSES[cause]}`;
   if (lost === 0) return "";
+  if (cause === "sinceCleanCopy")
+    return `restoring ${owner} from its clean copy in ${detail} loses ${writes} from before ${when}`;
   if (cause === "sinceBackup")
     return `restoring ${owner} from its backup in ${detail} loses ${writes} from before ${when}`;
   // A member whose pod has no node is in no centre.

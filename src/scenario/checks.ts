@@ -275,7 +275,8 @@ function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, 
   const { kind, loss, timeToFailure } = failure;
   checkFailureParameters(failure, index, report);
   checkFailureTimes(failure, index, spec, report);
-  checkFailureRates(failure, index, spec, report);
+  if (hasTrait(kind, "damagesData")) checkDamageTimes(failure, index, report);
+  else checkFailureRates(failure, index, spec, report);
   const [scopeKey = ""] = keysGiven(failure.scope);
   if (timeToFailure === "published" && !SCOPES_WITH_PUBLISHED_RATES.includes(scopeKey)) {
     const message = `expected a distribution, because "published" rates exist only for the scopes ${SCOPES_WITH_PUBLISHED_RATES.join(", ")}`;
@@ -303,6 +304,18 @@ function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, 
     const message = `the last of the ${failure.count} occurrences is at or after the horizon of ${spec.horizon}`;
     report(["failures", index, "count"], message, { value: failure.count, warning: "afterHorizon" });
   }
+}
+
+function checkDamageTimes(failure: FailureInput, index: number, report: Report): void {
+  const refuse = (field: keyof FailureInput, reason: string): void => {
+    if (failure[field] === undefined) return;
+    const message = `expected no ${field} with kind: ${failure.kind}, because ${reason}`;
+    report(["failures", index, field], message, { value: failure[field] });
+  };
+  for (const field of ["for", "timeToRepair"] as const)
+    refuse(field, "a repair does not undo damage; a step restoreData does");
+  for (const field of ["every", "timeToFailure"] as const)
+    refuse(field, "it needs the time at which the damage is noticed, in at");
 }
 
 /** The largest expected number of occurrences of one random failure in a run. */

@@ -31,4 +31,10 @@ export const PARAMETER_GROUPS: { readonly [Group in keyof FailureParameters]-?: 
       "expected notice with kind: spotInterruption, such as 2m for AWS or 30s for Google Cloud and Azure",
     compile: ({ notice = "0" }) => ({ spot: { noticeUs: durationUs(notice) } }),
   },
+  damage: {
+    fields: ["unnoticedFor", "destroysBackups"],
+    compile: ({ unnoticedFor = "0", destroysBackups = false }) => ({
+      damage: { unnoticedUs: durationUs(unnoticedFor), destroysBackups },
+    }),
+  },
 };

@@ -281,7 +281,7 @@ describe("external services and backups", () => {
 
   it("backs up as often as the RPO needs, down to 5m", async () => {
     const { store } = await fixed("backupInterval", backedUp("90m", { site: "eu" }));
-    expect(store?.recovery?.backup?.everyUs).toBe(HOUR);
+    expect(store?.recovery?.backups?.[0]?.everyUs).toBe(HOUR);
     expect(await proposals("backupInterval", backedUp("1m", { site: "eu" }))).toMatchObject(ONLY_AN_OBSTACLE);
   });
 
@@ -292,7 +292,7 @@ describe("external services and backups", () => {
     ["10m", 5],
   ])("leaves a margin to an RPO of %s, with a backup every %d minutes", async (atMost, minutes) => {
     const { store } = await fixed("backupInterval", backedUp(atMost, { site: "eu" }));
-    expect(store?.recovery?.backup?.everyUs).toBe(minutes * MINUTE);
+    expect(store?.recovery?.backups?.[0]?.everyUs).toBe(minutes * MINUTE);
   });
 
   it("moves a backup only out of a lost site", async () => {

@@ -2,7 +2,7 @@
 
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
-import type { ApplicationModel, RecoveryModel } from "../../cluster/applications/rules/model.js";
+import type { ApplicationModel, BackupModel } from "../../cluster/applications/rules/model.js";
 import { hasOnlyShortShifts } from "../../cluster/entry-points/dns-shifts.js";
 import type { EntryPointModel, HealthCheck } from "../../cluster/entry-points/rules/model.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
@@ -133,10 +133,12 @@ export function withLag(model: Model, of: string, us: Micros): Model {
   }));
 }
 
-export function withBackup(model: Model, of: string, times: Partial<RecoveryModel["backup"]>): Model {
-  return withStore(model, of, ({ recovery }) =>
-    recovery?.backup ? { recovery: { ...recovery, backup: { ...recovery.backup, ...times } } } : {},
-  );
+/** Changes the first backup of the store. */
+export function withBackup(model: Model, of: string, times: Partial<BackupModel>): Model {
+  return withStore(model, of, ({ recovery }) => {
+    const [first, ...others] = recovery?.backups ?? [];
+    return first ? { recovery: { ...recovery, backups: [{ ...first, ...times }, ...others] } } : {};
+  });
 }
 
 export function withEntryFailover(model: Model, us: Micros): Model {

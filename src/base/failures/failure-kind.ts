@@ -48,6 +48,8 @@ export type FailureTrait =
   | "degradesNetwork"
   /** Only the provider's API fails, and nothing in the affected centres. */
   | "stopsProvider"
+  /** The data of a store is wrong on every replica. Nothing stops, and only a restore ends the failure's effect. */
+  | "damagesData"
   | "slowsDisks"
   | "skewsClocks"
   /** Its nodes become NotReady, although their pods keep running. */

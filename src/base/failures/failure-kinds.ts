@@ -213,6 +213,18 @@ const KINDS = {
     description:
       "The provider launches no machine, attaches and detaches no volume, and changes no target of a cloud load balancer. What runs keeps running, and machines can still be terminated. After the repair, each caller first waits for the end of its back-off.",
   },
+  dataDamage: {
+    scopes: ["data"],
+    parameters: "damage",
+    inject: (faults, target, parameters) => faults.damageData(target, required(parameters, "damage")),
+    // A repair does not undo damage.
+    repair: () => undefined,
+    traits: ["damagesData"],
+    label: "data damaged",
+    summary: ({ text }) => `the data of ${text} was found to be damaged`,
+    description:
+      "The data of a store is damaged, as by a wrong DELETE or by ransomware. The time of the failure is when that is noticed, and the damage began `unnoticedFor` earlier. From the notice on, every request that needs the store fails, including reads. Replicas, standby clusters and mirrored storage have the damage too, so only a step `restoreData` ends the outage. With `destroysBackups`, the backups that are not `protected` and the delayed replica are lost as well.",
+  },
 } satisfies Record<string, FailureKind>;
 
 export type FailureKindName = keyof typeof KINDS;

@@ -25,12 +25,20 @@ export interface ProviderFault {
   readonly launches: "refused" | "neverJoin";
 }
 
+export interface DataDamage {
+  /** How long before the time of the failure, which is its notice, the damage began. */
+  readonly unnoticedUs: Micros;
+  /** Whether the backups that are not protected and the delayed replica are destroyed too. */
+  readonly destroysBackups: boolean;
+}
+
 /** The groups of settings that only some failure kinds have. */
 export interface FailureParameters {
   readonly slow?: Slowdown;
   readonly clock?: ClockSkew;
   readonly provider?: ProviderFault;
   readonly spot?: { readonly noticeUs: Micros };
+  readonly damage?: DataDamage;
 }
 
 /**
@@ -73,6 +81,9 @@ export interface FaultInjector {
   /** Expires the certificate of a control plane process. */
   expireCertificate(target: FailureTarget): void;
   renewCertificate(target: FailureTarget): void;
+
+  /** Damages the data of a store, with all its replicas. Only a restore undoes that. */
+  damageData(target: FailureTarget, damage: DataDamage): void;
 
   /** Keeps the kubelets from reaching any API server. */
   blockApi(target: FailureTarget): void;

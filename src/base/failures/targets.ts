@@ -18,6 +18,7 @@ export type FailureScope =
   | "entryPoint"
   | "external"
   | "storageClass"
+  | "data"
   | "containersOf"
   | "sandboxesOf"
   | "eachNode"
@@ -49,7 +50,10 @@ export type FailureTarget =
   | { readonly kind: "scheduler"; readonly centre: number }
   /** A host that runs an entry point (such as a load balancer), by its index in `hostsOf(network.entryPoints)`. */
   | { readonly kind: "entryPoint"; readonly host: number }
-  /** The members of a store outside the cluster, such as `external/orders`: all, or those in one centre. */
+  /**
+   * The members of a store outside the cluster, such as `external/orders`: all, or those in one centre. For damaged data,
+   * `of` can also be the name of an application.
+   */
   | { readonly kind: "store"; readonly of: string; readonly centre?: number }
   /** The node that runs a workload (kind/namespace/name) or a pod (pod/namespace/name) when the failure begins. */
   | { readonly kind: "nodeOf"; readonly workload: string; readonly cluster?: number }

@@ -6,6 +6,7 @@
 
 import type { Micros } from "../units/time.js";
 import type { BudgetLimit, Shortage } from "./cause-facts.js";
+import type { DamageFacts } from "./damage-facts.js";
 import type { PendingReasons } from "./pending-reasons.js";
 import type { PodRejection } from "./pod-rejection.js";
 import type { CapacityHolder, LatencyBound, PodProblem, RolloutGap, Slowness } from "./state-facts.js";
@@ -44,6 +45,8 @@ export const CONDITIONS = {
   noQuorum: "1 for a period in which an application does not serve because it has no quorum",
   noPrimary: "1 for a period in which an application has no primary or leader that accepts writes",
   dataLost: "acknowledged writes that no surviving replica had when the primary was lost",
+  dataDamaged:
+    "1 for the period from the notice of damaged data until the restored store accepted writes (detail: the centre of the clean copy); the cause says why there was no such copy",
   twoWriters:
     "acknowledged writes that a replaced primary or a second quorum accepted, and that are lost (detail: its centre); 0 if the rate of writes is unknown",
   catchingUp: "members of an application that were copying data from its primary (detail: their centre)",
@@ -167,6 +170,7 @@ export const CAUSES = {
   shardLost: "a shard had neither a master nor a replica that could be promoted",
   manualFailover: "a runbook was promoting a member",
   restoring: "a runbook had stopped it to restore its backup",
+  dataDamaged: "its data was damaged on every replica, which only a step `restoreData` undoes",
   noProviderApi: "a runbook was waiting for the provider's API",
   fenced: "a runbook had fenced its primary",
   standbyCluster:
@@ -196,9 +200,14 @@ export const CAUSES = {
     "only a synchronous standby can take over, and none was there; switch over between `relaxReplication` and `restoreReplication`",
   unsupported: "the product has no such procedure",
   backupUnreachable: "the backup's centre was down or could not be reached",
+  noBackup: "the store has no backup",
+  backupExpired: "the last backup from before the damage was not kept long enough (`retention`)",
+  backupDestroyed: "the backups were destroyed with the data, because none was `protected`",
+  delayPassed: "the delayed replica had applied the damage, because its `delay` had passed",
   noBandwidth: "the scenario gives neither a bandwidth for the path from the primary nor a `copyRate`",
   writesOutrunLink: "the writes alone need more bandwidth than the path from the primary has",
   sinceBackup: "the writes were newer than the last backup (detail: its centre)",
+  sinceCleanCopy: "the writes were newer than the newest copy without the damage (detail: its centre)",
   pullAlways: "the image was on the node, but `imagePullPolicy: Always` needs the registry at every start",
   noCopy: "no replica of the data survived",
   restored:
@@ -301,6 +310,8 @@ export interface ConditionFacts {
   readonly storage?: StorageFault;
   /** For the condition `twoWriters`: set if only the open sessions of a primary that was shutting down wrote. */
   readonly isSmartShutdown?: true;
+  /** For the condition `dataDamaged`. */
+  readonly damage?: DamageFacts;
   /** For the condition `noSpace`. */
   readonly database?: DatabaseFacts;
   /** The CronJob, if the row is about one of its Jobs. */

@@ -1,6 +1,8 @@
 /** Discards a design without a simulation. A rule belongs here only if the design's trial would fail too. */
+
 import { namePattern } from "../../base/name-pattern.js";
 import { SECOND } from "../../base/units/time.js";
+import { backupGapUs } from "../../cluster/applications/rules/clean-copies.js";
 import { keepsQuorum } from "../../cluster/applications/rules/quorum.js";
 import { hasOneCluster, primaryCluster } from "../../scenario/designs/arrangement.js";
 import { runbooksOf } from "../../scenario/designs/runbooks.js";
@@ -60,7 +62,9 @@ function lostData(
   const isLost = (centre: string): boolean => loss.centres.includes(centre);
   const hasStandby = !hasOneCluster(design) && design.layout !== "backups";
   if (hasStandby || centres?.every(isLost) !== true || !application.reportsData) return [];
-  const value = backupIn.every(isLost) ? null : (application.recovery?.backup?.everyUs ?? 0) / SECOND;
+  // The best backup gives a lower bound, even if it is not the one that survives.
+  const gapsUs = (application.recovery?.backups ?? []).map(backupGapUs);
+  const value = backupIn.every(isLost) ? null : Math.min(...gapsUs) / SECOND;
   return bounds.flatMap(({ metric, of: pattern, under, atMost = Infinity }, objective): DesignMiss | [] => {
     const applies =
       metric === "rpo" &&

@@ -14,7 +14,7 @@ export interface Entry {
   readonly services: ReadonlyMap<number, ApplicationService>;
   announced: Pick<
     Application,
-    "serving" | "primary" | "labelled" | "advertised" | "outage" | "withheld" | "plans"
+    "serving" | "primary" | "labelled" | "advertised" | "outage" | "withheld" | "plans" | "isDamaged"
   > & {
     readonly primaryCluster: number;
   };
@@ -29,6 +29,7 @@ export function viewOf({
   outage,
   withheld,
   plans,
+  isDamaged,
   members,
 }: Application): Entry["announced"] {
   return {
@@ -39,6 +40,7 @@ export function viewOf({
     outage,
     withheld,
     plans,
+    isDamaged,
     primaryCluster: members.primary.instance.cluster,
   };
 }
@@ -91,6 +93,9 @@ export class Announcements {
       if (isSame) continue;
       this.#owner.podChanged(pod);
     }
+    // Damage also stops the pods that only need to run, such as the replicas that answer reads.
+    if (now.isDamaged !== before.isDamaged)
+      for (const { pod } of application.members.started) this.#owner.podChanged(pod);
     for (const id of redirected) {
       for (const centre of model.topology.centres)
         for (const listener of this.endpointListeners) listener(id, centre.id);

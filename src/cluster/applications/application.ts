@@ -1,5 +1,6 @@
 /** The state of one application during a run: its leader, the pods that serve, and the leader's label. */
 
+import type { DataDamage } from "../../base/failures/fault-injector.js";
 import type { CauseName } from "../../base/metrics/conditions.js";
 import { measurement } from "../../base/metrics/metric-table.js";
 import { shortLived } from "../../base/units/short-lived.js";
@@ -7,6 +8,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
+import type { Damage } from "./damage.js";
 import { DataSteps } from "./data-steps.js";
 import { createElection, type Election } from "./elections.js";
 import { Leadership } from "./leadership.js";
@@ -29,6 +31,8 @@ export interface Outage {
   readonly condition: "noQuorum" | "noPrimary";
   readonly cause: CauseName;
 }
+
+const DAMAGED: Outage = { condition: "noPrimary", cause: "dataDamaged" };
 
 export interface NamedOutage extends Outage {
   /** The workload that the application is named after. A proxy or a data node has no quorum of its own to lose. */
@@ -158,14 +162,30 @@ export class Application {
     if (this.#promotesStandby(working)) working = this.#working();
     if (this.model.recovery !== undefined) this.#followRecovery();
     if (this.#hasRivals) this.#rivals.update(this.#leadership);
-    const serving = working.filter(({ pod }) => !this.withheld.has(pod));
+    const serving = this.isDamaged ? [] : working.filter(({ pod }) => !this.withheld.has(pod));
     this.serving = new Set(serving.map(({ pod }) => pod));
     this.#hasServed ||= serving.length > 0;
-    this.outage = this.#hasServed && serving.length === 0 ? this.whyNotServing() : undefined;
+    this.outage =
+      (this.#hasServed || this.isDamaged) && serving.length === 0 ? this.whyNotServing() : undefined;
     this.#advertise();
     this.#partitions?.update(serving, new Set(this.advertised));
     this.#planWrites(serving);
     this.#label();
+  }
+
+  /** The application must be updated afterwards. */
+  damageData(damage: DataDamage): void {
+    this.#replication.advance();
+    this.#replication.backups.noticeDamage(damage);
+  }
+
+  /** The damage that no restore has undone yet. */
+  get damage(): Damage | undefined {
+    return this.#replication.backups.damage;
+  }
+
+  get isDamaged(): boolean {
+    return this.#replication.isDamaged;
   }
 
   get skippedSmartShutdown(): boolean {
@@ -208,6 +228,7 @@ export class Application {
   whyNotServing(): Outage {
     const { serves } = this.model;
     const condition = serves === "primary" ? "noPrimary" : "noQuorum";
+    if (this.isDamaged) return DAMAGED;
     if (this.#shards !== undefined) {
       const cause = this.#shards.whyNotServing();
       return { condition: cause === "tooFewMasters" ? "noQuorum" : "noPrimary", cause };
@@ -242,7 +263,7 @@ export class Application {
   whyStandbyRefuses(pod: PodRecord, isGlobal: boolean): Outage | undefined {
     const { members, outage } = this;
     const member = members.of(pod);
-    if (member === undefined || !members.isStandby(member)) return undefined;
+    if (member === undefined || !members.isStandby(member) || this.isDamaged) return undefined;
     const condition = "noPrimary";
     const isEmpty = member.positionUs === NO_DATA;
     const { successor, isStopped } = this.#leadership;
@@ -290,10 +311,10 @@ export class Application {
     return this.isHung && this.#shards === undefined ? this.officeHolders.find(this.isHung) : undefined;
   }
 
-  /** What a restore would lose now, or Infinity if no backup survives. */
-  get sinceBackupUs(): Micros {
-    const { centre, missingUs } = this.#replication.backupLoss();
-    return centre < 0 ? Infinity : missingUs;
+  /** What a restore would lose now, or Infinity if no backup survives. `below` is a damage of the storage of its volumes. */
+  sinceBackupUs(below?: Damage): Micros {
+    const { backups } = this.#replication;
+    return (below ? backups.lossBy(below) : backups.loss()).missingUs;
   }
 
   get isPartlyStopped(): boolean {
@@ -363,7 +384,9 @@ export class Application {
     for (const one of members.running)
       if (!one.holdsData && model.serves === "primary") members.restoreVoteIfReached(one);
     const isWithheld = (one: Member): boolean =>
-      one.standing !== "active" || (model.serves !== "quorum" && transfers.isBehind(one));
+      one.standing !== "active" ||
+      one.awaitsCleanData === true ||
+      (model.serves !== "quorum" && transfers.isBehind(one));
     const withheld = members.started.filter(isWithheld).map(({ pod }) => pod);
     if (withheld.length !== this.withheld.size || withheld.some((pod) => !this.withheld.has(pod)))
       this.withheld = new Set(withheld);
@@ -378,7 +401,13 @@ export class Application {
     this.#removals?.update(leader);
     this.#replication.follow(this.#removals?.blocksWrites || this.stalledPod ? undefined : leader);
     this.#replication.lostShardsFraction = undefined;
-    if (leader === undefined && this.model.sharded && this.#hasServed && !this.#leadership.isStopped) {
+    if (
+      leader === undefined &&
+      this.model.sharded &&
+      !this.isDamaged &&
+      this.#hasServed &&
+      !this.#leadership.isStopped
+    ) {
       const { running, count } = this.members.primary;
       const working = running.filter((one) => this.members.hasQuorum(one));
       this.#replication.lostShardsFraction = Math.max(
@@ -403,7 +432,7 @@ export class Application {
           : planWrite(member, leader, this.model, members, this.#replication);
       if (plan !== undefined) plans.set(member.pod, throttled(plan, this.#replication.carriedFraction));
     }
-    if (leader !== undefined && outage !== undefined)
+    if (leader !== undefined && outage !== undefined && !this.isDamaged)
       for (const member of members.primary.running.filter((one) => members.reaches(one, leader))) {
         const readPath = member.holdsData ? [] : [toPrimary(members.homeOf(member), members.homeOf(leader))];
         plans.set(member.pod, stalledBy(outage.cause, readPath));

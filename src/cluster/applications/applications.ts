@@ -7,7 +7,9 @@
  * controller which pod has the primary's label.
  */
 
-import { present } from "../../base/assert.js";
+import { assert, present } from "../../base/assert.js";
+import type { DataDamage } from "../../base/failures/fault-injector.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
 import type { StorageFault } from "../../base/metrics/storage-faults.js";
@@ -220,6 +222,13 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     if (this.#isStarted) for (const stores of [this.copies, this.placed]) stores.networkChanged();
     this.external?.networkChanged();
     this.#volumes?.storesChanged();
+  }
+
+  /** Damages the data of all instances of a store. {@link networkChanged} must be called afterwards. */
+  damage(target: FailureTarget, damage: DataDamage): void {
+    assert(target.kind === "store", "only the data of a store is damaged");
+    for (const application of this.#counted)
+      if (application.model.name === target.of) application.damageData(damage);
   }
 
   /** Carries out a step of a runbook. Of instances that each have their own data, it acts on those in its location. */

@@ -39,7 +39,7 @@ export class PodServing {
     if (!this.#parts.kubelets.isServing(pod) || this.lacksCopy(pod)) return false;
     const entry = this.#parts.entryOf(pod);
     if (entry === undefined) return true;
-    if (entry.application.withheld.has(pod)) return false;
+    if (entry.application.withheld.has(pod) || entry.application.isDamaged) return false;
     const needs = service === undefined ? "member" : (entry.services.get(service)?.needs ?? "running");
     if (needs === "running") return true;
     const { serving, primary } = entry.application;

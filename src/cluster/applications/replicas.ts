@@ -15,6 +15,8 @@ export interface Replica extends Copy {
   standing: "active" | "fenced" | "detached";
   /** Whether it must copy the whole store before it follows the leader again. */
   needsRebuild: boolean;
+  /** Set from the restore of damaged data until it has copied the restored store. */
+  awaitsCleanData?: boolean;
   /** Whether it has writes that the leader lacks. */
   hasDiverged?: boolean;
 }

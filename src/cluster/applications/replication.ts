@@ -1,11 +1,13 @@
 /** Decides which replicas receive the leader's writes, and records what each promotion loses. */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { CopySource } from "../../base/metrics/damage-facts.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { everyPair } from "../../base/units/lists.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { meanDelayUs } from "../../topology/routing.js";
 import type { ClusterCore } from "../core.js";
 import { type DataLoss, dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.js";
+import { Backups, type Reach } from "./backups.js";
 import { Commit } from "./commit.js";
 import { Confirmations } from "./confirmations.js";
 import type { LinkShares } from "./link-shares.js";
@@ -14,7 +16,7 @@ import type { Replica, Replicas } from "./replicas.js";
 import type { StoreModel } from "./rules/model.js";
 import { allOf, confirmedAfter, type Wait } from "./rules/write-plan.js";
 import { Transfers } from "./transfers.js";
-import { type Copy, NO_DATA, WriteLog } from "./write-log.js";
+import { NO_DATA, WriteLog } from "./write-log.js";
 
 /** Fewer unconfirmed writes than this are failed requests, but do not count as a stop of the store. */
 const STOPPED_FRACTION_MIN = 0.01;
@@ -29,6 +31,7 @@ export interface PartitionedWrites {
 export class Replication<One extends Replica = Member> {
   readonly log: WriteLog;
   readonly transfers: Transfers<One>;
+  readonly backups: Backups;
   /** Whether a runbook has made the replication asynchronous. */
   isRelaxed = false;
   /** The fraction of the writes that the streams to the awaited replicas can carry. */
@@ -50,12 +53,6 @@ export class Replication<One extends Replica = Member> {
   readonly #rules: readonly Confirmations<One>[];
   /** The standby clusters that have been in step. With `sync`, each write waits for one of them. */
   readonly #standbys = new Set<number>();
-  /**
-   * A failure can come just before the next backup, so the last one is taken to be a whole interval old. That also
-   * holds for an interval that is longer than the run.
-   */
-  readonly #backup: Copy;
-  #isBackingUp = false;
   #latencyUs: Micros = 0;
   #hasFailureBegun = false;
   #isRerouted = false;
@@ -70,12 +67,12 @@ export class Replication<One extends Replica = Member> {
     this.#rules = [model.replication].flat().map((rule) => new Confirmations(core, model, rule, members));
     this.log = new WriteLog(core.model.warmUpUs);
     this.transfers = new Transfers(core, model, members, this.log, shares);
-    this.#backup = { positionUs: -(model.recovery?.backup?.everyUs ?? Infinity) };
+    this.backups = new Backups(core, model, this.log);
   }
 
   takeOver(warm: Replication<One>): boolean {
     this.log.takeOver(warm.log);
-    this.#backup.positionUs = warm.#backup.positionUs;
+    this.backups.takeOver(warm.backups);
     const isSame = (own: One, other: One): boolean =>
       this.#members.all.indexOf(own) === warm.#members.all.indexOf(other);
     return (
@@ -150,8 +147,7 @@ export class Replication<One extends Replica = Member> {
     if (measuredUs > 0 && stoppedFraction && stoppedFraction < 1) this.isPartlyStopped = true;
     this.transfers.advance();
     for (const member of this.#receiving) member.syncedUs = log.lastWriteUs;
-    const { everyUs = Infinity } = this.#model.recovery?.backup ?? {};
-    if (this.#isBackingUp) this.#backup.positionUs = Math.max(this.#backup.positionUs, log.headUs - everyUs);
+    this.backups.advance();
     if (!log.isWritable) return;
     for (const rule of this.#rules) rule.acknowledged();
     if (this.#isRerouted) {
@@ -173,7 +169,7 @@ export class Replication<One extends Replica = Member> {
   follow(leader: One | undefined): void {
     const { log, transfers } = this;
     const members = this.#members;
-    this.#isBackingUp = leader !== undefined && this.reachesBackup(leader);
+    this.backups.follow(leader && this.reachOf(leader));
     if (leader === undefined) {
       // A standby cluster keeps its lag while it is promoted.
       const { lagUs = 0 } = this.#model.acrossClusters ?? {};
@@ -211,7 +207,9 @@ export class Replication<One extends Replica = Member> {
     const state = { congested, isNewLeader: leader !== this.writer, isRelaxed: this.isRelaxed, isStarting };
     const areMet = this.#rules.map((rule) => rule.follow(leader, replicas, state));
     this.waitsUntilUs = Math.min(...this.#rules.map((rule) => rule.waitsUntilUs));
-    const isWritable = !areMet.includes(false) && (!this.awaitsStandby || standby !== undefined);
+    const isConfirmed = !areMet.includes(false) && (!this.awaitsStandby || standby !== undefined);
+    const isWritable = isConfirmed && !this.isDamaged;
+    if (isWritable) this.backups.storeServes();
     const awaited = standby === undefined ? this.#confirming : [...this.#confirming, standby];
     this.#receiving = [leader, ...replicas];
     this.#latencyUs = this.timeOfUs(this.waitsFrom(leader));
@@ -289,15 +287,19 @@ export class Replication<One extends Replica = Member> {
     return this.#receiving.includes(member);
   }
 
-  reachesBackup(member: One): boolean {
-    const centres = this.#model.recovery?.backup?.centres;
-    if (centres === undefined) return false;
-    const own = this.#centreOf(member);
+  /** Whether the data is damaged. The members still replicate and fail over, but no write is acknowledged. */
+  get isDamaged(): boolean {
+    return this.backups.damage !== undefined;
+  }
+
+  reachOf(member: One): Reach {
     const { heartbeats } = this.#members;
-    return (
-      own >= 0 &&
-      centres.some((centre) => this.#core.network.connected(own, centre) && !heartbeats.isSilent(own, centre))
-    );
+    return (centres) => {
+      const own = this.#centreOf(member);
+      const isReached = (centre: number): boolean =>
+        this.#core.network.connected(own, centre) && !heartbeats.isSilent(own, centre);
+      return own >= 0 && centres.some(isReached);
+    };
   }
 
   /**
@@ -305,14 +307,16 @@ export class Replication<One extends Replica = Member> {
    * unless the scenario says whether diverged members do.
    */
   promote(member: One, isHandover: boolean, rewinds = false): void {
-    if (isHandover) member.positionUs = this.log.headUs;
-    this.#continueFrom(member, isHandover ? this.#lossAt(member) : this.#failoverLossAt(member), rewinds);
+    // The loss of damaged data runs from the clean copy to the notice, whichever member leads until the restore.
+    const losesNothing = isHandover || this.isDamaged;
+    if (losesNothing) member.positionUs = this.log.headUs;
+    this.#continueFrom(member, losesNothing ? this.#lossAt(member) : this.#failoverLossAt(member), rewinds);
   }
 
   /** Records that the partitions of a lost broker, which got this fraction of the writes, have new leaders. */
   replaceBroker(atUs: Micros, fraction: number, successor: One): void {
     const { unreplicatedUs: missingUs } = this.#model;
-    if (missingUs !== undefined)
+    if (missingUs !== undefined && !this.isDamaged)
       this.#losses.push({ atUs, untilUs: null, missingUs, centre: this.#centreOf(successor), fraction });
   }
 
@@ -322,9 +326,11 @@ export class Replication<One extends Replica = Member> {
   }
 
   /** Replaces the member's data by the backup, from which the log then continues. */
-  restoreBackup(member: One): void {
-    const loss = this.backupLoss();
-    member.positionUs = this.#backup.positionUs;
+  restoreBackup(member: One, source: CopySource): void {
+    const { damage } = this.backups;
+    const loss = damage ? this.backups.lossBy(damage) : this.backups.loss(source);
+    if (damage) damage.restoredUs = this.#core.sim.now;
+    member.positionUs = this.log.headUs - loss.missingUs;
     this.#continueFrom(member, loss, false);
     for (const other of this.#members.all) if (other !== member && other.holdsData) other.needsRebuild = true;
   }
@@ -335,6 +341,8 @@ export class Replication<One extends Replica = Member> {
    */
   losses(leader: One | undefined): DataLoss[] {
     const members = this.#members;
+    const { damage } = this.backups;
+    if (damage !== undefined) return [...this.#losses, this.backups.lossBy(damage)];
     if (leader === undefined || this.#volumeCopies > 0) return this.#losses;
     const isPartLost = this.partitions?.hasLostData === true;
     if (!isPartLost && members.running.includes(leader) && leader.positionUs !== NO_DATA) return this.#losses;
@@ -342,11 +350,8 @@ export class Replication<One extends Replica = Member> {
       this.log.best(some.filter((one) => one.holdsData && (!isPartLost || members.isStandby(one))));
     const intact = [leader, ...members.all].filter((one) => members.keepsData?.(one));
     const promoted = this.#failoverLossAt(bestOf(members.running) ?? bestOf([...members.started, ...intact]));
-    const restored = this.backupLoss();
-    return [
-      ...this.#losses,
-      restored.centre >= 0 && restored.missingUs < promoted.missingUs ? restored : promoted,
-    ];
+    const restored = this.backups.loss();
+    return [...this.#losses, restored.missingUs < promoted.missingUs ? restored : promoted];
   }
 
   /** `strandedUs` is the time for which a second primary accepted writes. */
@@ -359,13 +364,14 @@ export class Replication<One extends Replica = Member> {
     const { name: of, writesPerSecond } = this.#model;
     const losses = this.losses(leader);
     const measured = dataLossMetrics(of, writesPerSecond, { losses, stoppedUs: log.stoppedUs, strandedUs });
-    const metrics = log.hasWrites ? [...measured, log.singleCopy(of)] : withoutWrites(measured);
+    const metrics =
+      log.hasWrites || this.isDamaged ? [...measured, log.singleCopy(of)] : withoutWrites(measured);
     metrics.push(...this.latencyMetrics());
     const reported = losses.filter(({ missingUs }) => missingUs > 0);
     const { topology } = this.#core.model;
     const conditions =
       writesPerSecond === undefined ? [] : dataLossRows(of, writesPerSecond, reported, topology);
-    return { metrics, conditions };
+    return { metrics, conditions: [...conditions, ...this.backups.rows()] };
   }
 
   latencyMetrics(): Measurement[] {
@@ -414,7 +420,7 @@ export class Replication<One extends Replica = Member> {
     member.needsRebuild = false;
     if (loss.missingUs === 0) return;
     this.#losses.push(loss);
-    this.#backup.positionUs = Math.min(this.#backup.positionUs, member.positionUs);
+    this.backups.logTruncated(member.positionUs);
     for (const diverged of this.log.truncate(member.positionUs, this.#members.all)) {
       diverged.hasDiverged = true;
       diverged.needsRebuild ||=
@@ -446,13 +452,5 @@ export class Replication<One extends Replica = Member> {
       missingUs: member === undefined ? Infinity : this.log.missingUs(member),
       centre: member === undefined ? -1 : this.#centreOf(member),
     };
-  }
-
-  /** Its `centre` is -1 if no backup survives. */
-  backupLoss(): DataLoss {
-    const { centres = [] } = this.#model.recovery?.backup ?? {};
-    const centre = centres.find((one) => this.#core.network.isCentrePowered(one)) ?? -1;
-    const missingUs = this.log.missingUs(this.#backup);
-    return { atUs: this.log.lastWriteUs, untilUs: null, missingUs, centre, isBackup: true };
   }
 }

@@ -105,7 +105,8 @@ export class Rivals {
   update(office: Office): void {
     const { now } = this.#core.sim;
     const members = this.#members;
-    this.#alive = members.oldSide.alive;
+    // A member with damaged data accepts no write that could be stranded.
+    this.#alive = members.oldSide.alive.filter((one) => !this.#replication.isDamaged && !one.awaitsCleanData);
     for (const one of members.running.filter((member) => this.#replication.isInStep(member))) {
       if (this.#replication.isRelaxed) this.#relaxed.add(one);
       else this.#relaxed.delete(one);

@@ -5,14 +5,22 @@
  */
 import { present, unreachable } from "../../base/assert.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
+import type { CopyChoice } from "../../base/metrics/damage-facts.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
+import type { Damage, Restore } from "./damage.js";
 import type { Election } from "./elections.js";
 import type { Leadership } from "./leadership.js";
 import type { Member, Members } from "./members.js";
 import type { Replication } from "./replication.js";
 import { type ApplicationModel, type DataStep, ROLES } from "./rules/model.js";
-import { type Procedure, type ProcedureName, procedureOf, restoreNeedsQuorum } from "./rules/procedures.js";
+import {
+  type Procedure,
+  type ProcedureName,
+  procedureOf,
+  restoreNeedsQuorum,
+  restoresAllMembers,
+} from "./rules/procedures.js";
 import { NO_DATA } from "./write-log.js";
 
 /** For how long a primary is sure to keep its log for an absent member: Patroni's default for member_slots_ttl. */
@@ -34,6 +42,9 @@ export interface Attempt {
   restoredUs?: Micros | undefined;
   /** The member on which the restore began. */
   restoringOn?: Member;
+  restore?: Restore;
+  /** The damage that it is to undo. */
+  damage?: Damage | undefined;
   /** Set once it has stopped a store that was serving. */
   hasStoppedStore?: true;
   hasRestored?: true;
@@ -78,8 +89,10 @@ export class StepActions {
   attempt(attempt: Attempt): Progress {
     const { step, successor } = attempt;
     const { leadership } = this.#parts;
+    const damage = step.kind === "restoreData" ? this.#parts.replication.backups.damage : undefined;
+    if (damage && attempt.restoredUs === undefined) attempt.damage = damage;
     if (leadership.successor !== undefined) return "waiting";
-    if (successor !== undefined && successor === leadership.leader) return "done";
+    if (successor !== undefined && successor === leadership.leader && !damage) return "done";
     if (leadership.isStopped && !attempt.hasStoppedStore && step.kind !== "fence") return "waiting";
     switch (step.kind) {
       case "fence":
@@ -276,54 +289,126 @@ export class StepActions {
 
   /**
    * The backup is restored beside the member's own data, which it replaces only at the end. After a failure, the goal is
-   * a primary in the location. Otherwise it is the earlier data, so a store that serves is stopped for the restore.
+   * a primary in the location. Otherwise, and for damaged data, it is the earlier data, so a store that runs is stopped for
+   * the restore.
    */
   #restoreData(attempt: Attempt): Progress {
     const { step, restoringOn } = attempt;
     const { members, replication, leadership } = this.#parts;
+    const { damage } = replication.backups;
     const { now } = this.#core.sim;
-    if ((step.followsFailure || attempt.hasRestored) && this.#leadsIn(step)) return "done";
+    // Another runbook may have restored the data for which this step began.
+    if (!damage && attempt.damage && !attempt.hasRestored) return "done";
+    if (!damage && (step.followsFailure || attempt.hasRestored) && this.#leadsIn(step)) return "done";
     const procedure = this.#select(attempt, "restoreData");
     if (procedure.refusal !== undefined) return "unsupported";
     const started = this.#candidatesIn(step, members.started);
-    const usable = started.filter((member) => replication.reachesBackup(member));
-    // No other member has what a lost one had read of the backup.
-    if (restoringOn !== undefined && !usable.includes(restoringOn)) attempt.restoredUs = undefined;
+    const usable = this.#withCopy(attempt, started);
     const primary = this.#model.serves === "quorum" ? replication.writer : this.#primary();
     const inPlace = attempt.hasStoppedStore ? restoringOn : primary;
     const target = usable.find((member) => member === inPlace) ?? usable[0];
     if (target === undefined) {
-      if (started.length > 0) return "backupUnreachable";
+      if (started[0] !== undefined)
+        return present(this.#choose(attempt, started[0]).cause, "a member without a copy has a reason");
       return members.isPlaced ? "noReplica" : "nowhereToRestore";
     }
     const isServing = primary !== undefined && members.reaches(primary, target);
     // A cluster that does not follow the primary one has a store of its own.
-    if (isServing && (step.followsFailure || members.separate.has(target.cluster))) return "primaryServes";
-    const restored = restoreNeedsQuorum(this.#model) ? this.#restoredQuorum(target, started) : [target];
+    if (!damage && isServing && (step.followsFailure || members.separate.has(target.cluster)))
+      return "primaryServes";
+    const restored = this.#restoredWith(target, started);
     if (restored === undefined) {
-      attempt.restoredUs = undefined;
+      this.#abandonRestore(attempt);
       return "tooFewRestored";
     }
     if (attempt.restoredUs === undefined && this.#providerSinceUs(procedure, target) === Infinity)
       return "noProviderApi";
-    if (attempt.restoredUs === undefined) attempt.restoringOn = target;
-    attempt.restoredUs ??= now + (this.#model.recovery?.backup?.restoreUs ?? 0);
+    const restoredUs = attempt.restoredUs ?? this.#beginRestore(attempt, target);
     if (isServing) {
       attempt.hasStoppedStore = true;
       leadership.stop();
       return "acted";
     }
-    if (now < attempt.restoredUs) return "waiting";
-    const obstacle = this.#unmet(procedure, target);
-    if (obstacle !== undefined) return obstacle;
+    if (now < restoredUs) return "waiting";
+    return this.#unmet(procedure, target) ?? this.#endRestore(attempt, target, restored, procedure);
+  }
+
+  /** Returns the members that reach the copy which the step is restoring, or else any that it could restore. */
+  #withCopy(attempt: Attempt, started: readonly Member[]): Member[] {
+    const { replication } = this.#parts;
+    const { backups } = replication;
+    const { restore, restoringOn } = attempt;
+    const source = restore?.copy.source;
+    if (source && restoringOn && attempt.restoredUs !== undefined && attempt.damage === backups.damage) {
+      const reaching = started.filter((member) => replication.reachOf(member)(backups.centresOf(source)));
+      if (reaching.includes(restoringOn)) return reaching;
+    }
+    // No other member has what a lost one had read of the backup, and a new damage may need an older copy.
+    this.#abandonRestore(attempt);
+    return started.filter((member) => backups.choose(replication.reachOf(member)).copy !== undefined);
+  }
+
+  #choose(attempt: Attempt, member: Member): CopyChoice {
+    const { replication } = this.#parts;
+    const { damage } = replication.backups;
+    attempt.damage = damage;
+    if (damage && !damage.restore) damage.chosenAfterUs = this.#core.sim.now - damage.noticedUs;
+    return replication.backups.choose(replication.reachOf(member));
+  }
+
+  /** Returns when the restore will end. */
+  #beginRestore(attempt: Attempt, target: Member): Micros {
+    const { now } = this.#core.sim;
+    const choice = this.#choose(attempt, target);
+    const copy = present(choice.copy, "the target reaches a copy");
+    attempt.restoringOn = target;
+    attempt.restoredUs = now + copy.restoreUs + copy.replayUs;
+    attempt.restore = { copy, unusable: choice.unusable, startedUs: now };
+    if (attempt.damage) attempt.damage.restore ??= attempt.restore;
+    return attempt.restoredUs;
+  }
+
+  #abandonRestore(attempt: Attempt): void {
+    const { damage, restore } = attempt;
+    attempt.restoredUs = undefined;
+    if (damage && damage.restoredUs === undefined && damage.restore === restore) damage.restore = undefined;
+  }
+
+  #endRestore(attempt: Attempt, target: Member, restored: readonly Member[], procedure: Procedure): Progress {
+    const { members, replication } = this.#parts;
+    const { damage } = replication.backups;
     for (const one of restored) {
       members.readmit(one);
       members.restoreVote(one);
     }
-    replication.restoreBackup(target);
+    // Of two runbooks that restore at the same time, the one that ends first counts.
+    if (damage) damage.restore = attempt.restore;
+    replication.restoreBackup(target, present(attempt.restore, "the restore has begun").copy.source);
     for (const one of members.all) if (one !== target) this.#outdated.add(one);
     attempt.hasRestored = true;
-    return this.#force(attempt, target, procedure);
+    attempt.damage = undefined;
+    const progress = this.#force(attempt, target, procedure);
+    if (damage === undefined) return progress;
+    for (const member of [...members.all, ...members.oldSide.alive]) {
+      if (member.holdsData && !restored.includes(member)) replication.transfers.discardDamaged(member);
+    }
+    for (const member of restored) replication.transfers.load(member);
+    return progress;
+  }
+
+  /** Returns the members that get the copy together with the target, or undefined if they would have no quorum. */
+  #restoredWith(target: Member, there: readonly Member[]): Member[] | undefined {
+    const { members, replication } = this.#parts;
+    const needsQuorum = restoreNeedsQuorum(this.#model);
+    if (!replication.isDamaged || !restoresAllMembers(this.#model))
+      return needsQuorum ? this.#restoredQuorum(target, there) : [target];
+    const beside = members.started.filter(
+      (member) =>
+        member.cluster === target.cluster &&
+        members.reaches(target, member) &&
+        (member.standing !== "fenced" || there.includes(member)),
+    );
+    return needsQuorum ? this.#restoredQuorum(target, beside) : beside;
   }
 
   /**

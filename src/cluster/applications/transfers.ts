@@ -12,6 +12,7 @@ import type { Flow, LinkShares } from "./link-shares.js";
 import type { Member } from "./members.js";
 import type { Replica, Replicas } from "./replicas.js";
 import type { RecoveryModel, StoreModel } from "./rules/model.js";
+import { assumedCopyUs } from "./rules/step-times.js";
 import { NO_DATA, type WriteLog } from "./write-log.js";
 
 interface Transfer {
@@ -38,6 +39,8 @@ export class Transfers<One extends Replica = Member> {
   readonly #standbyLeaders = new Map<number, One>();
   /** The centres for which {@link report} has a condition. */
   readonly #reported = new Set<number>();
+  /** When the members that copy a restored store at an unknown rate will have done so. */
+  readonly #assumedEndsUs = new Map<One, Micros>();
   #advancedUs: Micros = 0;
 
   constructor(
@@ -57,7 +60,8 @@ export class Transfers<One extends Replica = Member> {
   }
 
   get nextUs(): Micros {
-    return Math.min(...[...this.#transfers.values()].map(({ endsUs }) => endsUs));
+    const endsUs = [...this.#transfers.values()].map((transfer) => transfer.endsUs);
+    return Math.min(...endsUs, ...this.#assumedEndsUs.values());
   }
 
   isBehind(member: One): boolean {
@@ -116,13 +120,28 @@ export class Transfers<One extends Replica = Member> {
       const takesTime = this.#transfers.has(source) || this.bytesPerSecond(source, replica) < Infinity;
       if (sizeBytes !== undefined && replica.holdsData && takesTime)
         this.#begin(leader, replica, sizeBytes, awaited.includes(replica));
+      else if (replica.awaitsCleanData) this.#copyInAssumedTime(replica);
       else if (this.isBehind(replica)) this.#complete(replica);
     }
-    return replicas.filter((one) => !this.#transfers.has(one));
+    return replicas.filter((one) => !this.#isCopying(one));
+  }
+
+  #isCopying(member: One): boolean {
+    return this.#transfers.has(member) || this.#assumedEndsUs.has(member);
+  }
+
+  #copyInAssumedTime(replica: One): void {
+    const { now } = this.#core.sim;
+    const endsUs = this.#assumedEndsUs.get(replica) ?? now + assumedCopyUs(this.#recovery);
+    if (now < endsUs) this.#assumedEndsUs.set(replica, endsUs);
+    else this.#complete(replica);
   }
 
   /** Sets the rates until the next change. A transfer pauses while its replica is not among `replicas`. */
   schedule(leader: One | undefined, replicas: readonly One[]): void {
+    // Without a rate, the progress of an interrupted copy is unknown, so it begins again.
+    for (const member of this.#assumedEndsUs.keys())
+      if (!replicas.includes(member)) this.#assumedEndsUs.delete(member);
     if (this.#recovery.sizeBytes === undefined) return;
     const { now } = this.#core.sim;
     const served = replicas.filter(
@@ -147,7 +166,7 @@ export class Transfers<One extends Replica = Member> {
   /** Reports the running replicas that are behind as a condition, one for each centre. */
   report(): void {
     const { observer, model } = this.#core;
-    const behind = this.#members.running.filter((one) => this.#transfers.has(one));
+    const behind = this.#members.running.filter((one) => this.#isCopying(one));
     for (const { id, name: detail } of model.topology.centres) {
       const there = behind.filter((one) => this.#members.homeOf(one) === id);
       // Another cluster's instance of the application may be reporting this centre.
@@ -159,6 +178,21 @@ export class Transfers<One extends Replica = Member> {
       const key = `catching-up/${this.#name}/${id}`;
       observer.condition(key, there.length === 0 ? undefined : { ...fact, cause, amount: there.length });
     }
+  }
+
+  /** Gives the member the data that has just been restored. */
+  load(member: One): void {
+    member.positionUs = this.#log.headUs;
+    this.#complete(member);
+  }
+
+  /** Drops the member's data, which is damaged, and whatever it has copied so far. */
+  discardDamaged(member: One): void {
+    this.#transfers.delete(member);
+    this.#assumedEndsUs.delete(member);
+    member.positionUs = NO_DATA;
+    member.needsRebuild = true;
+    member.awaitsCleanData = true;
   }
 
   /** A copy of the whole store begins again if the log is cut before the position at which it was taken. */
@@ -208,7 +242,9 @@ export class Transfers<One extends Replica = Member> {
 
   #complete(member: One): void {
     this.#transfers.delete(member);
+    this.#assumedEndsUs.delete(member);
     member.needsRebuild = false;
+    member.awaitsCleanData &&= false;
     member.syncedUs = this.#log.lastWriteUs;
     this.#log.bringUpToDate(member, this.#members.lagOf(member));
   }

@@ -131,7 +131,7 @@ export class ClusterSet extends ClusterBase<SetStore> {
       this.network,
       this.provider,
       this.traffic.entryPoints,
-      this.applications?.placed,
+      this.applications,
       this.components,
     ),
   );

@@ -8,7 +8,7 @@ import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import type { FaultInjector } from "../../base/failures/fault-injector.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Micros } from "../../base/units/time.js";
-import type { PlacedStores } from "../applications/placed-stores.js";
+import type { Applications } from "../applications/applications.js";
 import type { ClusterCore } from "../core.js";
 import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import { resolveTargets } from "../failures/failure-targets.js";
@@ -48,7 +48,7 @@ export class SetFailures {
     network: NetworkState,
     provider: ProviderApi,
     entryPoints: EntryPointChain | undefined,
-    stores: PlacedStores | undefined,
+    stores: Applications | undefined,
     listener: FailureListener,
   ) {
     this.#core = core;

@@ -1,8 +1,9 @@
 /** Applies injected failures to what belongs to no cluster: the power of centres, the links, the provider and the entry points. */
-import type { FaultInjector, ProviderFault } from "../../base/failures/fault-injector.js";
+import { present } from "../../base/assert.js";
+import type { DataDamage, FaultInjector, ProviderFault } from "../../base/failures/fault-injector.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Topology } from "../../topology/topology.js";
-import type { PlacedStores } from "../applications/placed-stores.js";
+import type { Applications } from "../applications/applications.js";
 import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import { centresOf } from "../failures/failure-targets.js";
 import { FaultCounts } from "../failures/fault-counts.js";
@@ -22,7 +23,7 @@ export class SharedFaults extends LinkFaults implements FaultInjector {
   readonly #network: NetworkState;
   readonly #entryPoints: EntryPointChain | undefined;
   readonly #provider: ProviderApi;
-  readonly #stores: PlacedStores | undefined;
+  readonly #stores: Applications | undefined;
   readonly #killed = new FaultCounts();
 
   constructor(
@@ -30,7 +31,7 @@ export class SharedFaults extends LinkFaults implements FaultInjector {
     network: NetworkState,
     provider: ProviderApi,
     entryPoints: EntryPointChain | undefined,
-    stores: PlacedStores | undefined,
+    stores: Applications | undefined,
   ) {
     super(model, network);
     this.#topology = model.topology;
@@ -49,7 +50,7 @@ export class SharedFaults extends LinkFaults implements FaultInjector {
   }
 
   kill(target: FailureTarget): void {
-    if (target.kind === "store") this.#stores?.setFailed(target, true);
+    if (target.kind === "store") this.#stores?.placed.setFailed(target, true);
     if (target.kind === "entryPoint" && this.#killed.add(target.kind, target.host))
       this.#entryPoints?.crash(target.host);
   }
@@ -60,7 +61,7 @@ export class SharedFaults extends LinkFaults implements FaultInjector {
   }
 
   restart(target: FailureTarget): void {
-    if (target.kind === "store") this.#stores?.setFailed(target, false);
+    if (target.kind === "store") this.#stores?.placed.setFailed(target, false);
     if (target.kind === "entryPoint" && this.#killed.remove(target.kind, target.host))
       this.#entryPoints?.restart(target.host);
   }
@@ -71,6 +72,10 @@ export class SharedFaults extends LinkFaults implements FaultInjector {
 
   restoreProvider(target: FailureTarget, fault: ProviderFault): void {
     this.#provider.restore(target, fault);
+  }
+
+  damageData(target: FailureTarget, damage: DataDamage): void {
+    present(this.#stores, "a store that is damaged exists").damage(target, damage);
   }
 
   readonly shutDown = leftToClusters;

@@ -7,13 +7,14 @@
 import { fail, present } from "../../base/assert.js";
 import type {
   ClockSkew,
+  DataDamage,
   FaultInjector,
   ProviderFault,
   Slowdown,
 } from "../../base/failures/fault-injector.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Micros } from "../../base/units/time.js";
-import type { PlacedStores } from "../applications/placed-stores.js";
+import type { Applications } from "../applications/applications.js";
 import type { ClusterCore } from "../core.js";
 import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import type { EtcdMembers } from "../etcd/etcd.js";
@@ -61,7 +62,7 @@ export interface FallibleParts {
    * The load balancers and other entry points in front of the cluster, or undefined if the scenario has none.
    */
   readonly entryPoints: EntryPointChain | undefined;
-  readonly stores: PlacedStores | undefined;
+  readonly stores: Applications | undefined;
   readonly kubectl: Kubectl;
 }
 
@@ -216,7 +217,7 @@ export class ClusterFaults implements FaultInjector {
 
   kill(target: FailureTarget): void {
     if (target.kind === "store") {
-      this.#parts.stores?.setFailed(target, true);
+      this.#parts.stores?.placed.setFailed(target, true);
       return;
     }
     if (target.kind === "podsOf") {
@@ -238,7 +239,7 @@ export class ClusterFaults implements FaultInjector {
 
   restart(target: FailureTarget): void {
     if (target.kind === "store") {
-      this.#parts.stores?.setFailed(target, false);
+      this.#parts.stores?.placed.setFailed(target, false);
       return;
     }
     if (target.kind === "podsOf") {
@@ -267,6 +268,10 @@ export class ClusterFaults implements FaultInjector {
   renewCertificate(target: FailureTarget): void {
     const [owner, id] = this.#controlPlaneProcessOf(target);
     owner.renew(id);
+  }
+
+  damageData(target: FailureTarget, damage: DataDamage): void {
+    present(this.#parts.stores, "a store that is damaged exists").damage(target, damage);
   }
 
   blockApi(target: FailureTarget): void {

@@ -38,10 +38,10 @@ export function openRecoveries(
 }
 
 /** A step whose goal holds does nothing, as after an automatic failover. */
-function mayAct(step: DataStep, { model, members, primary, serving }: Application): boolean {
+function mayAct(step: DataStep, { model, members, primary, serving, isDamaged }: Application): boolean {
   const { kind, of } = step;
   if (model.name !== of && !model.members.some(({ workload }) => workload === of)) return false;
-  if (kind === "restoreData" && !step.followsFailure) return true;
+  if (kind === "restoreData" && (isDamaged || !step.followsFailure)) return true;
   const needsPrimary = kind !== "forceQuorum" && model.serves !== "quorum";
   return !members.running.some(
     (one) =>

@@ -2,6 +2,7 @@
 
 import { assert, present } from "../../base/assert.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { isNoCleanCopy, type NoCleanCopy } from "../../base/metrics/damage-facts.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Topology } from "../../topology/topology.js";
@@ -16,8 +17,8 @@ export interface DataLoss {
   missingUs: Micros;
   /** The centre of the most up-to-date copy. It is -1 if there is none, and for etcd's own data. */
   centre: number;
-  /** Set if that copy is the backup. */
-  readonly isBackup?: true;
+  /** Set if that copy is no replica, or if damaged data has no clean copy. */
+  readonly cause?: "sinceBackup" | "sinceCleanCopy" | NoCleanCopy;
   /** Set if only this fraction of the writes went to that primary. */
   readonly fraction?: number;
 }
@@ -64,10 +65,10 @@ export function dataLossRows(
   losses: readonly DataLoss[],
   { centres }: Topology,
 ): ConditionRow[] {
-  return losses.map(({ atUs, untilUs, missingUs, centre, isBackup, fraction = 1 }) => ({
+  return losses.map(({ atUs, untilUs, missingUs, centre, cause = null, fraction = 1 }) => ({
     of,
     condition: "dataLost",
-    cause: missingUs === Number.POSITIVE_INFINITY ? "noCopy" : isBackup ? "sinceBackup" : null,
+    cause: missingUs === Number.POSITIVE_INFINITY && !isNoCleanCopy(cause) ? "noCopy" : cause,
     amount: missingUs === Number.POSITIVE_INFINITY ? 0 : (missingUs / SECOND) * writesPerSecond * fraction,
     unit: "writes",
     fromUs: atUs,

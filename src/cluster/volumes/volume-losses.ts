@@ -29,7 +29,10 @@ export function volumeLosses(
         model.applications?.find(({ name }) => name === of) ??
         model.singleStores?.find((one) => one.of === of) ??
         {};
-      const sinceBackupUs = Math.max(...own.map((pod) => applicationOf(pod)?.sinceBackupUs ?? Infinity));
+      const damage = [...stores].map(({ application }) => application.damage).find(Boolean);
+      const sinceBackupUs = Math.max(
+        ...own.map((pod) => applicationOf(pod)?.sinceBackupUs(damage) ?? Infinity),
+      );
       const isRestorable = ({ metric, censored }: Measurement) =>
         metric === "rpo" && censored && sinceBackupUs < Infinity;
       const worst = combinedMetrics(

@@ -271,7 +271,7 @@ function runbookChain(
   if (root !== undefined) return [];
   if (outage === "noCandidate" || outage === "lagAboveLimit" || outage === "fenced")
     return replaces("primary", "promoteReplica", "restoreData");
-  if (outage === "noCopy") return needs("restoreData");
+  if (outage === "noCopy" || outage === "dataDamaged") return needs("restoreData");
   if (outage === "notPromoted") return replaces("cluster", "promoteReplica", "forceQuorum", "restoreData");
   return outage === "noSyncReplica" ? replaces("replica", "relaxReplication") : [];
 }

@@ -1,6 +1,8 @@
 /** Adds the step that a runbook lacks. A store gets only the steps that its product documents, each with its fence. */
+
 import type { CauseFacts } from "../../base/metrics/cause-facts.js";
 import { formatDuration } from "../../base/units/time.js";
+import { backupCentresOf } from "../../cluster/applications/rules/model.js";
 import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
 import { assumedStepUs } from "../../cluster/applications/rules/procedures.js";
 import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
@@ -118,7 +120,7 @@ function storeRecovery({ model, subject, cause }: Situation, loss: Loss, nth: nu
   const recovery = recoverySteps(store, {
     ...damage,
     lacks,
-    hasBackup: isLeft(store.recovery?.backup?.centres),
+    hasBackup: isLeft(backupCentresOf(store.recovery)),
   });
   if (successor === undefined || recovery === undefined) return undefined;
   const places = { lost: loss.name, successor };

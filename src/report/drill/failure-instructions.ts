@@ -121,6 +121,10 @@ const TABLE: Readonly<Record<FailureKindName, (fault: Fault) => Texts>> = {
     `Deny the node autoscaler, the CSI controllers and the load balancer controller access to the provider's API. For AWS, see ${LINKS.faultInjection}`,
     "Restore their access.",
   ],
+  dataDamage: () => [
+    "Damage nothing. Announce the damage, and restore the data to a separate system.",
+    "Delete the separate system.",
+  ],
 };
 
 /** `one` is the drill's exercise, or one of its later failures. */

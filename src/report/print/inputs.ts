@@ -137,9 +137,11 @@ function stores({ spec, model, add }: Context): void {
         at("detection") ?? at("failover"),
         origin(store.hasDefaultDetection),
       );
-    if (recovery?.backup) {
-      add("Interval of the backups", of, timeText(recovery.backup.everyUs), at("backup.every"));
-      add("Time to restore a backup", of, timeText(recovery.backup.restoreUs), at("backup.restore"));
+    if (recovery?.backups) {
+      for (const { everyUs, restoreUs } of recovery.backups) {
+        add("Interval of the backups", of, timeText(everyUs), at("backup.every") ?? at("backup"));
+        add("Time to restore a backup", of, timeText(restoreUs), at("backup.restore") ?? at("backup"));
+      }
     } else if (!store.isCache) add("Interval of the backups", of, "no backup is described", undefined);
     const size = at("size");
     if (size) add("Size of the data", of, String(valueAt(spec, size)), size);

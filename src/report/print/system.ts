@@ -5,6 +5,7 @@ import type { CompactRun } from "../../base/metrics/replication.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
 import { milliValue } from "../../base/units/quantity.js";
 import { countText, listText, nameText } from "../../base/words.js";
+import { backupCentresOf } from "../../cluster/applications/rules/model.js";
 import { storeRulesOf } from "../../cluster/applications/rules/places.js";
 import type { Model } from "../../cluster/model/model.js";
 import { mean } from "../../engine/variates.js";
@@ -122,6 +123,6 @@ function copiesOf(model: Model, run: CompactRun | undefined): { of: string; cent
       ...placed(name, "voter", witnesses),
       ...placed(name, "standby", standby?.centres),
     ]),
-    ...stores.flatMap(({ name, recovery }) => placed(name, "backup", recovery?.backup?.centres)),
+    ...stores.flatMap(({ name, recovery }) => placed(name, "backup", backupCentresOf(recovery))),
   ];
 }

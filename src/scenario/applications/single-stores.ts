@@ -1,7 +1,7 @@
 /**
  * Finds the databases that have one pod and no serving rule. Any running pod of theirs serves, so the end of a run shows
- * what they lost (cluster/volumes/stored-data.ts). Only a backup or a step makes one an application, whose pod waits for
- * its data.
+ * what they lost (cluster/volumes/stored-data.ts). Only a backup, a step or damage makes one an application, whose pod waits
+ * for its data.
  */
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
@@ -12,6 +12,7 @@ import { compileMatchLabels } from "../../kube/api/selectors.js";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { addAssumption } from "../assumptions.js";
+import { damagedStores } from "../compile/data-damage.js";
 import type { ObjectContext } from "../compile/objects.js";
 import { fullReference, ratePerSecond } from "../scalars.js";
 import type { ApplicationProfile } from "../schema/applications.js";
@@ -106,14 +107,14 @@ function holdsData(workload: Workload): boolean {
   );
 }
 
-/** Whether the scenario describes how the store gets its data back. */
-export function isRecovered({ of }: SingleStore, { data = [], actors = [] }: ScenarioSpec): boolean {
+/** Whether the scenario describes how the store gets its data back, or damages that data. */
+export function isRecovered({ of }: SingleStore, spec: ScenarioSpec): boolean {
+  const { data = [], actors = [] } = spec;
   const steps = actors
     .flatMap((actor) => actor.do)
     .flatMap((step) => DATA_STEPS.flatMap((kind) => step[kind] ?? []));
-  return [...steps, ...data.filter(({ backup, size }) => backup ?? size)].some(
-    (one) => fullReference(one.of) === of,
-  );
+  const items = data.filter(({ backup, size, delayedReplica }) => backup ?? size ?? delayedReplica);
+  return [...steps, ...items].some((one) => fullReference(one.of) === of) || damagedStores(spec).includes(of);
 }
 
 export function standaloneApplication(

@@ -33,7 +33,7 @@ import { assignCentres, clusterSpecs, hasOwnObjects } from "./cluster-specs.js";
 import { compileData } from "./data.js";
 import { whereItRuns } from "./default-traffic.js";
 import { compileDisks } from "./disks.js";
-import { compileFailures } from "./failures.js";
+import { withFailures } from "./failures.js";
 import { compileGlobalServices } from "./global-services.js";
 import {
   clusterModels,
@@ -174,7 +174,7 @@ function compileShared(
   );
   const placedStores = [...managed, ...stores];
   const singleStores = singleStoresOf(spec, loaded, found.found, context);
-  const model: Model = {
+  const withoutFailures: Model = {
     name,
     ...(kubernetesVersion && { kubernetesVersion }),
     ...(terms && { terms }),
@@ -192,7 +192,7 @@ function compileShared(
     arrivals: clusters.flatMap(({ model }) => model.arrivals),
     rollouts: clusters.flatMap(({ model }) => model.rollouts),
     traffic,
-    failures: compileFailures(spec.failures ?? [], { ...scope, placedStores }, place, problems),
+    failures: [],
     actors: compileActors(
       spec.actors ?? [],
       { ...scope, traffic },
@@ -220,6 +220,7 @@ function compileShared(
     ...(load && { load }),
     ...compileDisks(spec, { topology, controlPlane }, loaded, jobs, context),
   };
+  const model = withFailures(withoutFailures, spec, scope, context);
   checkReads(model, spec, context);
   return withHomeClusters(withHiddenDependencies(model, spec, services), spec, context);
 }

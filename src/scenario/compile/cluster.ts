@@ -40,7 +40,7 @@ import { compileDescheduler } from "./descheduler.js";
 import { checkClaims } from "./devices.js";
 import { compileDisks } from "./disks.js";
 import { compileDownNodes } from "./down-nodes.js";
-import { compileFailures } from "./failures.js";
+import { withFailures } from "./failures.js";
 import { withFargate } from "./fargate.js";
 import { compileIsolation, type Isolated } from "./isolation.js";
 import { compileNodeGroups } from "./node-groups.js";
@@ -235,7 +235,7 @@ export function compileCluster(
   const standalone = singles.flatMap((one) =>
     singleStores.includes(one) ? [] : standaloneApplication(one, objects),
   );
-  const model: Model = {
+  const withoutFailures: Model = {
     name: metadata.name,
     ...(isOneOfSeveral && { cluster: entry.index }),
     kubernetesVersion: versionOf(spec, overrides),
@@ -255,7 +255,7 @@ export function compileCluster(
     network,
     rollouts,
     traffic,
-    failures: compileFailures(spec.failures ?? [], { ...cluster, placedStores }, place, problems),
+    failures: [],
     actors: isOneOfSeveral ? [] : compileActors(spec.actors ?? [], cluster, [cluster], place, problems),
     metrics: {
       ...compileMetrics(spec.metrics ?? {}, fittingIntervalUs(spec, horizonUs, traces.arrivals)),
@@ -289,6 +289,7 @@ export function compileCluster(
     ...compileDisks(spec, { topology, controlPlane }, loaded, jobs, context),
     ...(autoscaling === undefined ? {} : { autoscaling }),
   };
+  const model = withFailures(withoutFailures, spec, cluster, context);
   if (entry === undefined) checkReads(model, spec, context);
   const whole = isOneOfSeveral ? model : withHiddenDependencies(model, spec, services);
   return { model: withStandbyGaps(whole), written, jobs, operated: cluster };

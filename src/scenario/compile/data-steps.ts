@@ -6,6 +6,7 @@ import { isStep } from "../../base/step-kinds.js";
 import { durationText } from "../../base/units/duration-text.js";
 import {
   type ApplicationModel,
+  canBeRestored,
   DATA_STEPS,
   type DataStep,
   quorumOf,
@@ -229,7 +230,7 @@ export function unmetNeed(
         ? undefined
         : "an application with a quorum; use promoteReplica for this one";
     case "restoreData":
-      return recovery?.backup ? undefined : "an application with a backup in spec.data";
+      return canBeRestored(recovery) ? undefined : "an application with a backup in spec.data";
     case "rebuildReplica":
       if (serves === "quorum") return undefined;
       if (recovery?.sizeBytes === undefined) return "an application with a size in spec.data";

@@ -2,7 +2,11 @@
 
 import { isPlacedStore, qualifiedName } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
-import type { ApplicationModel, RecoveryModel } from "../../cluster/applications/rules/model.js";
+import {
+  type ApplicationModel,
+  canBeRestored,
+  type RecoveryModel,
+} from "../../cluster/applications/rules/model.js";
 import { type PlacedStoreModel, storeRulesOf } from "../../cluster/applications/rules/places.js";
 import type { DataModel, SingleStore } from "../../cluster/model/data.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -17,8 +21,9 @@ import type { DataInput } from "../schema/data.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { withAcrossClusters } from "./across-clusters.js";
+import { compileBackups } from "./backups.js";
+import { damagedStores } from "./data-damage.js";
 import { type DataContext, noteMissingVolume, ownerOf, withDataSteps } from "./data-steps.js";
-import { centresOf } from "./locations.js";
 import type { ScenarioObjects } from "./objects.js";
 
 /**
@@ -41,6 +46,7 @@ export function compileData(
   const writeSizes = new Map<ApplicationModel, { writeBytes: number }>();
   const listed = new Set<ApplicationModel>();
   const caches = new Set<ApplicationModel>();
+  const damaged = new Set(damagedStores(spec).flatMap((of) => ownerOf(of, applications) ?? []));
   for (const [index, item] of (input ?? []).entries()) {
     const { of, copies, writes, cache, acrossClusters } = item;
     const owner = of === "etcd" ? undefined : ownerOf(of, applications);
@@ -69,7 +75,7 @@ export function compileData(
     if (copies !== undefined) {
       // The copies that the user lists take the place of the application's own in the results.
       if (owner !== undefined) listed.add(owner);
-    } else if (owner !== undefined && (owner.serves !== "quorum" || (owner.instances?.length ?? 0) > 1)) {
+    } else if (owner !== undefined && (hasWriteLog(owner) || damaged.has(owner) || canBeRestored(recovery))) {
       if (writes !== undefined) rates.set(owner, ratePerSecond(writes));
     } else if (loaded.complete && acrossClusters === undefined) {
       const detect = spec.applications?.detect === false ? "set spec.applications.detect: true, or " : "";
@@ -81,8 +87,9 @@ export function compileData(
   }
   const withRates = applications.map((application) => {
     const writesPerSecond = rates.get(application);
-    const recovery = recoveries.get(application);
-    const isMeasured = application.reportsData || needsMeasuring(application, spec);
+    const recovery = recoveries.get(application) ?? (damaged.has(application) ? {} : undefined);
+    const isMeasured =
+      application.reportsData || damaged.has(application) || needsMeasuring(application, spec);
     const reportsData = writesPerSecond !== undefined || (isMeasured && !listed.has(application));
     return {
       ...application,
@@ -104,6 +111,11 @@ export function compileData(
     ...(inPods.length > 0 && { applications: withSteps.filter(({ isPlaced }) => !isPlaced) }),
     ...(placedStores.length > 0 && { placedStores: placedStores.map((one) => withData(one, withSteps)) }),
   };
+}
+
+/** The writes of a store without a leader are followed only if something can lose them. */
+function hasWriteLog({ serves, instances = [] }: ApplicationModel): boolean {
+  return serves !== "quorum" || instances.length > 1;
 }
 
 /** A majority loses no write in a failover. It is measured if an objective names it, or covers data that goes with its pods. */
@@ -143,17 +155,18 @@ function checkPlacedItem(
   return known.includes(item.of) && field === undefined;
 }
 
-/** Returns undefined if the item has neither a size nor a backup. */
+/** Returns undefined if the item has neither a size nor a copy that can be restored. */
 function recoveryOf(
-  { of, copies, size, writeSize, copyRate, rewind, backup }: DataInput,
+  item: DataInput,
   owner: ApplicationModel | undefined,
   at: Place,
   context: DataContext,
 ): RecoveryModel | undefined {
   const { topology, problems } = context;
-  if (size === undefined && backup === undefined) return undefined;
+  const { of, copies, size, writeSize, copyRate, rewind, backup } = item;
+  const field = (["size", "backup", "delayedReplica"] as const).find((key) => item[key] !== undefined);
+  if (field === undefined) return undefined;
   if (of === "etcd" || copies !== undefined || owner?.shards !== undefined) {
-    const field = size === undefined ? "backup" : "size";
     const message = `expected ${field} only for an application, and not for etcd, copies or the shards of Redis Cluster`;
     addProblem(at, [field], { message }, problems);
     return undefined;
@@ -176,13 +189,7 @@ function recoveryOf(
     ...(writeSize !== undefined && { writeBytes: bytesOf(writeSize) }),
     ...(copyRate !== undefined && { copyBytesPerSecond: bytesPerSecondOf(copyRate) }),
     ...(rewind !== undefined && { rewinds: rewind }),
-    ...(backup && {
-      backup: {
-        everyUs: durationUs(backup.every),
-        centres: centresOf(backup.in, context, placeBelow(at, "backup", "in"), problems),
-        restoreUs: durationUs(backup.restore),
-      },
-    }),
+    ...compileBackups(item, at, context),
   };
 }
 

@@ -8,10 +8,13 @@ import type { FailureParameters } from "../../base/failures/fault-injector.js";
 import { type FailureTarget, isMachine } from "../../base/failures/targets.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import type { Variate } from "../../base/units/variate.js";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
 import { type PlacedStoreModel, placesOf } from "../../cluster/applications/rules/places.js";
 import type { EntryPointHost } from "../../cluster/entry-points/rules/model.js";
 import type { ControlPlaneModel } from "../../cluster/model/control-plane.js";
+import type { DataModel } from "../../cluster/model/data.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
+import type { Model } from "../../cluster/model/model.js";
 import { clusterAt, locationName } from "../../cluster/network/rules/locations.js";
 import { quantile } from "../../engine/variates.js";
 import type { Problems } from "../../kube/read/problems.js";
@@ -23,7 +26,9 @@ import { PARAMETER_GROUPS } from "../failure-parameters.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, fullReference, variateUs } from "../scalars.js";
 import type { FailureInput, ScopeInput } from "../schema/failures.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { resolveDamagedStore } from "./data-damage.js";
 import type { ScenarioObjects } from "./objects.js";
 
 const NO_ETCD_MEMBERS =
@@ -49,6 +54,20 @@ export interface ScopeContext {
   readonly loaded: Pick<ScenarioObjects, "objects" | "complete">;
   readonly entryPointHosts: readonly EntryPointHost[];
   readonly placedStores?: readonly PlacedStoreModel[] | undefined;
+  readonly applications?: readonly ApplicationModel[] | undefined;
+  readonly data?: readonly DataModel[] | undefined;
+}
+
+/** Adds the failures to a model that is otherwise complete, because they can name its stores. */
+export function withFailures(
+  model: Model,
+  { failures = [] }: ScenarioSpec,
+  cluster: ScopeContext,
+  { place, problems }: { readonly place: Place; readonly problems: Problems },
+): Model {
+  const { placedStores, applications, data } = model;
+  const scope = { ...cluster, placedStores, applications, data };
+  return { ...model, failures: compileFailures(failures, scope, place, problems) };
 }
 
 /** Compiles the failures. `place` is the location of `spec` in the scenario file, for error messages. */
@@ -306,7 +325,7 @@ const SINGLE_SCOPES: Readonly<
   Record<
     Exclude<
       keyof ScopeInput,
-      LinkScope | EachScope | "all" | "nodeOf" | "controlPlane" | PodScope | StoreScope
+      LinkScope | EachScope | "all" | "nodeOf" | "data" | "controlPlane" | PodScope | StoreScope
     >,
     TargetKind
   >
@@ -366,6 +385,10 @@ export function resolveScope(
     case "external":
     case "storageClass":
       return storeGroups(key, scope, cluster, place, problems);
+    case "data": {
+      const of = resolveDamagedStore(scope.data ?? "", cluster, placeBelow(place, key), problems);
+      return of === undefined ? [] : [{ name: of.replaceAll("/", "-"), targets: [{ kind: "store", of }] }];
+    }
     case "link":
     case "between": {
       const [[from = "", fromKey], [to = "", toKey]] =

@@ -30,6 +30,7 @@ export function resolveObjectives(
     controlPlane,
     loaded: { objects, complete: false },
     placedStores: model.placedStores,
+    applications: model.applications,
     entryPointHosts: hostsOf(network.entryPoints),
   };
   const classified = (failures: Model["failures"]) => failures.map((one) => classifyFailure(one, topology));

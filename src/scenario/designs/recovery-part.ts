@@ -1,5 +1,7 @@
 /** The steps of a design's runbook for one store, as far as the scenario has the times, the backup and the size for them. */
+
 import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
+import { backupCentresOf } from "../../cluster/applications/rules/model.js";
 import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
 import { type RunbookPart, storePart } from "../applications/runbook-steps.js";
 import { unmetNeed } from "../compile/data-steps.js";
@@ -15,7 +17,7 @@ export function recoveryPart(
   { model: { topology }, times: { promote } }: DesignInput,
 ): RunbookPart | undefined {
   const hasBackup = topology.centres.some(
-    ({ id, name }) => store.recovery?.backup?.centres.includes(id) && !centres.includes(name),
+    ({ id, name }) => backupCentresOf(store.recovery).includes(id) && !centres.includes(name),
   );
   const recovery = recoverySteps(store, { hasBackup, ...damage });
   const needsPeople = recovery?.steps.some((kind) => kind !== "fence" && kind !== "restoreData");

@@ -1,6 +1,6 @@
 /** The databases and brokers of a scenario, and what a design can decide about them. */
 
-import { type ApplicationModel, ROLES } from "../../cluster/applications/rules/model.js";
+import { type ApplicationModel, backupCentresOf, ROLES } from "../../cluster/applications/rules/model.js";
 import { evenSpread, majorityOf } from "../../cluster/applications/rules/quorum.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -67,7 +67,7 @@ export function designStoreOf(application: ApplicationModel, { objects, topology
     isPlaced: !isStandalone && members.length === 1 && keepsItsPods,
     votes: serves !== "primary" || election === "members",
     choosesSync: serves === "primary" && !isAsyncOnly && replication.confirmations !== "majority",
-    backupIn: recovery?.backup?.centres.flatMap((id) => topology.centres[id]?.name ?? []) ?? [],
+    backupIn: backupCentresOf(recovery).flatMap((id) => topology.centres[id]?.name ?? []),
     fixed: undefined,
   };
 }

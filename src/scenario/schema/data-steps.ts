@@ -35,7 +35,7 @@ export const dataSteps = {
     "Lets the members in a location, and those that they reach, continue without the others. The writes that they lack are lost.",
   ),
   restoreData: located.describe(
-    "Restores the `backup` of `spec.data` into a member in a location, which becomes the primary. The writes since the backup are lost. A store that serves is stopped meanwhile, unless a failure has triggered the runbook: the step is then not needed if the primary is in the location, and refused if the location reaches it. The only pod of a store can be anywhere that the location reaches.",
+    "Restores the `backup` of `spec.data` into a member in a location, which becomes the primary. The writes since the backup are lost. A store that serves is stopped meanwhile, unless a failure has triggered the runbook: the step is then not needed if the primary is in the location, and refused if the location reaches it. The only pod of a store can be anywhere that the location reaches. Damaged data is always restored, from the newest clean copy.",
   ),
   rebuildReplica: located.describe(
     "Lets the fenced or left-out members in a location join again, and ends when all members there have caught up. It needs a `size` in `spec.data`, and a bandwidth.",

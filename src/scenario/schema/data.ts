@@ -23,6 +23,33 @@ const backup = z.strictObject({
     "The centre or site that keeps the backups. None succeeds while it is unreachable.",
   ),
   restore: duration.describe("The time that the step `restoreData` needs."),
+  retention: optional(
+    positiveDuration,
+    "How long each backup is kept, which is at least `every`. With `pointInTime`, it is the recovery window instead. It matters for damaged data. Default: long enough, which is a doubt.",
+  ),
+  protected: optional(
+    flag,
+    "Whether the backups are immutable or offline, so that they survive a failure with `destroysBackups`. Default: they survive, which is a doubt.",
+  ),
+  pointInTime: optional(
+    z.strictObject({
+      archiveEvery: positiveDuration.describe(
+        "The interval at which the log is archived (PostgreSQL `archive_timeout`).",
+      ),
+      replay: duration.describe(
+        "The time to replay the log of one whole interval `every`. It is added to `restore`.",
+      ),
+    }),
+    "Declares that the log is archived with the backups, so that the data can be restored to a point in time.",
+  ),
+});
+
+const delayedReplica = z.strictObject({
+  in: locationName.describe("The centre or site of the replica."),
+  delay: positiveDuration.describe(
+    "How late it applies the log (PostgreSQL `recovery_min_apply_delay`). The step `restoreData` must start within this time from the beginning of the damage.",
+  ),
+  restore: duration.describe("The time to roll it forward to just before the damage, and to make it serve."),
 });
 
 const acrossClusters = z.strictObject({
@@ -84,7 +111,16 @@ export const dataItem = z
       flag,
       "With `size`: whether a member with writes that a promotion has lost undoes them (pg_rewind), instead of copying the whole store. Default: what the profile and its procedure for `rebuildReplica` say, or else `false`.",
     ),
-    backup: optional(backup, "For an application: its regular backup."),
+    backup: optional(
+      z.union([backup, z.array(backup).min(1)], {
+        error: "expected {every, in, restore}, or a list of them",
+      }),
+      "For an application: its regular backup, or a list of them. The step `restoreData` takes the newest that it can use.",
+    ),
+    delayedReplica: optional(
+      delayedReplica,
+      "For an application: a replica that applies the log late, from which damaged data can be restored. It takes no part in failovers.",
+    ),
     acrossClusters: optional(
       acrossClusters,
       "For an application that runs in several clusters: how they share its data. Default: `independent` for a cache, and otherwise `async`. Any other workload can only be `independent`, without `writes`.",
@@ -105,3 +141,4 @@ export const dataItem = z
   });
 
 export type DataInput = z.infer<typeof dataItem>;
+export type BackupInput = z.infer<typeof backup>;

@@ -85,6 +85,14 @@ const singleScopes = {
       "A StorageClass whose replicas have places: all of them and its witness, or those in one centre.",
     )
     .optional(),
+  data: z
+    .union([z.literal("etcd"), workloadReference], {
+      error: 'expected "kind/namespace/name", "external/NAME" or "storageclass/NAME"',
+    })
+    .describe(
+      "The data of a store, named as in `spec.data`: a workload of an application (`kind/namespace/name`), `external/NAME` or `storageclass/NAME`.",
+    )
+    .optional(),
   entryPoint: locationName
     .describe(
       "A host of an entry point, named `<entry point>-<centre>-<ordinal from 0>` or `<entry point>-<node>`. For the kind `dns`, give the name of the entry point.",
@@ -172,6 +180,16 @@ export const failure = z
       "With `spotInterruption`: the time from the notice until the instance is terminated.",
     ),
     launches,
+    unnoticedFor: optional(
+      duration,
+      "For the kind `dataDamage`: how long before its notice, which is `at`, the damage began. It may be longer than the run.",
+      "0s",
+    ),
+    destroysBackups: optional(
+      flag,
+      "For the kind `dataDamage`: whether every backup that is not `protected` and the delayed replica are destroyed too, as by ransomware.",
+      false,
+    ),
     back: optional(positiveDuration, "For the kind `clock`: how far the clocks are set back."),
     rate: optional(
       positiveNumber(),

@@ -39,7 +39,7 @@ const STORE: Partly<ApplicationModel> = {
   detectionUs: fixed(25),
   promotionUs: fixed(5),
   replication: { lagUs: seconds(2), confirmations: 0 },
-  recovery: { backup: { everyUs: seconds(3600), restoreUs: seconds(600) } },
+  recovery: { backups: [{ everyUs: seconds(3600), restoreUs: seconds(600) }] },
 };
 const withStore = (fields: Partly<ApplicationModel>) => ({
   model: { applications: [{ ...STORE, ...fields }] },

@@ -1,5 +1,7 @@
 /** Tests what each step of a runbook answers in hand-made states. Member a is the primary, and the step acts on c. */
 import { describe, expect, it, vi } from "vitest";
+import type { CleanCopy, CopyChoice } from "../../../src/base/metrics/damage-facts.js";
+import type { Reach } from "../../../src/cluster/applications/backups.js";
 import type { ApplicationModel, DataStep } from "../../../src/cluster/applications/rules/model.js";
 import type { Procedure } from "../../../src/cluster/applications/rules/procedures.js";
 import { type Attempt, type Progress, StepActions } from "../../../src/cluster/applications/step-actions.js";
@@ -20,6 +22,13 @@ type State =
   | "no failure"
   | "outrun"
   | "unknown rate";
+
+const BACKUP: CleanCopy = {
+  source: { kind: "backup", backup: 0 },
+  ageUs: 0,
+  restoreUs: seconds(60),
+  replayUs: 0,
+};
 
 function stepOf(
   kind: DataStep["kind"],
@@ -56,7 +65,12 @@ function stepOf(
     isInStep: () => !is("behind"),
     choseOthersThan: () => true,
     tiedWith: () => [],
-    reachesBackup: () => !is("cut off"),
+    reachOf: () => () => !is("cut off"),
+    backups: {
+      centresOf: () => [0],
+      choose: (reaches: Reach): CopyChoice =>
+        reaches([0]) ? { copy: BACKUP, unusable: [] } : { cause: "backupUnreachable", unusable: [] },
+    },
     restoreBackup: vi.fn(),
     transfers: {
       addedLagUs: () => 0,
@@ -180,14 +194,9 @@ describe("a promotion", () => {
   });
 
   it("from a backup waits for the restore", () => {
-    const { progressAt, replication, c } = stepOf(
-      "restoreData",
-      ["primary down"],
-      { membership: "reset" },
-      { recovery: { backup: { restoreUs: seconds(60) } } },
-    );
+    const { progressAt, replication, c } = stepOf("restoreData", ["primary down"], { membership: "reset" });
     expect([10, 69, 70].map(progressAt)).toEqual(["waiting", "waiting", "acted"]);
-    expect(replication.restoreBackup.mock.calls).toEqual([[c]]);
+    expect(replication.restoreBackup.mock.calls).toEqual([[c, BACKUP.source]]);
   });
 
   it.each<[State[], boolean]>([

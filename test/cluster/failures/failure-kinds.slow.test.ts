@@ -26,6 +26,7 @@ const SCOPES: Readonly<Record<FailureScope, string>> = {
   sandboxesOf: "deployment/shop/web",
   external: "orders",
   storageClass: "mirror",
+  data: "external/orders",
   eachNode: "true",
   eachRack: "true",
   eachCentre: "true",
@@ -40,10 +41,14 @@ const PARAMETERS: Readonly<Record<keyof FailureParameters, string>> = {
   clock: ", back: 30s",
   provider: "",
   spot: ", notice: 20s",
+  damage: "",
 };
 
 describe("the table of failure kinds", () => {
-  it.each(FAILURE_KIND_NAMES)("injects, repairs and describes %s in each of its scopes", (kind) => {
+  // Damage has no repair. Its tests are in ../applications/data-damage.test.ts.
+  it.each(
+    FAILURE_KIND_NAMES.filter((kind) => kind !== "dataDamage"),
+  )("injects, repairs and describes %s in each of its scopes", (kind) => {
     const { scopes, parameters } = FAILURE_KINDS[kind];
     const settings = parameters === undefined ? "" : PARAMETERS[parameters];
     const run = runOf(

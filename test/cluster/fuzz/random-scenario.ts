@@ -55,6 +55,8 @@ const CHOSEN_SCOPES: Partial<Record<FailureKindName, readonly FailureScope[]>> =
   certificate: [],
   // These scenarios make no call to the provider.
   provider: [],
+  // They have no store either.
+  dataDamage: [],
 };
 
 /** The pairs of failure kind and scope from which the fuzzer picks, such as "power/node". */
@@ -135,6 +137,7 @@ export function randomScenario(seed: number): ScenarioModel {
       slow: () => `, latency: ${1 + random.below(20)}, loss: 0.${random.below(6)}`,
       clock: () => `, back: ${1 + random.below(300)}s`,
       provider: () => "",
+      damage: () => "",
       spot: () => `, notice: ${1 + random.below(120)}s`,
     };
     const group = FAILURE_KINDS[kind as FailureKindName].parameters;

@@ -138,11 +138,12 @@ function isLagAssumed(sources: MarginSources, of: string, field: string): boolea
 /** The time to restore a backup lengthens an outage, and the interval between backups enlarges a loss. */
 export function backups({ model }: MarginSources): MarginInputRow[] {
   return storeRulesOf(model).flatMap(({ name: of, recovery }): MarginInputRow[] => {
-    if (recovery?.backup === undefined) return [];
+    const [backup] = recovery?.backups ?? [];
+    if (backup === undefined) return [];
     const wasRestored = ({ run }: MarginOutage): boolean => hasStep(run, "restoreData", of);
     return [
       {
-        ...timeInput("restore", "data[].backup.restore", recovery.backup.restoreUs, (changed, restoreUs) =>
+        ...timeInput("restore", "data[].backup.restore", backup.restoreUs, (changed, restoreUs) =>
           withBackup(changed, of, { restoreUs }),
         ),
         of,
@@ -150,7 +151,7 @@ export function backups({ model }: MarginSources): MarginInputRow[] {
         tookPart: (outage) => wasRestored(outage) && outage.causes.length > 0,
       },
       {
-        ...timeInput("backupInterval", "data[].backup.every", recovery.backup.everyUs, (changed, everyUs) =>
+        ...timeInput("backupInterval", "data[].backup.every", backup.everyUs, (changed, everyUs) =>
           withBackup(changed, of, { everyUs }),
         ),
         of,

@@ -203,11 +203,37 @@ export interface RecoveryModel {
   readonly copyBytesPerSecond?: number;
   /** Whether a member that has diverged undoes its own writes, instead of copying the whole store. */
   readonly rewinds?: boolean;
-  readonly backup?: {
-    readonly everyUs: Micros;
-    readonly centres: readonly number[];
-    readonly restoreUs: Micros;
-  };
+  /** In the order of the file. It is absent rather than empty. */
+  readonly backups?: readonly BackupModel[];
+  readonly delayedReplica?: DelayedReplicaModel;
+}
+
+export function canBeRestored(recovery: RecoveryModel | undefined): boolean {
+  return (recovery?.backups ?? recovery?.delayedReplica) !== undefined;
+}
+
+/** Returns the centres that keep any of the store's backups. */
+export function backupCentresOf(recovery: RecoveryModel | undefined): number[] {
+  return [...new Set(recovery?.backups?.flatMap(({ centres }) => centres))];
+}
+
+export interface BackupModel {
+  readonly everyUs: Micros;
+  readonly centres: readonly number[];
+  readonly restoreUs: Micros;
+  /** How long it is kept. If the scenario does not say, it is simulated as kept. */
+  readonly retentionUs?: Micros;
+  /** Whether it is immutable or offline. If the scenario does not say, it is simulated as protected. */
+  readonly isProtected?: boolean;
+  /** Set if the log is archived with it. `replayUs` is the time to replay the log of one whole interval. */
+  readonly pointInTime?: { readonly archiveEveryUs: Micros; readonly replayUs: Micros };
+}
+
+/** A replica that applies the log late. It is no member of the application, and serves only to restore damaged data. */
+export interface DelayedReplicaModel {
+  readonly centres: readonly number[];
+  readonly delayUs: Micros;
+  readonly restoreUs: Micros;
 }
 
 export const DATA_STEPS = stepsWith("onData");

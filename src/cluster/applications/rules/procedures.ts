@@ -74,6 +74,16 @@ export function restoreNeedsQuorum(model: ApplicationModel): boolean {
   return procedureOf(model, "restoreData").membership === "kept" && quorumOf(model) !== undefined;
 }
 
+/**
+ * Whether a restore of damaged data loads the copy into all members at once, so that none copies it from another. That holds if
+ * no single member can serve or has all the data. A store outside the cluster is restored as a whole, unless it has a size.
+ */
+export function restoresAllMembers(model: ApplicationModel): boolean {
+  const { serves, sharded, partitions, isPlaced, recovery } = model;
+  if (isPlaced) return recovery?.sizeBytes === undefined;
+  return serves === "quorum" || sharded === true || partitions !== undefined || restoreNeedsQuorum(model);
+}
+
 /** Whether the product documents a restore after which the restored members serve without the lost ones. */
 export function restoresAlone(model: ApplicationModel): boolean {
   return isDocumented(model, "restoreData") && !restoreNeedsQuorum(model);

@@ -1,8 +1,22 @@
 /** Upper bounds for the time that the steps on data need by themselves. */
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { linkBetween, type Topology } from "../../../topology/topology.js";
-import type { ApplicationModel, DataStep } from "./model.js";
+import type { ApplicationModel, DataStep, RecoveryModel } from "./model.js";
 import { storeOf } from "./places.js";
+
+/**
+ * How long a replica takes to copy a store whose damaged data was restored, if the scenario gives no size or no rate. It
+ * moves the same data as the restore of a backup does. Without a backup, only the time for the delayed replica is known.
+ */
+export function assumedCopyUs({ backups = [], delayedReplica }: RecoveryModel): Micros {
+  const timesUs = backups.map(({ restoreUs }) => restoreUs);
+  return timesUs.length > 0 ? Math.min(...timesUs) : (delayedReplica?.restoreUs ?? 0);
+}
+
+function longestRestoreUs({ backups = [], delayedReplica }: RecoveryModel): Micros {
+  const timesUs = backups.map(({ restoreUs, pointInTime }) => restoreUs + (pointInTime?.replayUs ?? 0));
+  return Math.max(delayedReplica?.restoreUs ?? 0, ...timesUs);
+}
 
 /** Returns the time of a step `restoreData` or `rebuildReplica`. */
 export function longestCopyUs(
@@ -12,8 +26,8 @@ export function longestCopyUs(
 ): Micros {
   const owner = storeOf(of, applications);
   const { recovery = {}, members = [], writesPerSecond = 0 } = owner ?? {};
-  const { backup, sizeBytes = 0, writeBytes = 0, copyBytesPerSecond = Infinity } = recovery;
-  if (kind === "restoreData") return backup?.restoreUs ?? 0;
+  const { sizeBytes = 0, writeBytes = 0, copyBytesPerSecond = Infinity } = recovery;
+  if (kind === "restoreData") return longestRestoreUs(recovery);
   // At worst, all replicas share the slowest link.
   const podCount = members.reduce((sum, { replicas }) => sum + replicas, 0);
   const replicaCount = Math.max(1, owner?.acrossClusters ? podCount : podCount - 1);

@@ -153,7 +153,7 @@ class AcknowledgedWrites {
     const lackedUs = lengthOf(this.#lastWrites) - lengthOf(this.#of(primary.name));
     if (isRestored) {
       this.#held.set(primary.name, this.#of(BACKUP));
-      this.#uncertainUs += model.recovery?.backup?.everyUs ?? 0;
+      this.#uncertainUs += model.recovery?.backups?.[0]?.everyUs ?? 0;
       return;
     }
     // Writes that were lost at an earlier promotion stay counted, even if a former primary brings them back.
@@ -172,7 +172,7 @@ class AcknowledgedWrites {
     const { network, model: scenario } = this.#cluster.core;
     const { model, members, serving, withheld } = this.#application;
     const { replication, recovery = {}, writesPerSecond = 0 } = model;
-    const { backup, copyBytesPerSecond = Infinity, writeBytes = 0 } = recovery;
+    const { backups: [backup] = [], copyBytesPerSecond = Infinity, writeBytes = 0 } = recovery;
     const reached = members.running.filter(
       ({ pod }) => pod !== primary && network.nodesConnected(primary.node, pod.node),
     );

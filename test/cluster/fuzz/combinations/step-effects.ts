@@ -228,7 +228,7 @@ function dataReference(step: DataStep, { trigger }: ActorModel, cluster: Cluster
   return {
     state,
     ...(step.kind === "restoreData" && {
-      effect: () => stores.some(({ sinceBackupUs }) => sinceBackupUs === 0),
+      effect: () => stores.some((store) => store.sinceBackupUs() === 0),
     }),
     goal: () => stores.some(isMet),
   };

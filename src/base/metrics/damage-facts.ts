@@ -1,0 +1,64 @@
+/** What a run records about damaged data: the copy that was restored or why there was none, and the stages of the outage. */
+import type { DataDamage } from "../failures/fault-injector.js";
+import type { Micros } from "../units/time.js";
+
+/** Why no copy can be restored. Of several copies, the one whose cause comes first here was the closest to being of use. */
+export const NO_CLEAN_COPY = [
+  "backupUnreachable",
+  "backupExpired",
+  "delayPassed",
+  "backupDestroyed",
+  "noBackup",
+] as const;
+
+export type NoCleanCopy = (typeof NO_CLEAN_COPY)[number];
+
+export function isNoCleanCopy(cause: string | null | undefined): cause is NoCleanCopy {
+  return NO_CLEAN_COPY.some((known) => known === cause);
+}
+
+/** `backup` is an index in the store's list of backups. With `pointInTime`, its archived log is replayed too. */
+export type CopySource =
+  | { readonly kind: "backup" | "pointInTime"; readonly backup: number }
+  | { readonly kind: "delayedReplica" };
+
+export interface CleanCopy {
+  readonly source: CopySource;
+  /** The time from its last write to the notice of the damage, which is the RPO. */
+  readonly ageUs: Micros;
+  readonly restoreUs: Micros;
+  readonly replayUs: Micros;
+}
+
+export interface UnusableCopy {
+  readonly source: CopySource;
+  readonly cause: NoCleanCopy;
+}
+
+/** The newest clean copy, or why there is none. `unusable` has the other copies that could not be restored. */
+export type CopyChoice = { readonly unusable: readonly UnusableCopy[] } & (
+  | { readonly copy: CleanCopy; readonly cause?: undefined }
+  | { readonly copy?: undefined; readonly cause: NoCleanCopy }
+);
+
+/**
+ * - `decision`: from the notice until the restore starts, including the steps before it.
+ * - `replica`: from the end of the replay until the store accepts writes. The restored member is promoted, and the replicas
+ *   that must confirm writes copy its data.
+ */
+export type RestoreStageName = "decision" | "restore" | "replay" | "replica";
+
+export interface RestoreStage {
+  readonly stage: RestoreStageName;
+  readonly fromUs: Micros;
+  /** It is null if the stage had not ended by the end of the run. */
+  readonly untilUs: Micros | null;
+}
+
+export type DamageFacts = DataDamage &
+  CopyChoice & {
+    /** The time from the notice at which the copy was chosen. It is absent if no step `restoreData` got that far. */
+    readonly chosenAfterUs?: Micros;
+    /** The stages that began and took time, in order. */
+    readonly stages: readonly RestoreStage[];
+  };

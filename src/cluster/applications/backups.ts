@@ -1,0 +1,179 @@
+/**
+ * Follows how many of a store's writes each backup has, and whether its data is damaged. From both follows what a restore
+ * takes and loses. A failure can come just before the next backup, so the last one is taken to be a whole interval old.
+ * That also holds for an interval that is longer than the run.
+ */
+import { present } from "../../base/assert.js";
+import type { DataDamage } from "../../base/failures/fault-injector.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { CopyChoice, CopySource } from "../../base/metrics/damage-facts.js";
+import type { Micros } from "../../base/units/time.js";
+import type { ClusterCore } from "../core.js";
+import type { DataLoss } from "../results/data-loss.js";
+import { combinedDamage, type Damage, stagesOf } from "./damage.js";
+import { backupGapUs, newestCleanCopy, newestFirst, restoreOf } from "./rules/clean-copies.js";
+import type { BackupModel, RecoveryModel, StoreModel } from "./rules/model.js";
+import type { Copy, WriteLog } from "./write-log.js";
+
+/** Whether the copies that these centres keep can be read or written. */
+export type Reach = (centres: readonly number[]) => boolean;
+
+interface Backup extends Copy {
+  readonly model: BackupModel;
+  /** Whether the primary reaches it. */
+  isWritten: boolean;
+}
+
+export class Backups {
+  readonly #core: ClusterCore;
+  readonly #name: string;
+  readonly #recovery: RecoveryModel;
+  readonly #log: WriteLog;
+  readonly #backups: readonly Backup[];
+  readonly #damages: Damage[] = [];
+
+  constructor(core: ClusterCore, { name, recovery = {} }: StoreModel, log: WriteLog) {
+    this.#core = core;
+    this.#name = name;
+    this.#recovery = recovery;
+    this.#log = log;
+    this.#backups = (recovery.backups ?? []).map((model) => ({
+      model,
+      positionUs: -backupGapUs(model),
+      isWritten: false,
+    }));
+  }
+
+  takeOver(warm: Backups): void {
+    for (const [index, backup] of this.#backups.entries())
+      backup.positionUs = warm.#backups[index]?.positionUs ?? backup.positionUs;
+  }
+
+  /** The damage that no restore has undone yet. */
+  get damage(): Damage | undefined {
+    const last = this.#damages.at(-1);
+    return last?.restoredUs === undefined ? last : undefined;
+  }
+
+  /** The run does not know when a destroyed backup is taken anew, so it stays destroyed. */
+  get #wereDestroyed(): boolean {
+    return this.#damages.some(({ destroysBackups }) => destroysBackups);
+  }
+
+  noticeDamage({ unnoticedUs, destroysBackups }: DataDamage): void {
+    const noticedUs = this.#core.sim.now;
+    const noticed = { noticedUs, unnoticedUs, destroysBackups: destroysBackups || this.#wereDestroyed };
+    const earlier = this.damage && this.#damages.pop();
+    this.#damages.push(earlier ? combinedDamage(earlier, noticed) : noticed);
+  }
+
+  /** Must be called whenever the store accepts writes. */
+  storeServes(): void {
+    for (const damage of this.#damages) damage.endedUs ??= this.#core.sim.now;
+  }
+
+  /** Accounts for the time since the last call. The log must have been advanced first. */
+  advance(): void {
+    for (const backup of this.#backups.filter(({ isWritten }) => isWritten))
+      this.#log.bringUpToDate(backup, this.#archivesRest(backup) ? 0 : backupGapUs(backup.model));
+  }
+
+  /** `reaches` is undefined if the store has no primary. */
+  follow(reaches: Reach | undefined): void {
+    for (const backup of this.#backups) backup.isWritten = reaches?.(backup.model.centres) === true;
+  }
+
+  logTruncated(positionUs: Micros): void {
+    for (const backup of this.#backups) backup.positionUs = Math.min(backup.positionUs, positionUs);
+  }
+
+  /** Returns the copy that a restore would take now. */
+  choose(reaches: Reach): CopyChoice {
+    const { damage } = this;
+    if (damage !== undefined) return this.#cleanCopy(damage, this.#core.sim.now - damage.noticedUs, reaches);
+    const isLeft = ({ isProtected = true, centres }: BackupModel): boolean =>
+      (isProtected || !this.#wereDestroyed) && reaches(centres);
+    const [copy] = this.#backups
+      .flatMap((backup, index) =>
+        isLeft(backup.model) ? restoreOf(backup.model, index, this.#log.missingUs(backup)) : [],
+      )
+      .sort(newestFirst);
+    if (copy !== undefined) return { copy, unusable: [] };
+    return { cause: this.#backups.length === 0 ? "noBackup" : "backupUnreachable", unusable: [] };
+  }
+
+  centresOf(source: CopySource): readonly number[] {
+    return source.kind === "delayedReplica"
+      ? present(this.#recovery.delayedReplica, "the store has the chosen replica").centres
+      : this.#backupOf(source).model.centres;
+  }
+
+  /** What a restore of this backup, or else of the best that survives, loses now. */
+  loss(source = this.choose(this.#isPowered).copy?.source): DataLoss {
+    const missingUs = source ? this.#log.missingUs(this.#backupOf(source)) : Infinity;
+    const centre = source ? this.#centreOf(source) : -1;
+    return { atUs: this.#log.lastWriteUs, untilUs: null, missingUs, centre, cause: "sinceBackup" };
+  }
+
+  /** What the damage loses. It can be that of the storage below this store. */
+  lossBy(damage: Damage): DataLoss {
+    const { copy, cause } = this.#choiceFor(damage);
+    const when = { atUs: damage.noticedUs, untilUs: null };
+    if (copy === undefined) return { ...when, missingUs: Infinity, centre: -1, cause };
+    return { ...when, missingUs: copy.ageUs, centre: this.#centreOf(copy.source), cause: "sinceCleanCopy" };
+  }
+
+  rows(): ConditionRow[] {
+    const { sim, model } = this.#core;
+    return this.#damages.map((damage) => {
+      const { noticedUs, unnoticedUs, destroysBackups, chosenAfterUs, endedUs } = damage;
+      const choice = this.#choiceFor(damage);
+      const chosen = chosenAfterUs !== undefined && { chosenAfterUs };
+      const stages = stagesOf(damage, sim.now);
+      return {
+        of: this.#name,
+        condition: "dataDamaged",
+        cause: choice.cause ?? null,
+        amount: 1,
+        unit: "times",
+        fromUs: noticedUs,
+        untilUs: endedUs ?? null,
+        detail: model.topology.centres[this.lossBy(damage).centre]?.name ?? "",
+        facts: { damage: { unnoticedUs, destroysBackups, ...choice, ...chosen, stages } },
+      };
+    });
+  }
+
+  /** Without a restore, it is the best copy that survives. If no step has looked for one, the time of the notice counts. */
+  #choiceFor(damage: Damage): CopyChoice {
+    const { restore, chosenAfterUs = 0 } = damage;
+    if (restore !== undefined) return { copy: restore.copy, unusable: restore.unusable };
+    return this.#cleanCopy(damage, chosenAfterUs, this.#isPowered);
+  }
+
+  #cleanCopy(damage: Damage, waitedUs: Micros, isReachable: Reach): CopyChoice {
+    const behindUs = this.#backups.map((backup) =>
+      this.#archivesRest(backup) ? 0 : this.#log.missingUs(backup),
+    );
+    return newestCleanCopy(this.#recovery, damage, { waitedUs, isReachable, behindUs });
+  }
+
+  /** A primary whose writes have stopped for a damage still archives the end of its log, unless that was destroyed. */
+  #archivesRest({ model, isWritten }: Backup): boolean {
+    return isWritten && model.pointInTime !== undefined && this.damage?.destroysBackups === false;
+  }
+
+  readonly #isPowered: Reach = (centres) =>
+    centres.some((centre) => this.#core.network.isCentrePowered(centre));
+
+  /** The first centre of the copy that has power, or else its first. */
+  #centreOf(source: CopySource): number {
+    const centres = this.centresOf(source);
+    return centres.find((centre) => this.#isPowered([centre])) ?? present(centres[0], "a copy has a centre");
+  }
+
+  #backupOf(source: CopySource): Backup {
+    const backup = source.kind === "delayedReplica" ? undefined : this.#backups[source.backup];
+    return present(backup, "the store has the chosen backup");
+  }
+}

@@ -1,0 +1,54 @@
+/** Resolves the stores that failures of the kind `dataDamage` name, and refuses those whose restore is not simulated. */
+import { isPlacedStore } from "../../base/metrics/subject.js";
+import { canBeRestored } from "../../cluster/applications/rules/model.js";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
+import type { Problems } from "../../kube/read/problems.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { fullReference } from "../scalars.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import { addProblem, addUnknown, type Place } from "../shape.js";
+import type { ScopeContext } from "./failures.js";
+
+/** Returns the full names that the scopes `data` of the scenario's failures have. */
+export function damagedStores({ failures = [] }: Pick<ScenarioSpec, "failures">): string[] {
+  return failures
+    .flatMap(({ scope }) => scope.all ?? [scope])
+    .flatMap(({ data }) => (data === undefined ? [] : fullReference(data)));
+}
+
+/** Returns the name that the store has in the results, or reports why its data cannot be damaged. */
+export function resolveDamagedStore(
+  value: string,
+  { applications = [], placedStores = [], data = [], loaded }: ScopeContext,
+  at: Place,
+  problems: Problems,
+): string | undefined {
+  const refuse = (expected: string): undefined => {
+    addProblem(at, [], { message: `expected ${expected}`, value }, problems);
+  };
+  if (value === "etcd")
+    return refuse("the store of an application; for etcd, use an actor with the steps backup and restore");
+  const of = fullReference(value);
+  const stores = storeRulesOf({ applications, placedStores });
+  const store = storeOf(of, stores);
+  const isSameStore = (other: string): boolean =>
+    other === of || (store !== undefined && storeOf(other, stores) === store);
+  if (data.some((item) => isSameStore(item.of)))
+    return refuse(
+      "a store without copies in spec.data, because only an application has backups; remove copies, and give it a rule in spec.applications",
+    );
+  if (store === undefined) {
+    if (loaded.objects.some((object) => subjectOf(object) === of))
+      return refuse("a workload with a serving rule; give this one a profile in spec.applications.rules");
+    const what = isPlacedStore(of) ? "a store outside the cluster" : "a store";
+    if (loaded.complete) addUnknown(at, [], { what, value, known: stores.map(({ name }) => name) }, problems);
+    return undefined;
+  }
+  if (store.shards !== undefined)
+    return refuse("an application without shards, because no step restores those of Redis Cluster");
+  if (store.isCache && !canBeRestored(store.recovery))
+    return refuse(
+      "a store that is no cache, or a cache with a backup; a damaged cache is emptied instead, which is a crash of its containers",
+    );
+  return store.name;
+}
