@@ -10,6 +10,8 @@ export const SIMPLIFICATION_NAMES = [
   "undocumentedStep",
   "deletedPrimary",
   "keptLog",
+  "keptBackup",
+  "protectedBackup",
   "laggingReplica",
   "lockStore",
   "unfencedCluster",

@@ -12,13 +12,14 @@ import type { LatencyBound } from "../base/metrics/state-facts.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { type ApplicationModel, instancesOf, ROLES } from "../cluster/applications/rules/model.js";
+import { storeRulesOf } from "../cluster/applications/rules/places.js";
 import { isShiftStep } from "../cluster/entry-points/dns-shifts.js";
 import { centresOf } from "../cluster/failures/failure-targets.js";
 import { providerOutageAfter } from "../cluster/failures/provider-api.js";
 import { exceedsGracePeriod } from "../cluster/kubelets/termination-time.js";
 import { demandAt, peakDemand } from "../cluster/load/rules/demand.js";
 import type { DataModel } from "../cluster/model/data.js";
-import type { FailureModel } from "../cluster/model/failures.js";
+import { damagesOf, type FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { workloadsBehind } from "../cluster/model/request-rates.js";
 import { mean } from "../engine/variates.js";
@@ -74,7 +75,16 @@ export interface SimplificationFacts {
   readonly unfencedReturns?: readonly UnfencedReturn[];
   /** The DNS names that do not say whether a step includes their TTL, if a step that shifts traffic has a duration. */
   readonly unstatedTtls?: readonly { readonly name: string; readonly ttlUs: Micros }[];
+  readonly unstatedBackups?: readonly UnstatedBackup[];
   readonly latencyBounds: readonly LatencyBound[];
+}
+
+/** A backup without a setting that decides whether it exists after one of the scenario's failures. */
+export interface UnstatedBackup {
+  readonly of: string;
+  /** Its place among the store's backups. */
+  readonly index: number;
+  readonly lacks: "retention" | "protected";
 }
 
 /** An application, or a workload with `copies`. */
@@ -119,6 +129,7 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
   const links = linkDelaysOf(model);
   const unfencedReturns = model.linksAfterPowerUs === undefined ? unfencedReturnsIn(model) : [];
   const unstatedTtls = unstatedTtlsOf(model);
+  const unstatedBackups = unstatedBackupsOf(model);
   const hasCopies = (workload: string): boolean => data.some(({ of, source }) => of === workload && source);
   return {
     accepted: model.acceptedSimplifications ?? [],
@@ -147,6 +158,7 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
     providerFailures: providerFailuresOf(model),
     ...(unfencedReturns.length > 0 && { unfencedReturns }),
     ...(unstatedTtls.length > 0 && { unstatedTtls }),
+    ...(unstatedBackups.length > 0 && { unstatedBackups }),
     latencyBounds: model.metrics.latencyBounds ?? [],
   };
 }
@@ -165,6 +177,21 @@ function unstatedTtlsOf({ actors, network }: Model): NonNullable<SimplificationF
       ? { name: entry.name, ttlUs: entry.ttlUs }
       : [],
   );
+}
+
+function unstatedBackupsOf(model: Model): UnstatedBackup[] {
+  return storeRulesOf(model).flatMap(({ name: of, recovery }) => {
+    const damages = damagesOf(of, model.failures);
+    const canBeDestroyed = damages.some(({ destroysBackups }) => destroysBackups);
+    return (damages.length === 0 ? [] : (recovery?.backups ?? [])).flatMap(
+      (backup, index): UnstatedBackup[] => [
+        ...(backup.retentionUs === undefined ? [{ of, index, lacks: "retention" } as const] : []),
+        ...(backup.isProtected === undefined && canBeDestroyed
+          ? [{ of, index, lacks: "protected" } as const]
+          : []),
+      ],
+    );
+  });
 }
 
 function storeOfApplication(application: ApplicationModel): StoreFacts {

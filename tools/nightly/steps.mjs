@@ -100,6 +100,7 @@ export function nightlySteps(seed) {
       "laws/nothing-crosses-a-cut-places",
       "laws/one-store",
       "laws/overload",
+      "laws/replication-is-no-backup",
       "laws/stated-facts",
       "laws/stated-facts-add-ons",
       "laws/stated-facts-stores",

@@ -15,6 +15,7 @@ import type { SimplificationName } from "../../base/simplification-names.js";
 import type { Model } from "../../cluster/model/model.js";
 import { simplificationFactsOf, WRITE_BYTES_MIN } from "../../outages/simplification-facts.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
+import { keptBackupReadings, protectedBackupReadings } from "./backup-readings.js";
 import { dependencyReadings } from "./dependency-readings.js";
 import { includedTtlReadings, skippedEntryPointReadings } from "./entry-readings.js";
 import { missingLoadBalancerReadings, missingObjectReadings } from "./input-readings.js";
@@ -138,6 +139,18 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     canRelieve: true,
     statedIn: "data.*.rewind",
     find: keptLogReadings,
+  },
+  keptBackup: {
+    reading: "Only the newest backup is kept.",
+    assumed: "a backup without a retention is kept long enough",
+    statedIn: "data.*.backup.*.retention",
+    find: keptBackupReadings,
+  },
+  protectedBackup: {
+    reading: "It is destroyed with the data.",
+    assumed: "a backup is protected unless it says otherwise",
+    statedIn: "data.*.backup.*.protected",
+    find: protectedBackupReadings,
   },
   deletedPrimary: {
     reading: `The primary refuses new connections for ${SMART_SHUTDOWN}, or for its grace period.`,

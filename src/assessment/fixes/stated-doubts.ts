@@ -39,10 +39,10 @@ export function doubtStatedAway(original: ScenarioWithModel, changed: ScenarioWi
   );
 }
 
-/** A `*` stands for each item of a list. */
+/** A `*` stands for each item of a list, or for the one mapping that is written in its place. */
 function valuesAt(data: unknown, [step, ...rest]: readonly string[]): unknown[] {
   if (data === undefined) return [];
   if (step === undefined) return [data];
   if (step !== "*") return valuesAt(valueAt(data, [step]), rest);
-  return Array.isArray(data) ? data.flatMap((item) => valuesAt(item, rest)) : [];
+  return [data].flat().flatMap((item) => valuesAt(item, rest));
 }

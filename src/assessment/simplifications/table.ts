@@ -24,6 +24,7 @@ import type { OutageRun } from "../../outages/recovery-time.js";
 import type { SimplificationFacts } from "../../outages/simplification-facts.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import type { MeasuredFailure } from "../../outages/types.js";
+import { keptBackup, protectedBackup } from "./backups.js";
 import {
   busyControlPlane,
   formerControlPlane,
@@ -80,6 +81,8 @@ export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification
   undocumentedStep,
   deletedPrimary,
   keptLog,
+  keptBackup,
+  protectedBackup,
   laggingReplica,
   unfencedCluster,
   unfencedReturn,

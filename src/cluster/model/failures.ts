@@ -1,6 +1,6 @@
 /** The failures that a run injects. */
 import type { FailureKindName } from "../../base/failures/failure-kinds.js";
-import type { FailureParameters } from "../../base/failures/fault-injector.js";
+import type { DataDamage, FailureParameters } from "../../base/failures/fault-injector.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
@@ -45,4 +45,11 @@ export interface FailureModel extends FailureParameters {
 /** Returns the `for` of a failure at fixed times. A time to repair that belongs to a failure rate is only a statistic. */
 export function statedDuration({ repairUs, expected, occurrence }: FailureModel): Variate | undefined {
   return expected === undefined && occurrence.kind === "at" ? repairUs : undefined;
+}
+
+/** Returns what the failures do to the data of the store with this name. */
+export function damagesOf(store: string, failures: readonly FailureModel[]): DataDamage[] {
+  return failures.flatMap(({ damage, targets }) =>
+    damage && targets.some((target) => target.kind === "store" && target.of === store) ? damage : [],
+  );
 }

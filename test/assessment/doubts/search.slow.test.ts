@@ -13,6 +13,7 @@ import { configMap, object, pod } from "../../scenario/evidence/objects.js";
 import { limitSamples } from "../challenge/few-samples.js";
 import { HOST, openedOf, resultOf, spread, specOf as threeCentres, ZONE } from "../challenge/support.js";
 import {
+  backups,
   CASES,
   DB,
   db,
@@ -130,6 +131,20 @@ const DOUBTFUL: Partial<Record<SimplificationName, { setup: Setup; tight: Setup;
     },
     tight: bound("singleCopy", DB, { atMost: "40m" }),
     loose: bound("singleCopy", DB, { atMost: "65m" }),
+  },
+  // The restore then takes the daily backup.
+  keptBackup: {
+    setup: { ...CASES.keptBackup.fires, ...backups({}, { every: "1d", retention: "7d" }) },
+    tight: bound("rpo", DB, { atMost: "2h" }),
+    loose: bound("rpo", DB, { atMost: "2d" }),
+  },
+  protectedBackup: {
+    setup: {
+      ...CASES.protectedBackup.fires,
+      ...backups({ retention: "7d" }, { every: "1d", retention: "7d", protected: true }),
+    },
+    tight: bound("rpo", DB, { atMost: "2h" }),
+    loose: bound("rpo", DB, { atMost: "2d" }),
   },
   deletedPrimary: { setup: CASES.deletedPrimary.fires, tight: available("97%"), loose: available("50%") },
   unfencedReturn: {

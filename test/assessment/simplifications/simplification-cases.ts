@@ -117,6 +117,13 @@ export const bound = (metric: string, atMost: string) => ({
 });
 export const LOAD = { workload: { load: [WEB, DB].map((of) => ({ of, cpu: "1ms" })) } };
 export const PATRONI = { db: db(3), ...primary("patroni", { mode: "sync" }), ...data() };
+export const backups = (...list: object[]) =>
+  data({ backup: list.map((fields) => ({ every: "1h", in: "far", restore: "1m", ...fields })) });
+const damaged = (fields = {}) => ({
+  ...primary("patroni", { mode: "async" }),
+  ...fail("dataDamage", { data: DB }, { unnoticedFor: "20m", ...fields }),
+  ...steps({ restoreData: { of: DB, in: "city" } }),
+});
 const FENCE = { fence: { of: DB, in: "city" } };
 const FORCE = { forceQuorum: { of: DB, in: "far" } };
 const PROMOTE = { promoteReplica: { of: DB, in: "far" } };
@@ -347,6 +354,18 @@ export const CASES: Record<Exclude<SimplificationName, "wrongPort">, Case> = {
     flatters: ["singleCopy", DB],
     nearMiss: steps(FENCE, PROMOTE, { ...REBUILD, duration: "20m" }),
     settled: data({ size: "1GB", copyRate: "1GB/s", rewind: true }),
+  },
+  keptBackup: {
+    fires: { ...damaged(), ...backups({}) },
+    flatters: ["rto", WEB],
+    nearMiss: backups({ every: "1d" }, { retention: "1d" }),
+    settled: backups({ retention: "1d" }),
+  },
+  protectedBackup: {
+    fires: { ...damaged({ destroysBackups: true }), ...backups({ retention: "1d" }) },
+    flatters: ["rpo", DB],
+    nearMiss: damaged(),
+    settled: backups({ retention: "1d", protected: true }),
   },
   undocumentedStep: {
     fires: { ...rule("kafka"), ...loseCity(), ...steps(FORCE) },

@@ -1,0 +1,59 @@
+/** The worse readings of a backup that does not state its retention or its protection. */
+
+import { groupedBy } from "../../base/units/lists.js";
+import { nameText } from "../../base/words.js";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
+import type { UnstatedBackup } from "../../outages/simplification-facts.js";
+import { fullReference } from "../../scenario/scalars.js";
+import type { BackupInput } from "../../scenario/schema/data.js";
+import type { DoubtReading, ReadingSources } from "./row.js";
+
+/** The log goes with the backup before it. Just after a new backup, no earlier point in time is left. */
+const SHORTEST_WINDOW = "1s";
+
+export function keptBackupReadings(sources: ReadingSources): DoubtReading[] {
+  return backupReadings(
+    sources,
+    "retention",
+    (name) => `only the newest backup of ${name} is kept`,
+    ({ every, pointInTime }) => ({ retention: pointInTime ? SHORTEST_WINDOW : every }),
+  );
+}
+
+export function protectedBackupReadings(sources: ReadingSources): DoubtReading[] {
+  return backupReadings(
+    sources,
+    "protected",
+    (name) => `the backups of ${name} can be destroyed with its data`,
+    () => ({ protected: false }),
+  );
+}
+
+/** One doubt covers all backups of a store that lack the field, because a restore would otherwise take the next of them. */
+function backupReadings(
+  { model, facts: { unstatedBackups = [] } }: ReadingSources,
+  field: UnstatedBackup["lacks"],
+  worseOf: (name: string) => string,
+  changeOf: (backup: BackupInput) => Partial<BackupInput>,
+): DoubtReading[] {
+  const stores = storeRulesOf(model);
+  const byStore = groupedBy(
+    unstatedBackups.filter(({ lacks }) => lacks === field),
+    ({ of }) => of,
+  );
+  return Array.from(byStore, ([of, unstated]) => {
+    const changed = (backup: BackupInput, index = 0): BackupInput =>
+      unstated.some((other) => other.index === index) ? { ...backup, ...changeOf(backup) } : backup;
+    return {
+      of,
+      worse: worseOf(nameText(of)),
+      fields: ({ data = [] }) => ({
+        data: data.map((item) => {
+          const { backup } = item;
+          if (backup === undefined || storeOf(fullReference(item.of), stores)?.name !== of) return item;
+          return { ...item, backup: Array.isArray(backup) ? backup.map(changed) : changed(backup) };
+        }),
+      }),
+    };
+  });
+}
