@@ -6,6 +6,7 @@ import { type OpenedScenario, openScenario } from "../experiments/input/open-sce
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
 import { deliverSignals } from "../experiments/runner/pool.js";
+import type { Renderings } from "../kube/read/file-source.js";
 import { versionOf } from "../scenario/compile/version.js";
 import { hasSeveralClusters } from "../scenario/schema/clusters.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
@@ -38,6 +39,8 @@ export interface CapacityExecution extends PlanHooks {
   readonly onMainPlan?: (plan: CapacityPlan) => void;
   /** Set by a caller that reads only the plan for the manifests as they are. */
   readonly skipsSecondPlan?: boolean;
+  /** Set by a caller that has opened the scenario, so that its charts are not rendered again. */
+  readonly renderings?: Renderings | undefined;
 }
 
 /**
@@ -51,7 +54,7 @@ export function findPlan(
   execution: CapacityExecution,
   save?: (plan: CapacityPlan, folder: ResultsFolder) => void,
 ): Promise<CapacityPlan> {
-  return withPlanFolder({ file, options, execution }, async (folder) => {
+  return withPlanFolder({ file, options, execution, renderings: execution.renderings }, async (folder) => {
     const plan = await planIn(folder, file, options, execution);
     // A search that is interrupted returns what it has found so far, so only the signal shows that the plan is whole.
     await deliverSignals();

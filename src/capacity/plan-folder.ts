@@ -19,6 +19,7 @@ import {
 } from "../experiments/results/complete-results.js";
 import { makeFolder, ResultsFolder } from "../experiments/results/results-folder.js";
 import { COUNTER_EXAMPLE } from "../experiments/results/unrecorded-results.js";
+import type { FileSource, Renderings } from "../kube/read/file-source.js";
 import { fileSource } from "../kube/read/files.js";
 import { REDUCED_NOTICE } from "../kube/read/reduce/reduce.js";
 import type { TextFile } from "../kube/read/texts.js";
@@ -54,6 +55,8 @@ interface PlanCommand {
   readonly options: PlanOptions;
   readonly execution: PlanHooks;
   readonly isOfDesigns?: boolean;
+  /** What the command has rendered so far. */
+  readonly renderings?: Renderings | undefined;
 }
 
 type FolderWrite = (folder: ResultsFolder) => void;
@@ -78,7 +81,7 @@ export class PlanFolder {
   /** The texts of the converted cluster, by their absolute paths. */
   readonly #converted = new Map<string, string>();
   /** Reads the user's files, and the converted cluster whether or not it has been written. */
-  readonly from = withUnwritten(this.#converted);
+  readonly from: FileSource;
   /** The risks of each candidate for `planned.yaml`, because the search and its answer ask about the same ones. */
   readonly challenged = new Map<string, PlanRisks>();
   readonly #waiting: FolderWrite[] = [];
@@ -91,6 +94,7 @@ export class PlanFolder {
 
   constructor(command: PlanCommand) {
     this.#command = command;
+    this.from = withUnwritten(this.#converted, command.renderings);
     this.#phase = command.isOfDesigns ? "designs" : "search";
   }
 
@@ -131,8 +135,8 @@ export class PlanFolder {
   }
 
   /** Like `from`, with one more file that is not written yet. */
-  sourceWith(file: string, text: string): PlanFolder["from"] {
-    return withUnwritten(new Map([...this.#converted, [resolve(file), text]]));
+  sourceWith(file: string, text: string): FileSource {
+    return withUnwritten(new Map([...this.#converted, [resolve(file), text]]), this.from.renderings);
   }
 
   pathFor(name: string): string {

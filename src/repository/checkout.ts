@@ -19,7 +19,7 @@ export function openCheckout(
   {
     values = [],
     ...options
-  }: Pick<RendererOptions, "fetch" | "kubernetesVersion" | "signal"> & {
+  }: Pick<RendererOptions, "fetch" | "isForScenario" | "kubernetesVersion" | "signal"> & {
     readonly values?: readonly string[];
   },
 ): Checkout {

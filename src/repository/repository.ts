@@ -36,6 +36,7 @@ export interface RepositoryOptions {
   readonly dividesEnvironments: boolean;
   /** Whether the user has said which environments are production. */
   readonly isProductionChosen: boolean;
+  readonly isForScenario?: boolean;
 }
 
 export interface RenderedRepository extends Repository {
@@ -58,7 +59,8 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   const isRecognised = [...scanned.manifests, ...scanned.accounted]
     .filter((file) => /\.ya?ml$/.test(file))
     .some((file) => repositoriesIn(from.readFile(file) ?? "").some((one) => names.includes(one)));
-  const files = { from, names, isRecognised, roots: [...new Set([root, ...folders])] };
+  const { isForScenario } = options;
+  const files = { from, names, isRecognised, isForScenario, roots: [...new Set([root, ...folders])] };
   const treeOf = (id: string, source: Source, edited?: EditedTexts): Promise<Tree> =>
     expand({ id, source }, (one) => render(one, edited), files);
   const { kept, skipped } = withoutTestData(scanned, folders);

@@ -14,6 +14,7 @@ import { present } from "../base/assert.js";
 import type { Omission } from "../base/problem.js";
 import { textAt, valueAt } from "../base/units/plain-data.js";
 import { listText } from "../base/words.js";
+import { formatPath } from "../kube/read/field.js";
 import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.js";
 import { renderingOf, sourceEntries } from "../scenario/rendered-sources.js";
 import type { ScenarioFile } from "../scenario/scenario.js";
@@ -25,11 +26,13 @@ import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { normalised, scan } from "./discovery/scan.js";
 import { commonFolder, isInside } from "./discovery/walk.js";
 import { isWorkloadKind, sourceFolder } from "./environments.js";
+import { entriesBelow } from "./fixes/data.js";
 import { type GivenSource, writtenSource } from "./given-sources.js";
 import type { Checkout } from "./in-memory.js";
 import { withNeededPlaceholders } from "./listed-placeholders.js";
+import { PLACEHOLDER } from "./render/placeholders.js";
 import { type RenderedRepository, renderRepository } from "./repository.js";
-import type { Environment, Release, WrittenField } from "./types.js";
+import type { Environment, Release, Source, WrittenField } from "./types.js";
 
 /** An entry of `workload.manifests` that was rendered. Each of its `documents` is one of those of a release. */
 export interface ScenarioSource extends Rendering {
@@ -92,18 +95,23 @@ export async function renderScenarioSource(
     accountsForAll: false,
     dividesEnvironments: false,
     isProductionChosen: true,
+    isForScenario: true,
   });
   const releases = selectedReleases(repository, hasDeployers ? entry.environment : undefined, problems);
   problems.push(...releases.flatMap((release) => errorOf(release, from) ?? []));
   if (problems.length > 0) return { documents: [], problems };
   const { documents, gaps, replaced } = deployedBy(releases, repository.blocked);
-  const warnings = [...gaps, ...replaced].map(warningOf);
+  const warnings = [
+    ...placeholderWarnings(source),
+    ...[...gaps, ...replaced].map((gap) => warningOf(gap, checkout.root)),
+  ];
   return { documents, problems: warnings, writtenIn, given, releases, repository, checkout };
 }
 
 /**
- * Nothing outside the source's Git checkout is read, apart from its values files. Without Git, an overlay's bases and a
- * deployer's sources may be anywhere in the folder that it shares with the scenario, if that folder is near.
+ * Nothing outside the source's Git checkout is read, apart from its values files. Without Git, the repository is taken to be
+ * the folder that the source shares with the scenario, if that is in the current folder. An overlay or a deployer nearly always refers to
+ * its neighbours, so for those it may also be the one above the scenario's.
  */
 function checkoutOf(
   { source, paths }: GivenSource,
@@ -112,11 +120,15 @@ function checkoutOf(
   kubernetesVersion: string,
 ) {
   const folders = source.kind === "manifests" ? [commonFolder(source.files.map(posix.dirname))] : paths;
-  const options = { kubernetesVersion, values: source.kind === "chart" ? valuesFilesIn(source) : [] };
+  const options = {
+    kubernetesVersion,
+    isForScenario: true,
+    values: source.kind === "chart" ? valuesFilesIn(source) : [],
+  };
   const checkout = openCheckout(folders, from, options);
   const shared = commonFolder([...folders, scenarioFolder]);
-  const isNear = isInside(shared, ".") || isInside(shared, posix.join(scenarioFolder, ".."));
-  if (source.kind === "chart" || !isNear) return { checkout, folders };
+  const isBeside = source.kind !== "chart" && isInside(shared, posix.join(scenarioFolder, ".."));
+  if (!isBeside && !isInside(shared, ".")) return { checkout, folders };
   const isWider = !checkout.isGit && isInside(checkout.root, shared);
   const wide = isWider ? openCheckout([shared], from, options) : checkout;
   return { checkout: wide, folders: isInside(shared, wide.root) ? [shared, ...folders] : folders };
@@ -137,16 +149,14 @@ function selectedReleases(
   };
   const candidates = environments.filter(hasContent);
   const names = candidates.map(({ name }) => name);
-  const isOnlyUnnamed = names.every((name) => name === UNNAMED);
-  const chosen =
-    wanted === undefined || isOnlyUnnamed ? candidates : candidates.filter(({ name }) => name === wanted);
-  if (chosen.length === 1 || candidates.length === 0) {
-    // What has no name and no workload, such as a PriorityClass, may be meant for every cluster.
-    const isShared = (environment: Environment): boolean =>
-      !candidates.includes(environment) && (environment.name === UNNAMED || candidates.length === 0);
-    return environments
-      .filter((environment) => chosen.includes(environment) || isShared(environment))
-      .flatMap(({ releases }) => releases);
+  if (candidates.length === 0) return environments.flatMap(({ releases }) => releases);
+  const takesAny = wanted === undefined || names.every((name) => name === UNNAMED);
+  const [chosen, second] = candidates.filter(({ name }) => takesAny || name === wanted);
+  if (chosen !== undefined && second === undefined) {
+    // Unless a deployer sends it to another cluster, an environment runs beside what is named after none.
+    const isLocal = chosen.releases.some(({ cluster }) => cluster === undefined);
+    const together = environments.filter((other) => other === chosen || (isLocal && other.name === UNNAMED));
+    return [...new Set(together.flatMap(({ releases }) => releases))];
   }
   const choices = listText(names, names.length);
   problems.push(
@@ -188,10 +198,21 @@ function errorOf(
     : { below: [], message: `${subject}: ${failure}` };
 }
 
-function warningOf({ subject, message, affectsVerdict }: Omission): RenderingProblem {
-  return {
-    below: [],
-    message: `${subject}: ${message}`,
-    warning: affectsVerdict ? "missingSource" : "harmlessSource",
-  };
+/** The results store the message, so a path in it does not depend on where the command was started. */
+function warningOf({ subject, kind, message, affectsVerdict }: Omission, root: string): RenderingProblem {
+  const isPath =
+    kind === undefined && posix.isAbsolute(subject) === posix.isAbsolute(root) && isInside(subject, root);
+  const name = isPath ? posix.relative(root, subject) || "." : subject;
+  return affectsVerdict
+    ? { below: [], message: `${name} is not fully simulated: ${message}`, warning: "missingSource" }
+    : { below: [], message: `${name}: ${message}`, warning: "harmlessSource" };
+}
+
+function placeholderWarnings(source: Source): RenderingProblem[] {
+  const set = source.kind === "chart" ? source.values.at(-1) : undefined;
+  const paths = (set?.type === "inline" ? entriesBelow(set.data) : [])
+    .filter(({ value }) => value === PLACEHOLDER)
+    .map(({ path }) => formatPath(path));
+  const message = `a placeholder stands in for ${listText(paths)}; give the real value, or any other text for a secret`;
+  return paths.length === 0 ? [] : [{ below: ["set"], message, warning: "completedInput" }];
 }

@@ -63,7 +63,7 @@ export function renderedDocuments(
   const rendering = renderingOf(entry, file, from);
   if (rendering === undefined) {
     const message =
-      "expected a path, because a synchronous call cannot render; call openExperiment or validateFiles instead";
+      "expected a path, because this call is synchronous and cannot render; use openExperiment, validateFiles or the command line";
     addProblem(place, [], { message }, problems);
     return [];
   }

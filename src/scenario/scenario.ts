@@ -2,12 +2,14 @@
  * Parses a scenario file into a validated {@link Scenario}. All errors are reported at once, each with its
  * position, the value, what was expected and, for a likely typo, a suggestion.
  */
+import { mappingAt, valueAt } from "../base/units/plain-data.js";
 import type { FileSource } from "../kube/read/files.js";
 import { Problems } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { checkScenario } from "./checks.js";
 import { withBases } from "./extends/resolve.js";
 import { readOnlyDocument } from "./only-document.js";
+import { sourceEntries } from "./rendered-sources.js";
 import { type Scenario, scenarioSchema } from "./schema/scenario.js";
 import { checkShape } from "./shape.js";
 
@@ -56,6 +58,9 @@ export function parseScenario(file: string, from: FileSource): ParsedScenario {
 export function validateScenario(data: unknown, document: YamlDocument, problems: Problems): ParsedScenario {
   const scenario = checkShape(scenarioSchema, data, { document, at: [] }, problems);
   if (scenario === undefined) return { problems, document };
+  // Elsewhere null counts as missing, but in a chart's values it removes a default.
+  for (const { entry, path } of sourceEntries(scenario.spec))
+    if (entry.set !== undefined) entry.set = mappingAt(valueAt(data, [...path, "set"]));
   const parsed = { file: document.file, document, scenario, written: scenario };
   checkScenario(parsed, problems);
   return problems.hasErrors ? { problems, document } : { scenario: parsed, problems, document };

@@ -113,7 +113,8 @@ export async function compareDrill(
   const place = { base: withSlashes(relative(folder, own)), horizonUs: model.horizonUs };
   const calibratedWith = async (calibrations: readonly Calibration[]) => {
     const path = join(folder, CALIBRATED_FILE);
-    const files = withUnwritten(new Map([[resolve(path), calibratedText(scenario, place, calibrations)]]));
+    const texts = new Map([[resolve(path), calibratedText(scenario, place, calibrations)]]);
+    const files = withUnwritten(texts, opened.from.renderings);
     return compileAndValidate(await openScenario(path, opened.options, "first", files));
   };
   const comparison = await evaluateDrill({ spec: scenario.spec, valid, calibratedWith }, records, options);

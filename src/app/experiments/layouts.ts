@@ -32,6 +32,7 @@ import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { Experiment, ExperimentKind, FollowUpOptions } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
+import { userFiles } from "../../experiments/input/files.js";
 import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.js";
@@ -142,7 +143,8 @@ export async function openLayoutsExperiment(
   options: ExperimentInputOptions,
 ): Promise<LayoutsExperiment> {
   const opened: OpenedScenario[] = [];
-  for (const file of files) opened.push(await openScenario(file, options, "first"));
+  const from = userFiles();
+  for (const file of files) opened.push(await openScenario(file, options, "first", from));
   const scenarios: ScenarioModel[] = [];
   const layouts: Layout[] = [];
   const warnings: Problem[] = [];

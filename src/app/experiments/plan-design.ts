@@ -166,7 +166,7 @@ async function replayOf(
   const { traces } = basis.opened.options;
   const options = { replication: indexOf(slowest.failure.key), ...(traces && { traces }) };
   const file = join(folder, PLAN_FILES.planned);
-  const from = withUnwritten(new Map([[resolve(file), text]]));
+  const from = withUnwritten(new Map([[resolve(file), text]]), basis.opened.from.renderings);
   const { plan, setup, head } = await openScenarioExperiment(file, options, "first", undefined, from);
   onSimulating?.("the replay");
   const outcomes = await runPlan(plan, { workers: Math.min(1, workers), ...(signal && { signal }) });

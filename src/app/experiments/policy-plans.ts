@@ -17,6 +17,7 @@ import { PlanStopped } from "../../capacity/plan-options.js";
 import { workersIn } from "../../capacity/pools.js";
 import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
+import { userFiles } from "../../experiments/input/files.js";
 import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
@@ -34,7 +35,7 @@ export interface PolicyPlans {
 
 /** Returns undefined if it was interrupted. */
 export async function planPolicies(
-  { file, policies, options }: OpenedScenario<ExperimentInputOptions>,
+  { file, policies, options, from: { renderings } }: OpenedScenario<ExperimentInputOptions>,
   survive: readonly Survival[],
   { progressOf, folder, onWarning: _, ...runner }: FollowUpOptions,
 ): Promise<PolicyPlans | undefined> {
@@ -52,6 +53,7 @@ export async function planPolicies(
         {
           ...runner,
           skipsSecondPlan: true,
+          renderings,
           onSimulating: (label) => {
             const show = progressOf?.(`${name}, ${label}`);
             return ({ finished, total }) => show?.({ finished, total, resumed: 0 });
@@ -66,7 +68,10 @@ export async function planPolicies(
           ...plan.planned.options,
           ...given({ seed, kubernetesVersion, replications, primary }),
         };
-        const opened = await openScenario(join(out, PLAN_FILES.planned), asked, "first");
+        const opened = await openScenario(join(out, PLAN_FILES.planned), asked, "first", {
+          ...userFiles(),
+          renderings,
+        });
         const results = await plannedResults(opened, need, plan, {
           ...runner,
           ...(progressOf && { progressOf }),

@@ -110,7 +110,8 @@ export async function findDesign(
   const given = await openScenario(file, options, "first");
   const basis = await basisOf(await atPeakTraffic(given));
   const objectives = await objectivesOf(basis);
-  return withPlanFolder({ file, options, execution, isOfDesigns: true }, async (folder) => {
+  const { renderings } = given.from;
+  return withPlanFolder({ file, options, execution, renderings, isOfDesigns: true }, async (folder) => {
     folder.claim(basis.model.name, basis.opened.read);
     const journal = folder.openJournal<StoredTrial>(
       basis.opened,

@@ -98,7 +98,7 @@ export async function compileAsWritten(
 ): Promise<ScenarioModel> {
   const { text, options } = await plannedDesign(design, basis, goal, folder);
   const file = join(folder, PLAN_FILES.planned);
-  const from = withUnwritten(new Map([[resolve(file), text]]));
+  const from = withUnwritten(new Map([[resolve(file), text]]), basis.opened.from.renderings);
   return (await compileAndValidate(await openScenario(file, options, "first", from))).compiled;
 }
 

@@ -1,7 +1,10 @@
 /** Reads the files that the user names, including the standard input, and writes files other than results. */
+
 import { lstatSync, readFileSync } from "node:fs";
 import { isAbsolute, join, relative, resolve } from "node:path";
 import { asUtf8, decodeText } from "../../base/units/text.js";
+import { DEFAULT_KUBERNETES_VERSION } from "../../kube/api/version.js";
+import type { Renderings } from "../../kube/read/file-source.js";
 import { chunksOf, type FileSource, fileSource, realPathOf, withSlashes } from "../../kube/read/files.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { decompressedText } from "../import/streams.js";
@@ -25,6 +28,7 @@ export function userFiles(base = "."): FileSource {
   }
   return {
     folder: base,
+    renderings: { kubernetesVersion: DEFAULT_KUBERNETES_VERSION, byKey: new Map() },
     shippedFolder: withSlashes(SHIPPED_FOLDER),
     list: (folder) => (folder === STDIN ? undefined : from.list(folder)),
     readFile: (path) => {
@@ -41,8 +45,8 @@ export function userFiles(base = "."): FileSource {
 }
 
 /** Like `userFiles`, with results that a command reads before it writes them. `texts` has absolute paths, and may grow. */
-export function withUnwritten(texts: ReadonlyMap<string, string>): FileSource {
-  const from = userFiles();
+export function withUnwritten(texts: ReadonlyMap<string, string>, renderings?: Renderings): FileSource {
+  const from = { ...userFiles(), ...(renderings && { renderings }) };
   return {
     ...from,
     ...withTextOf(from, (path) => texts.get(resolve(path))),

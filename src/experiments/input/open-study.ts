@@ -32,6 +32,7 @@ import { compileOpened, type OpenedScenario } from "./open-scenario.js";
 import type { ScenarioOptions } from "./options.js";
 import { type ChosenPolicy, checkPolicyFiles, choosePolicies, policyNames } from "./policy-choice.js";
 import { policyFiles } from "./provenance.js";
+import { renderedFor, withRenderedSources } from "./render-sources.js";
 import { scenarioFile } from "./shipped.js";
 
 export interface OpenedStudy {
@@ -72,14 +73,10 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   const compiledVariant = (variant: number, horizon = own.horizon): ScenarioModel => {
     if (last.variant === variant && last.horizon === horizon) return last.model;
     const found = new Problems();
-    const model = compileVariant(
-      study,
-      variant,
-      policies,
-      { ...own, ...(horizon !== undefined && { horizon }) },
-      from,
-      found,
-    );
+    const settings = study.variants[variant];
+    const parsed = settings && variantScenario(study, settings, found);
+    const options = { ...own, ...(horizon !== undefined && { horizon }) };
+    const model = parsed && compileVariant(study, settings, { parsed, policies, options, from }, found);
     stopOnErrors(found);
     // This variant compiled successfully during validation. If it fails now, an input file must have
     // changed since then.
@@ -91,7 +88,16 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   const openedVariant = (variant: number): OpenedScenario => {
     const settings = present(study.variants[variant], "the study has this variant");
     const parsed = present(variantScenario(study, settings, new Problems()), "the variant was validated");
-    return { file: written, parsed, question, policies, options: own, ...files, hashes: new Map() };
+    return {
+      file: written,
+      parsed,
+      question,
+      policies,
+      options: own,
+      read: files.read,
+      from: renderedFor(parsed, from, own),
+      hashes: new Map(),
+    };
   };
   return {
     study,
@@ -143,14 +149,17 @@ export async function checkStudy(
   const loaded = new Map<string, Promise<PluginFactory>>();
   for (const [variant, settings] of study.variants.entries()) {
     const found = new Problems();
-    const compiled = compileVariant(study, variant, policies, own, from, found);
+    const parsed = variantScenario(study, settings, found);
+    // A variant can have its own values or Kubernetes version. Those that share them share the rendering.
+    if (parsed) await withRenderedSources(parsed, from, own);
+    const compiled =
+      parsed && compileVariant(study, settings, { parsed, policies, options: own, from }, found);
     if (variant === 0) first = compiled;
     hasActors ||= (compiled?.model.actors.length ?? 0) > 0;
     hasFailures ||= (compiled?.model.failures.length ?? 0) > 0;
     contexts.push(compiled ? objectiveContext(compiled.model, namesFailures ? undefined : []) : NO_CONTEXT);
-    const parsed =
-      compiled && policyFiles(compiled).length > 0 && variantScenario(study, settings, new Problems());
-    if (parsed) await checkPolicyFiles(compiled, parsed, found, loaded);
+    if (parsed && compiled && policyFiles(compiled).length > 0)
+      await checkPolicyFiles(compiled, parsed, found, loaded);
     for (const problem of found.list()) once.add(relocateToStudy(study, settings.settings, problem));
   }
   return first === undefined ? read : { ...read, first, contexts, hasFailures, hasActors };
@@ -194,7 +203,7 @@ export async function openVariant(
     question,
     policies: chosen ?? policies,
     options: own,
-    from,
+    from: await withRenderedSources(parsed, from, own),
     read,
     hashes: new Map(),
     variantOf: { file: study.file, variant },
@@ -235,16 +244,16 @@ async function readStudy(file: string, from: FileSource): Promise<ReadStudy> {
 
 function compileVariant(
   study: StudyFile,
-  variant: number,
-  policies: readonly ChosenPolicy[],
-  options: ScenarioOptions,
-  from: FileSource,
+  settings: StudyFile["variants"][number],
+  {
+    parsed,
+    policies,
+    options,
+    from: files,
+  }: Pick<OpenedScenario, "parsed" | "policies" | "options" | "from">,
   problems: Problems,
 ): ScenarioModel | undefined {
-  const settings = study.variants[variant];
-  if (settings === undefined) return undefined;
-  const parsed = variantScenario(study, settings, problems);
-  if (parsed === undefined) return undefined;
+  const from = renderedFor(parsed, files, options);
   const found = new Problems();
   const compiled = compileOpened({ parsed, policies, options, from }, [], found)?.compiled;
   if (options.strict === true) found.rejectUnmodelled();

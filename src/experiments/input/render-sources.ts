@@ -29,3 +29,13 @@ export async function withRenderedSources(
   }
   return { ...from, renderings: { kubernetesVersion, byKey } };
 }
+
+/** Like {@link withRenderedSources}, for a scenario whose sources `from` already has, such as a variant of a study. */
+export function renderedFor(
+  { scenario }: ScenarioFile,
+  from: FileSource,
+  options: RenderOptions,
+): FileSource {
+  const kubernetesVersion = versionOf(scenario.spec, options);
+  return { ...from, renderings: from.renderings && { ...from.renderings, kubernetesVersion } };
+}

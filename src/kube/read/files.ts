@@ -16,6 +16,7 @@ import type { ByteRange, FileSource } from "./file-source.js";
 import { loadPicomatch } from "./lazy-dependencies.js";
 import type { Problems } from "./problems.js";
 import {
+  type AdviseOnSource,
   detectManifestSource,
   howToRender,
   isKustomization,
@@ -132,13 +133,21 @@ const MANIFEST_NAME = /\.(yaml|yml|json)$/;
  * files of each path are sorted bytewise, and duplicates are dropped. A path that matches nothing is an
  * error.
  */
-export function expandPaths(paths: readonly string[], from: FileSource, problems: Problems): string[] {
+export function expandPaths(
+  paths: readonly string[],
+  from: FileSource,
+  problems: Problems,
+  advise: AdviseOnSource = howToRender,
+): string[] {
   const files = new Set<string>();
   const skipped = new Set<string>();
-  const reportSource: OnSource = (folder, { message, severity }) => {
+  const reportSource: DetectSource = (folder, names) => {
+    const source = detectManifestSource(folder, names, from, advise);
+    if (source === undefined) return undefined;
     if (!skipped.has(folder))
-      problems.add({ file: folder || ".", path: "", message, severity, warning: "otherCommand" });
+      problems.add({ file: folder || ".", path: "", ...source, warning: "otherCommand" });
     skipped.add(folder);
+    return source;
   };
   for (const written of paths) {
     // In a glob or a folder path, treat backslashes as Windows separators. Leave a file path unchanged,
@@ -147,7 +156,7 @@ export function expandPaths(paths: readonly string[], from: FileSource, problems
     const before = skipped.size;
     const found = isGlob(path) ? glob(path, from) : fileOrFolder(path, from, reportSource);
     if (found.length === 0 && skipped.size === before)
-      problems.addFileError(path || ".", noMatchMessage(path, from));
+      problems.addFileError(path || ".", noMatchMessage(path, from, advise));
     for (const file of found) files.add(file);
   }
   return [...files];
@@ -166,23 +175,23 @@ function isGlob(path: string): boolean {
   return /[*?]/.test(path);
 }
 
-function noMatchMessage(path: string, from: FileSource): string {
+function noMatchMessage(path: string, from: FileSource, advise: AdviseOnSource): string {
   if (isGlob(path)) return "expected a pattern that matches a file, but nothing matches";
   const names = from.list(path);
   if (names?.some(isKustomization) === true) {
-    return `expected manifests, found a kustomization that only refers to other folders: ${howToRender(path || ".")}`;
+    return `expected manifests, found a kustomization that only refers to other folders: ${advise("kustomization", path || ".")}`;
   }
   return names !== undefined
     ? "expected a folder with *.yaml, *.yml or *.json files"
     : "expected a file or folder, but it does not exist";
 }
 
-type OnSource = (folder: string, source: ManifestSource) => void;
+type DetectSource = (folder: string, names: readonly string[]) => ManifestSource | undefined;
 
-function fileOrFolder(path: string, from: FileSource, onSource: OnSource): string[] {
+function fileOrFolder(path: string, from: FileSource, detectSource: DetectSource): string[] {
   const folder = path.replace(/\/+$/, "") || path;
   if (from.list(folder) !== undefined) {
-    return filesBelow(folder, from, onSource).filter((file) => MANIFEST_NAME.test(file));
+    return filesBelow(folder, from, detectSource).filter((file) => MANIFEST_NAME.test(file));
   }
   const content = from.readChunks === undefined ? from.readFile(path) : from.readChunks(path);
   return content === undefined ? [] : [path];
@@ -190,20 +199,20 @@ function fileOrFolder(path: string, from: FileSource, onSource: OnSource): strin
 
 /**
  * Returns the files below a folder, except hidden ones, sorted bytewise by path. "" and "." mean the base
- * folder. If `onSource` is given, it is called for each Helm chart or kustomization that needs rendering. The
+ * folder. If `detectSource` is given, it finds each Helm chart or kustomization that needs rendering. The
  * files of such a folder are skipped unless they are plain manifests.
  */
-function filesBelow(folder: string, from: FileSource, onSource?: OnSource): string[] {
+function filesBelow(folder: string, from: FileSource, detectSource?: DetectSource): string[] {
   const files: string[] = [];
   const prefix = folder === "" ? "" : folder.endsWith("/") ? folder : `${folder}/`;
   const names = from.list(folder) ?? [];
-  const source = onSource === undefined ? undefined : detectManifestSource(folder, names, from);
-  if (source !== undefined) onSource?.(folder, source);
+  const source = detectSource?.(folder, names);
   for (const name of names) {
     if (name.startsWith(".")) continue;
     if (name.endsWith("/")) {
-      if (source?.severity !== "error") files.push(...filesBelow(prefix + name.slice(0, -1), from, onSource));
-    } else if (onSource === undefined || (source?.severity !== "error" && !isKustomization(name))) {
+      if (source?.severity !== "error")
+        files.push(...filesBelow(prefix + name.slice(0, -1), from, detectSource));
+    } else if (detectSource === undefined || (source?.severity !== "error" && !isKustomization(name))) {
       files.push(prefix + name);
     }
   }

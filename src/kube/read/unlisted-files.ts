@@ -21,7 +21,7 @@ export function deployedFiles(paths: readonly string[], from: FileSource, proble
   for (const file of unlisted)
     problems.add(skippedFileWarning({ ...omittedPath(file, reason), affectsVerdict: false }));
   for (const [file, entries] of unread) {
-    const message = `a kustomization is read without ${listText(entries)}: ${howToRender(file)}`;
+    const message = `a kustomization is read without ${listText(entries)}: ${howToRender("kustomization", file)}`;
     problems.add({ file, path: "", message, severity: "warning", warning: "otherCommand" });
   }
   return files.filter((file) => !unlisted.has(file));

@@ -41,27 +41,34 @@ export function detectManifestSource(
   folder: string,
   names: readonly string[],
   from: FileSource,
+  advise: AdviseOnSource = howToRender,
 ): ManifestSource | undefined {
   const path = folder === "" ? "." : folder;
   if (names.includes("Chart.yaml")) {
-    const message = `expected manifests, found a Helm chart: render it (helm template NAME ${quoted(path)} > NAME.yaml) and use the output`;
+    const message = `expected manifests, found a Helm chart: ${advise("chart", path)}`;
     return { message, severity: "error" };
   }
   const name = names.find(isKustomization);
   if (name === undefined) return undefined;
   const { changes } = readKustomization(folder === "" ? name : `${folder}/${name}`, from);
   if (changes.length === 0) return undefined;
-  const render = howToRender(path);
+  const render = advise("kustomization", path);
   const what = `a kustomization with ${changes.join(", ")}`;
   return changes.some((key) => KEYS_WITH_PARTIAL_FILES.has(key))
     ? { message: `expected manifests, found ${what}: ${render}`, severity: "error" }
     : { message: `${what} is read without those changes: ${render}`, severity: "warning" };
 }
 
-/** Returns the advice on how to render a kustomization. */
-export function howToRender(folder: string): string {
-  return `render it (kubectl kustomize ${quoted(folder)} > all.yaml) and use the output`;
-}
+/** Returns what to do about a folder that needs rendering, as a clause. */
+export type AdviseOnSource = (kind: "chart" | "kustomization", folder: string) => string;
+
+export const howToRender: AdviseOnSource = (kind, folder) => {
+  const command =
+    kind === "chart"
+      ? `helm template NAME ${quoted(folder)} > NAME.yaml`
+      : `kubectl kustomize ${quoted(folder)} > all.yaml`;
+  return `render it (${command}) and use the output`;
+};
 
 /**
  * If a kustomization has any of these keys, its folder contains patches or generator inputs, which cannot be

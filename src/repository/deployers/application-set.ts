@@ -15,6 +15,7 @@ import {
   type DeployerContext,
   type DeployerReader,
   fieldsOf,
+  listOfSources,
   localPath,
   mergePatch,
   OTHER_REPOSITORY,
@@ -27,7 +28,6 @@ import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
 const APPLICATIONS_MAX = 2_000;
 /** Every registered cluster has this label. */
 const CLUSTER_LABEL = "argocd.argoproj.io/secret-type";
-const WAY_OUT = "list its sources in seatrial.yaml";
 
 interface Generation extends DeployerContext {
   readonly isGoTemplate: boolean;
@@ -66,7 +66,8 @@ export const readApplicationSet: DeployerReader = (document, context) => {
     } catch (error) {
       if (!(error instanceof NotEvaluated)) throw error;
       if (error.message === OTHER_REPOSITORY) return [{ reason: error.message }];
-      return [{ reason: `${error.message}; ${WAY_OUT}`, paths: foldersOf(template, context) }];
+      const reason = `${error.message}; list its sources in ${listOfSources(context)}`;
+      return [{ reason, paths: foldersOf(template, context) }];
     }
   });
 };

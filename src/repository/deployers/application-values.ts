@@ -8,6 +8,7 @@ import {
   assignmentOf,
   type DeployerContext,
   exists,
+  listOfSources,
   localPath,
   type Obstacle,
   obstacleOfChart,
@@ -16,7 +17,6 @@ import {
 } from "./context.js";
 import { matcherOf, TOO_MANY_WILDCARDS } from "./patterns.js";
 
-const WAY_OUT = "list the chart in seatrial.yaml with the values to use";
 /** The plugin helm-secrets decrypts the file that follows, as in `secrets://FILE` or `secrets+age-import:///KEY?FILE`. */
 const HELM_SECRETS = /^secrets(?::\/\/|\+[\w-]+:\/\/[^?]*\?)/;
 
@@ -30,19 +30,20 @@ export function argoValues(
     .map((file) => withVariables(String(file), entry).replace(HELM_SECRETS, ""))
     .map((written) => ({ written, found: valuesFiles(written, chart, context) }));
   const files = listed.flatMap(({ found }) => found ?? []);
+  const wayOut = `list the chart in ${listOfSources(context)} with the values to use`;
   const blocked = (reason: string): Obstacle => obstacleOfChart({ reason }, chart, files);
   if (listAt(helm, "fileParameters").length > 0)
-    return blocked(`it has fileParameters, which a check does not read; ${WAY_OUT}`);
+    return blocked(`it has fileParameters, which a check does not read; ${wayOut}`);
   const at = (...path: (string | number)[]) => ({
     writtenIn: { ...entry.writtenIn, path: [...entry.writtenIn.path, "helm", ...path] },
   });
   for (const { written, found } of listed) {
-    if (written.includes("://")) return blocked(`one of its values files is a URL; ${WAY_OUT}`);
+    if (written.includes("://")) return blocked(`one of its values files is a URL; ${wayOut}`);
     if (entry.otherRefs.some((prefix) => written.startsWith(prefix)))
-      return blocked(`its values file ${written} is in another repository; ${WAY_OUT}`);
-    if (found === undefined) return blocked(`${TOO_MANY_WILDCARDS}; ${WAY_OUT}`);
+      return blocked(`its values file ${written} is in another repository; ${wayOut}`);
+    if (found === undefined) return blocked(`${TOO_MANY_WILDCARDS}; ${wayOut}`);
     if (found.length === 0 && helm.ignoreMissingValueFiles !== true && written !== "values.yaml")
-      return blocked(`its values file ${written} is not in this repository; ${WAY_OUT}`);
+      return blocked(`its values file ${written} is not in this repository; ${wayOut}`);
   }
   const key = helm.valuesObject === undefined && helm.values !== undefined ? "values" : "valuesObject";
   const data = isMapping(helm[key]) ? helm[key] : parseValues(textAt(helm, key));

@@ -17,6 +17,13 @@ export interface RepositoryLayout {
   readonly names: readonly string[];
   /** True if a deployer has a URL with the name of this repository, so that it is no fork under another name. */
   readonly isRecognised: boolean;
+  /** Whether a scenario names the source. It changes only the advice, because a scenario has no `--fetch`. */
+  readonly isForScenario?: boolean | undefined;
+}
+
+/** Where the user can list a source that a deployer leaves open. */
+export function listOfSources({ isForScenario }: Pick<RepositoryLayout, "isForScenario">): string {
+  return isForScenario ? "workload.manifests" : "seatrial.yaml";
 }
 
 export interface DeployerContext extends RepositoryLayout {

@@ -9,6 +9,7 @@ import {
   type DeployerContext,
   type DeployerReader,
   fieldsOf,
+  listOfSources,
   localPath,
   namespaceOf,
   type Obstacle,
@@ -87,7 +88,7 @@ function chartOf(data: unknown, context: DeployerContext): FoundChart | Obstacle
   const kind = textAt(reference, "kind");
   if (kind === "ExternalArtifact") return localChart(folderIn(reference, ".", data, context), []);
   const source = referredTo(reference, data, context)?.data;
-  if (source === undefined) return missingSource(reference);
+  if (source === undefined) return missingSource(reference, context);
   if (kind === "HelmChart") return chartFromSpec(mappingAt(source, "spec"), source, context);
   const url = textAt(source, "spec", "url");
   const version = textAt(source, "spec", "ref", "semver") || textAt(source, "spec", "ref", "tag");
@@ -103,7 +104,7 @@ function chartFromSpec(spec: unknown, owner: unknown, context: DeployerContext):
   if (reference.kind !== "HelmRepository")
     return { ...localChart(folderIn(reference, name, owner, context), valuesFiles), ignoresMissing };
   const repository = textAt(referredTo(reference, owner, context)?.data, "spec", "url");
-  if (repository === "") return missingSource(reference);
+  if (repository === "") return missingSource(reference, context);
   return { chart: { repository, name, ...(version !== "" && { version }) }, valuesFiles };
 }
 
@@ -111,11 +112,12 @@ function localChart(chart: string | undefined, valuesFiles: readonly string[]): 
   return chart === undefined ? { reason: OTHER_REPOSITORY } : { chart, valuesFiles };
 }
 
-function missingSource(reference: unknown): Obstacle {
+function missingSource(reference: unknown, { isForScenario }: DeployerContext): Obstacle {
   const kind = textAt(reference, "kind");
-  return {
-    reason: `its chart is remote, and its ${kind} is not among the checked files; check the whole repository with --fetch`,
-  };
+  const wayOut = isForScenario
+    ? "copy the chart into the repository"
+    : "check the whole repository with --fetch";
+  return { reason: `its chart is remote, and its ${kind} is not among the checked files; ${wayOut}` };
 }
 
 /** The paths of `valuesFiles` start at the root of the source, which for a remote chart is the package. */
@@ -123,7 +125,9 @@ function valuesFile(path: string, chart: ChartSource["chart"], context: Deployer
   const file = typeof chart === "string" ? localPath(path, context) : undefined;
   if (file !== undefined) return { type: "file", file };
   if (path === "values.yaml") return { type: "inline", data: {} };
-  return { reason: `its values file ${path} is not in this repository; list the release in seatrial.yaml` };
+  return {
+    reason: `its values file ${path} is not in this repository; list the release in ${listOfSources(context)}`,
+  };
 }
 
 /** What an entry of `valuesFrom` contributes. */
@@ -141,7 +145,7 @@ function storedValues(reference: unknown, owner: unknown, context: DeployerConte
   const text = entries?.get(key);
   const isEncrypted = document !== undefined && (entries === undefined || isEncryptedValue(text));
   if (document !== undefined && text !== undefined && !isEncrypted)
-    return { values: valuesIn(document, key, text, reference) };
+    return { values: valuesIn(document, key, text, reference, context) };
   const state = isEncrypted
     ? "is encrypted"
     : entries
@@ -154,7 +158,7 @@ function storedValues(reference: unknown, owner: unknown, context: DeployerConte
   const target = textAt(reference, "targetPath");
   const lacksKey = document !== undefined && !isEncrypted;
   if (target === "" || lacksKey || mayDecideFindings(target.replace(/\[\d+\]/g, "").split(".")))
-    return { values: valuesObstacle(reference, state) };
+    return { values: valuesObstacle(reference, state, context) };
   return {
     values: { type: "set-string", assignment: `${target}=${PLACEHOLDER}` },
     remark: `it is checked with a placeholder for ${target}, because ${holderOf(reference)} ${state}`,
@@ -162,7 +166,13 @@ function storedValues(reference: unknown, owner: unknown, context: DeployerConte
   };
 }
 
-function valuesIn(document: YamlDocument, key: string, text: string, reference: unknown): Values | Obstacle {
+function valuesIn(
+  document: YamlDocument,
+  key: string,
+  text: string,
+  reference: unknown,
+  context: DeployerContext,
+): Values | Obstacle {
   // The values of a Secret are not edited, and so never printed.
   const place =
     textAt(document.data, "kind") === "Secret" ? {} : { writtenIn: { document, path: ["data", key] } };
@@ -170,7 +180,7 @@ function valuesIn(document: YamlDocument, key: string, text: string, reference: 
   if (target === "") {
     const data = parseValues(text);
     return data === undefined
-      ? valuesObstacle(reference, "is not valid YAML")
+      ? valuesObstacle(reference, "is not valid YAML", context)
       : { type: "inline", data, ...place };
   }
   if (valueAt(reference, ["literal"]) === true)
@@ -187,8 +197,8 @@ function holderOf(reference: unknown): string {
   return `${textAt(reference, "kind")} ${textAt(reference, "name")}`;
 }
 
-function valuesObstacle(reference: unknown, state: string): Obstacle {
+function valuesObstacle(reference: unknown, state: string, context: DeployerContext): Obstacle {
   return {
-    reason: `it takes values from ${holderOf(reference)}, which ${state}; list the chart in seatrial.yaml with the values to use`,
+    reason: `it takes values from ${holderOf(reference)}, which ${state}; list the chart in ${listOfSources(context)} with the values to use`,
   };
 }

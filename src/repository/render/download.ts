@@ -1,4 +1,5 @@
 /** Downloads charts with `helm pull`, once each, and only if the user asked for it. */
+
 import type { RemoteChart } from "../types.js";
 import { chartInArchive } from "./chart-files.js";
 import type { Download } from "./chart-stage.js";
@@ -6,12 +7,15 @@ import { RenderFailure } from "./failure.js";
 import { downloadMessage } from "./helm-wording.js";
 import { withoutCredentials } from "./kustomization.js";
 import type { Programs } from "./programs.js";
+import type { RendererOptions } from "./renderer.js";
 
-export function downloader(programs: Programs, isAllowed: boolean): Download {
+type DownloadOptions = Pick<RendererOptions, "fetch" | "isForScenario">;
+
+export function downloader(programs: Programs, options: DownloadOptions): Download {
   const started = new Map<string, ReturnType<Download>>();
   return (chart) => {
     const key = JSON.stringify([chart.repository, chart.name, chart.version]);
-    const download = started.get(key) ?? pull(chart, programs, isAllowed);
+    const download = started.get(key) ?? pull(chart, programs, options);
     started.set(key, download);
     return download;
   };
@@ -20,13 +24,16 @@ export function downloader(programs: Programs, isAllowed: boolean): Download {
 async function pull(
   { repository, name, version = "" }: RemoteChart,
   programs: Programs,
-  isAllowed: boolean,
+  { fetch, isForScenario }: DownloadOptions,
 ): ReturnType<Download> {
   const url = withoutCredentials(repository).replace(/\/+$/, "");
   const subject = `the chart ${name} is in ${url}`;
   if (!/^(?:https?|oci):\/\//.test(repository) || !/^\w[\w./-]*$/.test(name))
     throw new RenderFailure(`${subject}, which Seatrial cannot download from; copy it into the repository`);
-  if (!isAllowed) throw new RenderFailure("the chart is not in the repository; pass --fetch to download it");
+  const advice = isForScenario
+    ? "download it with helm dependency build or helm pull"
+    : "pass --fetch to download it";
+  if (!fetch) throw new RenderFailure(`the chart is not in the repository; ${advice}`);
   const chart = repository.startsWith("oci:")
     ? ["--", `${repository.replace(/\/+$/, "")}/${name}`]
     : [`--repo=${repository}`, "--", name];

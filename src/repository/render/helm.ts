@@ -30,6 +30,7 @@ export interface RenderContext {
   readonly programs: Programs;
   readonly download: Download;
   readonly kubernetesVersion: string;
+  readonly isForScenario?: boolean | undefined;
 }
 
 /** Returns the chart's output before its `overrides`, in which objects may lack a namespace. */
@@ -68,7 +69,7 @@ export async function renderChart(
     if (error === undefined) return { ...readOutput(output, chart), program: "helm" };
     // Pipelines pass passwords with --set, so the repository lacks them.
     const failed = error.includes("parse error") ? [] : (error.match(/(?<![^\s(])[^\s():"]+(?=:\d+)/g) ?? []);
-    if (!failed.some((name) => chart.removeSecrets(name))) throw failureOf(error, source, chart);
+    if (!failed.some((name) => chart.removeSecrets(name))) throw failureOf(error, source, chart, context);
   }
 }
 
@@ -132,7 +133,12 @@ function readOutput(output: string, chart: ChartStage): Output {
   return { documents, gaps: [...gaps], duplicateKeys };
 }
 
-function failureOf(error: string, { values }: ChartSource, chart: ChartStage): RenderFailure {
+function failureOf(
+  error: string,
+  { values }: ChartSource,
+  chart: ChartStage,
+  { isForScenario }: RenderContext,
+): RenderFailure {
   const texts = new Map([...chart.templates].map(([name, { bytes }]) => [name, decodeText(bytes)]));
   const message = helmMessage(error, texts).replace(/[\w./-]+/g, (name) => {
     const staged = values[Number(/^values-(\d+)$/.exec(name)?.[1])];
@@ -143,9 +149,12 @@ function failureOf(error: string, { values }: ChartSource, chart: ChartStage): R
     const names = listText(missing.map(({ subject }) => subject.replace(/.*\//, "")));
     return new RenderFailure(`it needs templates of a missing dependency (${names}): ${missing[0].message}`);
   }
+  const [settings, places] = isForScenario
+    ? ["the scenario", "`values` or `set`"]
+    : ["seatrial.yaml", "-f, or `sources` in seatrial.yaml"];
   const advice = error.includes("chart requires kubeVersion")
-    ? "correct that, or set kubernetesVersion in seatrial.yaml"
-    : "correct that, or give the values that it is deployed with (-f, or `sources` in seatrial.yaml)";
+    ? `correct that, or set kubernetesVersion in ${settings}`
+    : `correct that, or give the values that it is deployed with (${places})`;
   const more =
     missing[0] === undefined || !error.includes("nil pointer")
       ? ""

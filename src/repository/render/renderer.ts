@@ -25,6 +25,8 @@ export interface RendererOptions extends Pick<FileSource, "onRead"> {
   readonly cwd?: string | undefined;
   /** Whether remote charts and dependencies are downloaded. */
   readonly fetch?: boolean | undefined;
+  /** It changes only the advice, because a scenario has neither `--fetch` nor seatrial.yaml. */
+  readonly isForScenario?: boolean | undefined;
   /** A minor version, such as `1.34`. */
   readonly kubernetesVersion?: string | undefined;
   /** Kills the programs, and rejects the renders that wait for one. */
@@ -48,7 +50,7 @@ export function createRenderer(options: RendererOptions): Renderer {
   const { root, cwd = ".", kubernetesVersion = DEFAULT_KUBERNETES_VERSION, timeLimitSeconds = 60 } = options;
   const disk = new Disk(root, cwd, options.onRead, options.named);
   const programs = new Programs(resolve(cwd, root), timeLimitSeconds, options.signal);
-  const download = downloader(programs, options.fetch === true);
+  const download = downloader(programs, options);
   const cache = new Map<string, CacheEntry[]>();
   const render: Render = async (source, edited = new Map()) => {
     const from = new RepositoryFiles(disk, edited);
@@ -62,7 +64,14 @@ export function createRenderer(options: RendererOptions): Renderer {
       if (entry.from.agreesWith(from)) return entry.rendered;
     }
     const rendered = renderedBy(
-      () => renderSource(source, { from, programs, download, kubernetesVersion }),
+      () =>
+        renderSource(source, {
+          from,
+          programs,
+          download,
+          kubernetesVersion,
+          isForScenario: options.isForScenario,
+        }),
       from.read,
     );
     entries.push({ from, rendered });

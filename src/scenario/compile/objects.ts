@@ -42,7 +42,7 @@ import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import type { Calibration } from "../busy/calibration.js";
 import type { Facts } from "../evidence/facts.js";
 import { isEvidence, type RawManifest } from "../evidence/manifests.js";
-import { pathBeside, shownPath } from "../paths.js";
+import { pathBeside, relativePath, shownPath } from "../paths.js";
 import { type ManifestsEntry, renderedDocuments } from "../rendered-sources.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
@@ -218,7 +218,10 @@ export function manifestDocuments(
       );
     const localProblems = new Problems();
     const paths = [pathBeside(file, manifest)];
-    const files = expandPaths(paths, from, localProblems);
+    const files = expandPaths(paths, from, localProblems, (kind, folder) => {
+      const writtenIn = place.document.positionOf([...place.at, "workload", "manifests", index]).file ?? file;
+      return `list it as { ${kind}: ${relativePath(writtenIn, folder) || "."} } to render it`;
+    });
     // The scenario may name the objects in these files, so they are not skipped.
     for (const unlisted of listingOf(paths, files, from).unlisted) {
       const message = `${unlisted} is simulated although ${UNLISTED}; name the files instead of the folder`;

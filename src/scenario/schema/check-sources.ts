@@ -18,11 +18,11 @@ export const source = withExactlyOneOf(
     ),
     environment: optional(
       text("expected a name"),
-      "Sources with the same environment are checked together. Default: the name that the path or the values file suggests.",
+      "`check` checks the sources with the same environment together. Default: the name that the path or the values file suggests. In a scenario, it selects one of the environments that Flux or Argo CD objects deploy.",
     ),
     repository: optional(
       z.string().regex(/^(?:https?|oci):\/\/./, { error: "expected an https or oci URL" }),
-      "The chart's repository. It is contacted only with `--fetch`.",
+      "The chart's repository. Only `check --fetch` contacts it, so in a scenario the chart is a missing part.",
     ),
     version: optional(
       text("expected a version in quotes"),

@@ -306,7 +306,7 @@ export const workload = z.strictObject({
         error: "expected a path, relative to this file, or a mapping with chart, kustomization or manifests",
       }),
     ),
-    "The Kubernetes manifests or cluster snapshots. A path names files, folders or globs, which are read as they are. A mapping names a Helm chart, a kustomization, or manifests with Flux or Argo CD objects, which are rendered as in `seatrial check`.",
+    "The Kubernetes manifests or cluster snapshots. A path names files, folders or globs, which are read as they are. A mapping names a Helm chart, a kustomization, or manifests with Flux or Argo CD objects, which are rendered as in `seatrial check`, for the `kubernetesVersion` of the scenario. That needs `helm`, or `kustomize` or `kubectl`. Nothing is downloaded, and a missing part that could matter turns a `PASS` into a `WARN`.",
     [],
   ),
   objects: optional(

@@ -17,9 +17,9 @@ import { compileRules } from "../../scenario/compile/isolation.js";
 import { compileTopology } from "../../scenario/compile/topology.js";
 import { parseScenario } from "../../scenario/scenario.js";
 import type { Topology } from "../../topology/topology.js";
-import { openSnapshot } from "../queries/open-snapshot.js";
+import { openSnapshot, type SnapshotFiles } from "../queries/open-snapshot.js";
 
-export interface AuditQuery {
+export interface AuditQuery extends Pick<SnapshotFiles, "renderings"> {
   readonly snapshot: readonly string[];
   /**
    * The path of a scenario file. If it is set, the snapshot is also checked against the rules in that
@@ -30,7 +30,11 @@ export interface AuditQuery {
 
 /** Checks running pods against the constraints in their manifests, and against a scenario's rules. */
 export function auditIsolation(options: AuditQuery, warn: Warn): SnapshotAudit {
-  const { snapshot } = openSnapshot({ snapshot: options.snapshot }, warn, false);
+  const { snapshot } = openSnapshot(
+    { snapshot: options.snapshot, renderings: options.renderings },
+    warn,
+    false,
+  );
   const problems = new Problems();
   const file = options.rules ?? options.snapshot.join(" ");
   const document = { file, positionOf: () => ({ line: 1, column: 1 }) };

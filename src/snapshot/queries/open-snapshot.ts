@@ -3,6 +3,7 @@
 import type { Micros } from "../../base/units/time.js";
 import { BadInput, stopOnErrors, stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
 import { userFiles } from "../../experiments/input/files.js";
+import { withRenderedSources } from "../../experiments/input/render-sources.js";
 import { describesDevices } from "../../kube/api/devices.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import {
@@ -10,7 +11,7 @@ import {
   DEFAULT_KUBERNETES_VERSION,
   type KubernetesVersion,
 } from "../../kube/api/version.js";
-import type { FileSource } from "../../kube/read/file-source.js";
+import type { FileSource, Renderings } from "../../kube/read/file-source.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { PriorityClasses } from "../../kube/rules/admission.js";
@@ -18,6 +19,7 @@ import { VOLUME_KINDS } from "../../placement/cluster.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
+import { parseScenario } from "../../scenario/scenario.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
 import { type ReadObjects, readObjects } from "../read.js";
 import { isScenario, type OpenedSnapshot, scenarioSnapshot } from "./scenario-snapshot.js";
@@ -41,6 +43,18 @@ export interface SnapshotFiles {
   readonly at?: Micros;
   /** Applies if the input is a scenario, and is required if that has several clusters. */
   readonly cluster?: string;
+  /** What {@link withRenderedScenario} has rendered. */
+  readonly renderings?: Renderings | undefined;
+}
+
+/** Prepares a query for the synchronous calls, which cannot render the charts and overlays of a scenario. */
+export async function withRenderedScenario<Query extends SnapshotFiles>(query: Query): Promise<Query> {
+  const [file = "", ...more] = query.snapshot;
+  const from = userFiles();
+  const parsed = more.length === 0 && isScenario(file, from) ? parseScenario(file, from).scenario : undefined;
+  return parsed
+    ? { ...query, renderings: (await withRenderedSources(parsed, from, query)).renderings }
+    : query;
 }
 
 /** Throws {@link BadInput} with all validation errors. */
@@ -54,12 +68,13 @@ export function openSnapshot(
     at,
     kubernetesVersion,
     cluster,
+    renderings,
   }: SnapshotFiles,
   warn: Warn,
   usesProfiles = config === undefined,
 ): OpenedSnapshot {
   const problems = new Problems();
-  const from = userFiles();
+  const from = { ...userFiles(), renderings };
   const [first = "", ...more] = snapshot;
   if (more.length === 0 && isScenario(first, from)) {
     // The additions are read twice, so the source has to keep the text of standard input.

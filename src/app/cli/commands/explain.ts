@@ -2,9 +2,11 @@
  * `seatrial explain`: why a pod is Pending or why it goes to a certain node, computed from files without a
  * cluster.
  */
+
 import type { Command } from "commander";
 import { explainedSnapshotText, explanationsJson } from "../../../report/terminal/explanations.js";
 import { type ExplainQuery, explainSnapshot } from "../../../snapshot/queries/explain-snapshot.js";
+import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.js";
 import { EXIT } from "../exit.js";
 import { positiveDuration } from "../options.js";
 import type { Run } from "../program.js";
@@ -62,7 +64,9 @@ export function addExplainCommand(program: Command, run: Run): void {
     .option("--strict", "fail instead of warning if the input uses a scheduling feature that is not modelled")
     .option("--quiet", "do not print warnings")
     .addHelpText("after", EXAMPLES)
-    .action((options: Options) => run(async (terminal) => explain(options, terminal)));
+    .action((options: Options) =>
+      run(async (terminal) => explain(await withRenderedScenario(options), terminal)),
+    );
 }
 
 function explain(options: Options, terminal: Terminal): number {

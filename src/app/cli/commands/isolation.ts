@@ -2,11 +2,13 @@
  * `seatrial isolation`: audits the isolation of a snapshot, or exports a scenario's rules as Kubernetes
  * manifests.
  */
+
 import type { Command } from "commander";
 import { writeFiles } from "../../../experiments/input/files.js";
 import { auditLines } from "../../../report/terminal/isolation-audit.js";
 import { type AuditQuery, auditIsolation, violatesRequiredRule } from "../../../snapshot/isolation/audit.js";
 import { exportIsolation, type IsolationExportOptions } from "../../../snapshot/isolation/export.js";
+import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.js";
 import { EXIT } from "../exit.js";
 import { clusterOption } from "../options.js";
 import type { Run } from "../program.js";
@@ -59,7 +61,9 @@ export function addIsolationCommand(program: Command, run: Run): void {
     .option("--json", "print all findings as JSON")
     .option("--quiet", "do not print warnings")
     .addHelpText("after", CHECK_EXAMPLES)
-    .action((options: CheckOptions) => run(async (terminal) => check(options, terminal)));
+    .action((options: CheckOptions) =>
+      run(async (terminal) => check(await withRenderedScenario(options), terminal)),
+    );
   command
     .command("export")
     .summary("export a scenario's rules as manifest patches")

@@ -2,9 +2,11 @@
  * `seatrial schedule` shows on which nodes the Pending pods of a cluster snapshot would be scheduled. It does
  * not simulate the passage of time.
  */
+
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { headroomJson, headroomText } from "../../../report/terminal/headroom.js";
 import { placementText } from "../../../report/terminal/placement.js";
+import { withRenderedScenario } from "../../../snapshot/queries/open-snapshot.js";
 import { placementCsv, placementJson } from "../../../snapshot/queries/placement-data.js";
 import {
   fitIntoSnapshot,
@@ -79,7 +81,9 @@ export function addScheduleCommand(program: Command, run: Run): void {
     .option("--strict", "fail instead of warning if the input uses a scheduling feature that is not modelled")
     .option("--quiet", "do not print warnings")
     .addHelpText("after", EXAMPLES)
-    .action((options: Options) => run(async (terminal) => schedule(options, terminal)));
+    .action((options: Options) =>
+      run(async (terminal) => schedule(await withRenderedScenario(options), terminal)),
+    );
 }
 
 const FORMATS = ["table", "yaml", "csv", "json"] as const;

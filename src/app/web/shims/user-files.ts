@@ -2,6 +2,7 @@
  * Replaces experiments/input/files.ts in the web page. The user's files are those that the page has sent, so the
  * page opens an experiment with the same code as the command line.
  */
+import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
 import { POLICY_EXTENSIONS } from "../../../policies/policy-files.js";
@@ -23,7 +24,8 @@ export function currentFiles(): readonly TextFile[] {
 export function userFiles(): FileSource {
   // The page does not read code from a folder. An empty stand-in leads to the error that says why it cannot run.
   const readFile = (path: string) => (POLICY_EXTENSIONS.some((end) => path.endsWith(end)) ? "" : undefined);
-  return { ...withTexts({ ...NO_FILES, readFile }, "", current), isUnwritten: () => true };
+  const renderings = { kubernetesVersion: DEFAULT_KUBERNETES_VERSION, byKey: new Map() };
+  return { ...withTexts({ ...NO_FILES, readFile, renderings }, "", current), isUnwritten: () => true };
 }
 
 export function isPiped(): boolean {
