@@ -13,7 +13,7 @@ import type { Variate } from "../base/units/variate.js";
 import type { ApplicationModel } from "../cluster/applications/rules/model.js";
 import { ruleOf, storeOf, storeRulesOf } from "../cluster/applications/rules/places.js";
 import { assumedStepUs } from "../cluster/applications/rules/procedures.js";
-import { longestCopyUs } from "../cluster/applications/rules/step-times.js";
+import { longestCopyUs, longestReplicaWaitUs } from "../cluster/applications/rules/step-times.js";
 import { ownTargets } from "../cluster/cluster-set/member-model.js";
 import type { EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
 import { nodesOf } from "../cluster/failures/failure-targets.js";
@@ -27,6 +27,7 @@ import {
   RESTART_MAX_US,
 } from "../cluster/model/fixed-timers.js";
 import type { PodTimings } from "../cluster/model/kubelet.js";
+import type { ActorModel } from "../cluster/model/manual-actions.js";
 import type { Model } from "../cluster/model/model.js";
 import { longestReroutingUs } from "../cluster/network/convergence.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
@@ -48,7 +49,7 @@ const RUNBOOK_MAX_US = 7 * DAY;
  * Returns the time to settle in whole minutes. Without `failure`, it is enough for the loss of any node, rack, centre,
  * site or cluster.
  */
-export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets">): Micros {
+export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets" | "damage">): Micros {
   const slowest = (timeUs: TimeInCluster): Micros => slowestCluster(model, failure?.targets, timeUs);
   const detectionUs = Math.max(...gracePeriodsOf(model)) + slowest(taintingUs);
   const evictionUs = slowest((one) => podTimesOf(one).evictionUs);
@@ -70,7 +71,7 @@ export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets">
     ),
   );
   const totalUs =
-    runbookUs(model) +
+    runbookUs(model, failure?.damage !== undefined) +
     (model.linksAfterPowerUs ?? 0) +
     REACTION_US +
     Math.max(replacementUs, shutdownUs, clientsUs(model)) +
@@ -84,9 +85,12 @@ export function withoutRunbooks(model: Model): Model {
 }
 
 /** Whether a runbook or the provider can end an outage that Kubernetes alone would not. */
-export function getsHelp(model: Model, { targets }: Pick<FailureModel, "targets">): boolean {
+export function getsHelp(
+  model: Model,
+  { targets, damage }: Pick<FailureModel, "targets" | "damage">,
+): boolean {
   return (
-    model.actors.some(({ trigger }) => trigger.kind !== "at") ||
+    model.actors.some((actor) => actor.trigger.kind !== "at" || (damage !== undefined && restores(actor))) ||
     slowestCluster(model, targets, providerRepairUs) > 0
   );
 }
@@ -249,11 +253,21 @@ function placedFailoverUs(
   return longest(stores.map(ruleOf).map(failoverUs));
 }
 
-/** One runbook can be triggered by what another has left, so their times add up. */
-function runbookUs(model: Model): Micros {
+function restores({ steps }: ActorModel): boolean {
+  return steps.some(({ kind }) => kind === "restoreData");
+}
+
+/**
+ * One runbook can be triggered by what another has left, so their times add up. The time of a damage is known beforehand, so
+ * its restore can also be an actor with `at`.
+ */
+function runbookUs(model: Model, isDamaged: boolean): Micros {
   const { actors, topology } = model;
-  return actors.reduce((sum, { trigger, afterUs, steps }) => {
-    if (trigger.kind === "at" || trigger.kind === "rolloutFailed") return sum;
+  return actors.reduce((sum, actor) => {
+    const { trigger, afterUs, steps } = actor;
+    if (trigger.kind === "rolloutFailed" || (trigger.kind === "at" && !(isDamaged && restores(actor))))
+      return sum;
+    const triggerUs = trigger.kind === "at" ? Math.max(...trigger.timesUs) : trigger.forUs;
     const waitsUs = steps.reduce(
       (own, step) => own + (step.kind === "wait" ? step.forUs : longestUs(step.takesUs)),
       0,
@@ -271,7 +285,14 @@ function runbookUs(model: Model): Micros {
           : 0),
       0,
     );
-    const ownUs = trigger.forUs + longestUs(afterUs) + waitsUs + assumedUs + copiesUs;
+    const replicasUs = steps
+      .map((step) =>
+        isDamaged && step.kind === "restoreData"
+          ? longestReplicaWaitUs(step, storeRulesOf(model), topology)
+          : 0,
+      )
+      .reduce((total, us) => total + us, 0);
+    const ownUs = triggerUs + longestUs(afterUs) + waitsUs + assumedUs + copiesUs + replicasUs;
     return ownUs <= RUNBOOK_MAX_US ? sum + ownUs : sum;
   }, 0);
 }

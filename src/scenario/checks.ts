@@ -309,13 +309,13 @@ function checkFailure(failure: FailureInput, index: number, spec: ScenarioSpec, 
 function checkDamageTimes(failure: FailureInput, index: number, report: Report): void {
   const refuse = (field: keyof FailureInput, reason: string): void => {
     if (failure[field] === undefined) return;
-    const message = `expected no ${field} with kind: ${failure.kind}, because ${reason}`;
+    const message = `expected this field only with other kinds than ${failure.kind}, because ${reason}`;
     report(["failures", index, field], message, { value: failure[field] });
   };
   for (const field of ["for", "timeToRepair"] as const)
     refuse(field, "a repair does not undo damage; a step restoreData does");
   for (const field of ["every", "timeToFailure"] as const)
-    refuse(field, "it needs the time at which the damage is noticed, in at");
+    refuse(field, "damage is noticed at a fixed time (at)");
 }
 
 /** The largest expected number of occurrences of one random failure in a run. */

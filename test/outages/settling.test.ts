@@ -2,6 +2,9 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { formatDuration, MINUTE } from "../../src/base/units/time.js";
 import { settlingUs } from "../../src/outages/settling.js";
+import { inZone, OBJECTS, specOf } from "../cluster/applications/disasters.js";
+import { DB, scenarioText } from "../cluster/applications/harness.js";
+import { compiledOf } from "../cluster/scenarios.js";
 import { outcomesOf } from "./trial-support.js";
 import { IN_CENTRE_A, ONE_PER_CENTRE, type Setup, scenarioOf } from "./yearly-support.js";
 
@@ -64,6 +67,25 @@ describe("the time to settle", () => {
     expect(rto?.value).toBeGreaterThan(60 * minutes);
     const early = outcomeOf(setup, failure, formatDuration(atUs + 16 * MINUTE));
     expect(early).toMatchObject({ course: "unknown", rto: { course: "unknown", censored: true } });
+  });
+});
+
+describe("the time to settle after damaged data", () => {
+  const backup = { every: "24h", in: "c", restore: "3h", pointInTime: { archiveEvery: "5m", replay: "40m" } };
+  const failures = [{ kind: "dataDamage", scope: { data: DB }, at: "5m", unnoticedFor: "10d" }];
+  const when = { serviceDown: { service: "default/db", for: "5m" } };
+
+  it.each([
+    { when, after: "25m" },
+    { at: "30m" },
+  ])("has the decision of %j, the restore, the replay and the copy to a replica", (trigger) => {
+    const actors = [{ name: "dba", ...trigger, do: [inZone("restoreData", "a")] }];
+    const more = { actors, horizon: "1h" };
+    const spec = specOf({ rule: { serves: "primary" }, data: { backup }, failures, more });
+    const { model } = compiledOf(scenarioText(OBJECTS, spec, ["db"]));
+    const beyondMinutes = settlingUs(model, model.failures[0]) / MINUTE - (30 + 180 + 40 + 180);
+    expect(beyondMinutes).toBeGreaterThan(0);
+    expect(beyondMinutes).toBeLessThanOrEqual(15);
   });
 });
 

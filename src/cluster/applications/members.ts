@@ -245,6 +245,19 @@ export class Members implements Replicas<Member> {
     this.#findRunning();
   }
 
+  /** Takes the votes of the members that wait for restored data. Each gets its own back when it has caught up. */
+  outvoteEmpty(survivor: Member): void {
+    const voters = this.all.filter(({ cluster, votes }) => cluster === survivor.cluster && votes);
+    const empty = voters.filter(({ awaitsCleanData }) => awaitsCleanData);
+    if (empty.length === 0) return;
+    this.votersOf(survivor).keepOnly(voters.length - empty.length);
+    for (const member of empty) {
+      member.votes = false;
+      this.outvoted.add(member);
+    }
+    this.#findRunning();
+  }
+
   readmit(member: Member): void {
     member.standing = "active";
     this.leftOut.delete(member);

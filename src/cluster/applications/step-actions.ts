@@ -393,6 +393,8 @@ export class StepActions {
       if (member.holdsData && !restored.includes(member)) replication.transfers.discardDamaged(member);
     }
     for (const member of restored) replication.transfers.load(member);
+    // A restore that resets the membership begins a group of its own, as the bootstrap of Galera does.
+    if (this.#model.serves === "majority" && procedure.membership === "reset") members.outvoteEmpty(target);
     return progress;
   }
 

@@ -112,6 +112,7 @@ export class Transfers<One extends Replica = Member> {
   /** Begins the transfers that the leader's replicas need, and returns the replicas that need none. */
   inStep(leader: One, replicas: readonly One[], awaited: readonly One[]): One[] {
     this.#transfers.delete(leader);
+    leader.awaitsCleanData &&= false;
     this.#chooseStandbyLeaders(replicas);
     const { sizeBytes } = this.#recovery;
     const direct = replicas.filter((one) => this.#sourceOf(leader, one) === leader);

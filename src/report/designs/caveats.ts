@@ -110,7 +110,7 @@ function unrecoverableTexts({ basis: { stores, remote } }: DesignPlan): string[]
         recoverySteps(application, { lacks, hasBackup }),
       );
     if (application.isCache || recovers(backupIn.some((centre) => remote.includes(centre)))) return [];
-    // A store without a leader has no log of writes, so the scenario can give it no backup.
+    // The members of a store without a leader each hold a part of the data, so one restored member does not replace it.
     return application.serves !== "quorum" && recovers(true)
       ? `The only documented recovery of ${nameText(of)} is a restore, which needs data[].backup in another site.`
       : `Seatrial knows no documented recovery of ${nameText(of)} in another site.`;

@@ -1,9 +1,14 @@
 /** Resolves the stores that failures of the kind `dataDamage` name, and refuses those whose restore is not simulated. */
-import { isPlacedStore } from "../../base/metrics/subject.js";
-import { canBeRestored } from "../../cluster/applications/rules/model.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { type ApplicationModel, canBeRestored, hasOneCopy } from "../../cluster/applications/rules/model.js";
 import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
+import { restoresAllMembers } from "../../cluster/applications/rules/procedures.js";
+import { assumedCopyUs } from "../../cluster/applications/rules/step-times.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
@@ -14,6 +19,40 @@ export function damagedStores({ failures = [] }: Pick<ScenarioSpec, "failures">)
   return failures
     .flatMap(({ scope }) => scope.all ?? [scope])
     .flatMap(({ data }) => (data === undefined ? [] : fullReference(data)));
+}
+
+/** Whether the scenario damages the store's data. */
+export function isDamagedIn(spec: Pick<ScenarioSpec, "failures">, store: ApplicationModel): boolean {
+  return damagedStores(spec).some((of) => storeOf(of, [store]) !== undefined);
+}
+
+/** Whether all failures are damage, so that what is assumed about copying after other failures does not apply. */
+export function hasOnlyDamage({ failures = [] }: Pick<ScenarioSpec, "failures">): boolean {
+  return failures.length > 0 && failures.every(({ kind }) => hasTrait(kind, "damagesData"));
+}
+
+/** Says how the other members get the restored data, unless a size and a rate decide that. `at` is the place of the step. */
+export function noteCopyAfterDamage(store: ApplicationModel, at: Place, problems: Problems): void {
+  const { recovery = {}, isPlaced } = store;
+  const name = qualifiedName(store.name);
+  if (hasOneCopy(store) || !canBeRestored(recovery)) return;
+  if (restoresAllMembers(store)) {
+    const reason = isPlaced ? ", because it has no size in spec.data" : "";
+    addAssumption(
+      at,
+      [],
+      `the restore of damaged data includes all members of ${name}${reason}`,
+      problems,
+      KEY,
+    );
+  } else if (recovery.sizeBytes === undefined || recovery.copyBytesPerSecond === undefined) {
+    const which =
+      recovery.sizeBytes === undefined
+        ? "because it has no size and copyRate in spec.data"
+        : "unless a link's bandwidth decides that, because it has no copyRate";
+    const text = `a replica of ${name} copies the restored data in ${durationText(assumedCopyUs(recovery))}, as long as a restore takes, ${which}`;
+    addAssumption(at, [], text, problems, KEY);
+  }
 }
 
 /** Returns the name that the store has in the results, or reports why its data cannot be damaged. */
@@ -40,15 +79,15 @@ export function resolveDamagedStore(
   if (store === undefined) {
     if (loaded.objects.some((object) => subjectOf(object) === of))
       return refuse("a workload with a serving rule; give this one a profile in spec.applications.rules");
-    const what = isPlacedStore(of) ? "a store outside the cluster" : "a store";
-    if (loaded.complete) addUnknown(at, [], { what, value, known: stores.map(({ name }) => name) }, problems);
+    const known = stores.map(({ name }) => name);
+    if (loaded.complete) addUnknown(at, [], { what: "a store", value, known }, problems);
     return undefined;
   }
   if (store.shards !== undefined)
     return refuse("an application without shards, because no step restores those of Redis Cluster");
   if (store.isCache && !canBeRestored(store.recovery))
     return refuse(
-      "a store that is no cache, or a cache with a backup; a damaged cache is emptied instead, which is a crash of its containers",
+      "a store that is not a cache, or a cache with a backup, because any other cache is emptied rather than restored",
     );
   return store.name;
 }

@@ -22,6 +22,7 @@ import { addAssumption, KEY } from "../assumptions.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { hasOnlyDamage, isDamagedIn, noteCopyAfterDamage } from "./data-damage.js";
 import { centresOf } from "./locations.js";
 import type { ScenarioObjects } from "./objects.js";
 
@@ -57,10 +58,11 @@ export function dataStepOf(
 /** Returns the applications, of which those that a step names follow their recovery and report their data. */
 export function withDataSteps(
   applications: readonly ApplicationModel[],
-  { actors = [], data = [], topology }: ScenarioSpec,
+  spec: ScenarioSpec,
   context: DataContext,
   placedStores: readonly PlacedStoreModel[],
 ): ApplicationModel[] {
+  const { actors = [], data = [], topology } = spec;
   const { loaded, place, problems } = context;
   const steps = actors.flatMap((actor, index) =>
     actor.do.flatMap((step, nth) =>
@@ -108,7 +110,10 @@ export function withDataSteps(
     const { name, serves, recovery = {} } = application;
     const text = `${qualifiedName(name)} has no size in spec.data, so members that rejoin it catch up at once`;
     const forcing = own.find(({ kind }) => isStep(kind, "leavesMembersOut"));
-    if (serves !== "quorum" && recovery.sizeBytes === undefined) {
+    const restore = own.find(({ kind }) => kind === "restoreData");
+    if (restore !== undefined && isDamagedIn(spec, application))
+      noteCopyAfterDamage(application, restore.at, problems);
+    if (serves !== "quorum" && recovery.sizeBytes === undefined && !hasOnlyDamage(spec)) {
       if (forcing !== undefined) addAssumption(forcing.at, [], text, problems, KEY);
       // A file with a bandwidth suggests that copying is meant to take time.
       else if (application.reportsData && topology?.links?.some(({ bandwidth }) => bandwidth))

@@ -22,7 +22,7 @@ import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { withAcrossClusters } from "./across-clusters.js";
 import { compileBackups } from "./backups.js";
-import { damagedStores } from "./data-damage.js";
+import { hasOnlyDamage, isDamagedIn } from "./data-damage.js";
 import { type DataContext, noteMissingVolume, ownerOf, withDataSteps } from "./data-steps.js";
 import type { ScenarioObjects } from "./objects.js";
 
@@ -46,13 +46,13 @@ export function compileData(
   const writeSizes = new Map<ApplicationModel, { writeBytes: number }>();
   const listed = new Set<ApplicationModel>();
   const caches = new Set<ApplicationModel>();
-  const damaged = new Set(damagedStores(spec).flatMap((of) => ownerOf(of, applications) ?? []));
+  const damaged = new Set(applications.filter((application) => isDamagedIn(spec, application)));
   for (const [index, item] of (input ?? []).entries()) {
     const { of, copies, writes, cache, acrossClusters } = item;
     const owner = of === "etcd" ? undefined : ownerOf(of, applications);
     if (isPlacedStore(of) && !checkPlacedItem(item, placedStores, placeBelow(place, index), problems))
       continue;
-    const recovery = recoveryOf(item, owner, placeBelow(place, index), context);
+    const recovery = recoveryOf(item, owner, placeBelow(place, index), context, spec);
     if (owner !== undefined && recovery !== undefined) recoveries.set(owner, recovery);
     if (owner && item.writeSize !== undefined) writeSizes.set(owner, { writeBytes: bytesOf(item.writeSize) });
     const isIndependent = acrossClusters?.mode === "independent" && writes === undefined;
@@ -161,6 +161,7 @@ function recoveryOf(
   owner: ApplicationModel | undefined,
   at: Place,
   context: DataContext,
+  spec: ScenarioSpec,
 ): RecoveryModel | undefined {
   const { topology, problems } = context;
   const { of, copies, size, writeSize, copyRate, rewind, backup } = item;
@@ -178,7 +179,7 @@ function recoveryOf(
     addAssumption(at, ["backup"], `the last backup of ${name} is a whole interval old`, problems);
   if (size !== undefined && writeSize === undefined)
     addAssumption(at, [], `the writes of ${name} take no bandwidth, because it has no writeSize`, problems);
-  if (size !== undefined && copyRate === undefined) {
+  if (size !== undefined && copyRate === undefined && !hasOnlyDamage(spec)) {
     const text = `copying ${name} takes no time within a centre or over a link without a bandwidth, because it has no copyRate`;
     // After a restore, the other members may all be in the same centre.
     const isKey = backup !== undefined || hasUnlimitedPath(owner, topology);

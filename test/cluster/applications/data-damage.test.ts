@@ -5,8 +5,9 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { SECOND } from "../../../src/base/units/time.js";
-import { cut, type Disaster, disaster, inZone, lost, RELAX } from "./disasters.js";
-import { DB } from "./harness.js";
+import { cut, type Disaster, disaster, inZone, lost, RELAX, TOPOLOGY } from "./disasters.js";
+import { DB, runUnpaired, service, withVolumes, workload } from "./harness.js";
+import { backupOf, runDatabase, subjectOf } from "./single-database.js";
 
 const ASYNC = { serves: "primary", replication: { mode: "async", lag: "2s" } };
 const SYNC = { serves: "primary", replication: { mode: "sync" } };
@@ -120,6 +121,86 @@ describe("the replicas of restored data", () => {
     const failures = [damage(), cut("a", "b", { at: "5m30s" }), lost("a", { at: "7m30s" })];
     const { zones, metric } = damaged({ failures });
     expect([zones, metric("writesStopped").value]).toEqual(["a", 125 + 270]);
+  });
+});
+
+describe("the kinds of store", () => {
+  it.each<[object, number]>([
+    [{ serves: "majority" }, 2],
+    [{ profile: "galera" }, 2],
+    [{ serves: "quorum" }, 0],
+    [{ profile: "kafka" }, 0],
+  ])("with %j serves without waiting for the %d members that copy the restored data", (rule, copying) => {
+    const { rpo, outageSeconds, periods } = damaged({ rule });
+    expect([rpo, periods("catchingUp").length]).toEqual([3620, copying]);
+    expect(outageSeconds()).toBeGreaterThan(119);
+    expect(outageSeconds()).toBeLessThan(126);
+  });
+
+  it("restores a database with one pod", () => {
+    const database = { storage: "claim" } as const;
+    const of = subjectOf(database);
+    const { rpo, lostSeconds } = runDatabase(database, {
+      horizon: "10m",
+      data: backupOf(database),
+      failures: [damage({ scope: { data: of } })],
+      actors: [{ name: "dba", at: "6m", do: [{ restoreData: { of, in: "city" } }] }],
+    });
+    expect([rpo, Math.round(lostSeconds)]).toEqual([80, 120]);
+  });
+
+  const CLASS = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: "disk" } };
+  const onStorage = (of: string, data: readonly object[], more: object = {}) => ({
+    topology: TOPOLOGY,
+    horizon: "10m",
+    storage: [{ class: "disk", centres: ["a", "b"], witness: "c", failover: "5s" }],
+    data,
+    failures: [damage({ scope: { data: of }, ...more })],
+  });
+  const [set = {}] = withVolumes(workload("db", ["a"]));
+  const mirrored = [set, { ...CLASS, provisioner: "csi.array.example.com" }, service("db", { app: "db" })];
+
+  it("restores both sides of mirrored storage, and counts the loss for the workloads on it", () => {
+    const of = "storageclass/disk";
+    const actors = [{ name: "dba", at: "6m", do: [{ restoreData: { of, in: "a" } }] }];
+    const spec = { ...onStorage(of, [{ of, writes: "1/s", backup: BACKUP }]), actors };
+    const { metric, outageSeconds } = runUnpaired(mirrored, spec);
+    expect([metric("rpo", of).value, metric("rpo").value]).toEqual([3620, 3620]);
+    expect(outageSeconds()).toBeCloseTo(metric("writesStopped", of).value, 0);
+    expect(outageSeconds()).toBeCloseTo(123, -1);
+  });
+
+  it("judges the backup of a database by the damage of the storage below it", () => {
+    const data = [{ of: DB, writes: "1/s", backup: { ...BACKUP, protected: false } }];
+    const applications = { rules: [{ of: DB, serves: "primary", election: "none" }] };
+    const rpoWith = (more: object) =>
+      runUnpaired(mirrored, { ...onStorage("storageclass/disk", data, more), applications }).metric("rpo");
+    expect([rpoWith({}).value, rpoWith({ destroysBackups: true }).censored]).toEqual([3620, true]);
+  });
+
+  it("fails the calls to a managed database, whose standby has the damage too", () => {
+    const of = "external/orders";
+    const steps = [{ promoteReplica: { of, in: "c" }, duration: "10s" }, { restoreData: { of, in: "c" } }];
+    const { metric, outageSeconds } = runUnpaired([], {
+      topology: TOPOLOGY,
+      horizon: "10m",
+      external: [
+        { name: "orders", centres: ["a", "b"], failover: "20s", standby: { centres: ["c"], lag: "5s" } },
+      ],
+      data: [{ of, writes: "10/s", backup: LOG }],
+      workload: {
+        objects: [workload("web", ["c"], { kind: "Deployment" }), service("web", { app: "web" })],
+        traffic: [{ service: "web", from: { c: "10/s" } }],
+        calls: [{ from: "deployment/default/web", to: "orders" }],
+      },
+      failures: [damage({ scope: { data: of } })],
+      actors: [{ name: "dba", at: "6m", do: steps }],
+    });
+    expect([metric("rpo", of).value, metric("writesLost", of).value]).toEqual([20, 200]);
+    expect(outageSeconds("web")).toBeCloseTo(metric("writesStopped", of).value, 0);
+    // The restore starts after the promotion, and each ends with a failover of up to 20 s.
+    expect(outageSeconds("web")).toBeGreaterThanOrEqual(60 + 10 + 100);
+    expect(outageSeconds("web")).toBeLessThanOrEqual(60 + 10 + 100 + 2 * 20);
   });
 });
 

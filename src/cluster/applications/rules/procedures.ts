@@ -79,9 +79,11 @@ export function restoreNeedsQuorum(model: ApplicationModel): boolean {
  * no single member can serve or has all the data. A store outside the cluster is restored as a whole, unless it has a size.
  */
 export function restoresAllMembers(model: ApplicationModel): boolean {
-  const { serves, sharded, partitions, isPlaced, recovery } = model;
+  const { serves, sharded, partitions, members, isPlaced, recovery } = model;
   if (isPlaced) return recovery?.sizeBytes === undefined;
-  return serves === "quorum" || sharded === true || partitions !== undefined || restoreNeedsQuorum(model);
+  const isSpread =
+    sharded === true || partitions !== undefined || members.some(({ role }) => role === "controller");
+  return serves === "quorum" || isSpread || restoreNeedsQuorum(model);
 }
 
 /** Whether the product documents a restore after which the restored members serve without the lost ones. */

@@ -75,7 +75,7 @@ function takeoverOf(store: ApplicationModel, { lacks, hasBackup }: StoreLoss): T
         !procedureOf(store, "promoteReplica").requires.includes("quorum")
       )
         return "promoteReplica";
-      // A store without a leader has no log of writes, so the scenario can give it no backup.
+      // The members of a store without a leader each hold a part of the data, so one restored member does not replace it.
       return restores && restoresAlone(store) && store.serves !== "quorum" ? "restoreData" : undefined;
     case "cluster":
       return canPerform(store, "promoteCluster") ? "promoteReplica" : undefined;

@@ -18,6 +18,18 @@ function longestRestoreUs({ backups = [], delayedReplica }: RecoveryModel): Micr
   return Math.max(delayedReplica?.restoreUs ?? 0, ...timesUs);
 }
 
+/** Returns how long writes can wait for the replicas after a step `restoreData` has restored damaged data. */
+export function longestReplicaWaitUs(
+  step: DataStep,
+  applications: readonly ApplicationModel[],
+  topology: Topology,
+): Micros {
+  const { recovery = {}, acrossClusters } = storeOf(step.of, applications) ?? {};
+  const copyUs = longestCopyUs({ ...step, kind: "rebuildReplica" }, applications, topology);
+  // One member of a standby cluster copies the store first, and the others copy it from that one.
+  return (acrossClusters ? 2 : 1) * Math.max(copyUs, assumedCopyUs(recovery));
+}
+
 /** Returns the time of a step `restoreData` or `rebuildReplica`. */
 export function longestCopyUs(
   { kind, of }: DataStep,
