@@ -20,6 +20,7 @@ import { Facts } from "../evidence/facts.js";
 import type { ScenarioFields } from "../schema/scenario.js";
 import { type ClusterLayout, estimateLayout } from "./nodes.js";
 import { zonesOfGroups } from "./parts/node-groups.js";
+import type { SurvivableClass } from "./parts/survivable-failures.js";
 import type { TableService } from "./table/table.js";
 
 export interface ClusterInput {
@@ -71,6 +72,8 @@ export interface ClusterFacts extends ClusterInput {
   readonly warmUpUs: Micros;
   /** The time after which nothing more happens about a lost zone or node. Only `init` computes it. */
   readonly settlingUs?: Micros;
+  /** The classes of failures that the topology allows an application to survive. Only `init` computes them. */
+  readonly survivable?: readonly SurvivableClass[];
 }
 
 const ONLY_DETECTION: OwnSettings = { cluster: { applications: { detect: true } } };

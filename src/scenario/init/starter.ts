@@ -25,6 +25,7 @@ import { outagePart, settlingOf } from "./parts/outage.js";
 import { placeholdersPart } from "./parts/placeholders.js";
 import { providerPart } from "./parts/provider.js";
 import { routingPart } from "./parts/routing.js";
+import { survivableClasses } from "./parts/survivable-failures.js";
 import { tablePart } from "./parts/table.js";
 import { timingsPart } from "./parts/timings.js";
 import { topologyPart } from "./parts/topology.js";
@@ -108,7 +109,10 @@ export function starterScenario(
   };
   const starter = (known: ClusterFacts, warnings: readonly string[] = []): StarterScenario => {
     const model = parts.includes(outagePart) ? compiledOf(known)?.model : undefined;
-    const facts = model === undefined ? known : { ...known, settlingUs: settlingOf(model) };
+    const facts =
+      model === undefined
+        ? known
+        : { ...known, settlingUs: settlingOf(model), survivable: survivableClasses(model) };
     return { ...draftOf(name, contributions(facts, parts)), facts, warnings };
   };
   let facts = clusterFacts({ ...options, objects: given }, undefined, (all) =>

@@ -1,4 +1,4 @@
-/** The failure that the scenario tries, and the length and number of its runs. */
+/** The failures that the scenario tries, and the length and number of its runs. */
 import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.js";
 import type { Model } from "../../../cluster/model/model.js";
@@ -20,15 +20,18 @@ const LARGE_CLUSTER_PODS = 5000;
 /** In a cluster with one zone and more nodes than this, only this many are tried: those with the most pods. */
 const NODES_MAX = 12;
 
-/** Tries each zone in turn. Losing the only zone of a cluster tells nothing, so its nodes are tried instead. */
+/**
+ * Tries each zone in turn, and then the other failures that the objective covers. Losing the only zone of a cluster tells
+ * nothing, so its nodes are tried instead.
+ */
 export function outagePart(facts: ClusterFacts): Contribution {
-  const { zones, nodes, objects, warmUpUs } = facts;
+  const { zones, nodes, objects, warmUpUs, survivable = [] } = facts;
   const what = zones.length > 1 ? "zone" : "node";
   const atUs = warmUpUs + BEFORE_FAILURE_US;
   const outageUs = Math.min(facts.settlingUs ?? OUTAGE_MAX_US, OUTAGE_MAX_US);
   const outage = { at: formatDuration(atUs), for: formatDuration(outageUs), separateRuns: true };
   const busiest = what === "node" && nodes.length > NODES_MAX ? busiestNodes(facts) : undefined;
-  const failures = busiest?.map((node): FailureInput => ({ kind: "power", scope: { node }, ...outage })) ?? [
+  const losses = busiest?.map((node): FailureInput => ({ kind: "power", scope: { node }, ...outage })) ?? [
     {
       name: `${what}-lost`,
       kind: "power",
@@ -36,7 +39,11 @@ export function outagePart(facts: ClusterFacts): Contribution {
       ...outage,
     },
   ];
-  const targets = what === "zone" ? zones.length : Math.min(nodes.length, NODES_MAX);
+  const others = survivable.flatMap(({ failures }) => failures.map((failure) => ({ ...failure, ...outage })));
+  const targets = survivable.reduce(
+    (sum, { targetCount }) => sum + targetCount,
+    what === "zone" ? zones.length : Math.min(nodes.length, NODES_MAX),
+  );
   const wanted = objects.reduce(
     (sum, one) => sum + (isWorkload(one) ? (workloadSize(one) ?? nodes.length) : 0),
     0,
@@ -47,11 +54,11 @@ export function outagePart(facts: ClusterFacts): Contribution {
       replications: targets * runs,
       warmUp: formatDuration(warmUpUs),
       horizon: formatDuration(atUs + outageUs + AFTER_REPAIR_US + warmUpUs),
-      failures,
+      failures: [...losses, ...others],
     },
     comments: {
       [QUESTION]: `if any one ${what} loses power, how many requests fail, and for how long?`,
-      replications: `${runs} for each ${what}, with different random numbers`,
+      replications: `${runs} for each failure, with different random numbers`,
       warmUp:
         warmUpUs === 0
           ? "the pods are already running"

@@ -1,6 +1,7 @@
 /** The requests that the Services receive, and the objective for their recovery. */
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { ScenarioSpec } from "../../schema/scenario.js";
+import type { ClusterFacts } from "../facts.js";
 import type { Contribution } from "../part.js";
 
 export const DEFAULT_RATE = "10/s";
@@ -18,19 +19,27 @@ export function trafficPart(): Contribution {
 /** The bound is the same for every cluster. One that was fitted to a trial run could never be missed. */
 const OBJECTIVE = { metric: "rto", of: "*", atMost: "2m", over: "worst" } as const;
 const OBJECTIVE_TEXT = "objective of recovery within 2m in the worst run";
+const BOUND_FIELD = "objectives[].atMost";
 
-export function objectivePart(): Contribution {
+/** As a placeholder, the bound can give a PASS, and every answer says that it rests on the bound until that is edited. */
+export function objectivePart({ survivable }: Pick<ClusterFacts, "survivable">): Contribution {
+  const under = survivable?.map(({ failureClass }) => failureClass);
   return {
-    spec: { objectives: [OBJECTIVE] },
-    comments: { objectives: "an assumption; replace it with your own SLOs" },
-    assumptions: [{ text: OBJECTIVE_TEXT, field: "objectives" }],
+    spec: { objectives: [{ ...OBJECTIVE, ...(under && { under }) }] },
+    comments: { objectives: "REPLACE: an assumption; write your own SLOs" },
+    assumptions: [{ text: OBJECTIVE_TEXT, field: BOUND_FIELD, placeholder: OBJECTIVE.atMost }],
   };
 }
 
-/** Whether the objectives are still those that `init` assumed. Earlier releases derived theirs, so no edit shows there. */
-export function hasAssumedObjectives({ assumptions = [], objectives }: ScenarioSpec): boolean {
-  return assumptions.some(
-    ({ field, text }) =>
-      field === "objectives" && (text !== OBJECTIVE_TEXT || isDeepEqual(objectives, [OBJECTIVE])),
+/**
+ * Whether the objectives are still those that `init` assumed. Earlier releases marked the whole list instead of the bound,
+ * and the first ones derived the bound, so no edit shows there.
+ */
+export function hasAssumedObjectives({ assumptions = [], objectives = [] }: ScenarioSpec): boolean {
+  const bounds = objectives.map(({ under: _, ...bound }) => bound);
+  return assumptions.some(({ field, text }) =>
+    field === "objectives"
+      ? text !== OBJECTIVE_TEXT || isDeepEqual(objectives, [OBJECTIVE])
+      : text === OBJECTIVE_TEXT && isDeepEqual(bounds, [OBJECTIVE]),
   );
 }
