@@ -9,6 +9,7 @@ export { type CheckExecution, type CheckManifestsOptions, checkManifests } from 
 export { type CheckFormat, formatCheck } from "./app/experiments/check-folder.js";
 export { type ClusterJobOptions, clusterJob } from "./app/experiments/cluster-job.js";
 export type { EtcdExperimentOptions } from "./app/experiments/etcd.js";
+export { type InitializedScenario, type InitOptions, initScenario } from "./app/experiments/init/init.js";
 export { type OpenExperimentOptions, openExperiment } from "./app/experiments/open.js";
 export type { WriteOptions } from "./app/experiments/scenario-files.js";
 export { type ValidatedFile, validateFiles } from "./app/experiments/validate.js";
@@ -39,7 +40,6 @@ export type { PolicyModel, RunOptions } from "./cluster/model/model.js";
 export type { EtcdReplication } from "./etcd/standalone/results.js";
 export type { ExecuteOptions } from "./experiments/execution/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./experiments/execution/kind.js";
-export { type InitializedScenario, type InitOptions, initScenario } from "./experiments/import/init.js";
 export { importOpenb, type OpenbImportOptions } from "./experiments/import/openb.js";
 export { importSnapshot, type SnapshotImportOptions } from "./experiments/import/snapshot.js";
 export { type ImportedTrace, importTrace, type TraceImportOptions } from "./experiments/import/trace.js";

@@ -11,7 +11,7 @@ describe("the commands in the manual", () => {
   const canRender = isOnPath("helm") && isOnPath("kustomize");
   for (const page of GUIDES) {
     const title = `run and print the quoted output: ${page}`;
-    const skip = page.endsWith("check-a-repository.md") && !canRender;
+    const skip = /(?:check-a-repository|use-your-manifests)\.md$/.test(page) && !canRender;
     it(title, { timeout: 600_000, skip }, () => expectPageToMatchCommands(page));
   }
 });

@@ -12,7 +12,6 @@ import { environmentOfPath } from "../../repository/discovery/names.js";
 import { isOtherJson, normalised } from "../../repository/discovery/scan.js";
 import { hasOtherStage } from "../../repository/discovery/stages.js";
 import { commonFolder } from "../../repository/discovery/walk.js";
-import { sourceFolder } from "../../repository/environments.js";
 import { rootOf } from "../../repository/fixes/verify.js";
 import { isAmong } from "../../repository/given-sources.js";
 import type { Release, Rendered, Repository, Source } from "../../repository/types.js";
@@ -107,9 +106,13 @@ function entryOf(source: Source, around: Surroundings): WrittenSource {
     const [only = "", ...others] = patternsFor(source.files, around).map(pathOf);
     return { manifests: others.length === 0 ? only : [only, ...others] };
   }
-  const { release, namespace } = source;
+  const { chart, release, namespace } = source;
   const values = valuesFilesIn(source).map(pathOf);
-  return { chart: pathOf(sourceFolder(source)), release, namespace, ...(values.length > 0 && { values }) };
+  const origin =
+    typeof chart === "string"
+      ? { chart: pathOf(chart) }
+      : { chart: chart.name, repository: chart.repository, ...(chart.version && { version: chart.version }) };
+  return { ...origin, release, namespace, ...(values.length > 0 && { values }) };
 }
 
 /** Prefers a pattern, which also covers later files. A whole folder would take a later sub-folder into this environment. */

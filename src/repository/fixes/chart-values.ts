@@ -1,7 +1,8 @@
 /** Reads the values of a release: each layer by itself, and all of them as the templates see them. */
 import { posix } from "node:path";
-import { isMapping, valueAt, withValue } from "../../base/units/plain-data.js";
+import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { withSetValues } from "../set-values.js";
 import type { ChartSource, Release, Render, Values } from "../types.js";
 import type { ProbedChart } from "./chart-probes.js";
 import type { SourceFiles } from "./source-files.js";
@@ -22,20 +23,10 @@ export function layersOf({ chart, values }: ChartSource, files: SourceFiles): La
   const isSet = (one: Values): boolean => "assignment" in one;
   return [...own, ...values.filter((one) => !isSet(one)), ...values.filter(isSet)].map((one) => {
     if (one.type === "inline") return one;
-    if (one.type !== "file") return { ...one, data: assigned(one.assignment) };
+    if (one.type !== "file") return { ...one, data: withSetValues({}, one.assignment) };
     const isDefault = files.canonical(one.file) === defaults;
     return { ...one, data: files.documents(one.file)[0]?.data, isDefault };
   });
-}
-
-/** `--set` also has lists. They keep their written form, since a fix sets none of them there. */
-function assigned(assignment: string): unknown {
-  return assignment.split(/(?<!\\),(?![^{]*\})/).reduce<unknown>((data, pair) => {
-    const [key = "", ...parts] = pair.split("=");
-    const path = key.split(/(?<!\\)\./).map((step) => step.replaceAll("\\.", "."));
-    const text = parts.join("=");
-    return withValue(data, path, /^(?:\d{1,9}|true|false|null)$/.test(text) ? JSON.parse(text) : text);
-  }, {});
 }
 
 export async function openChart(

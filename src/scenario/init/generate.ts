@@ -40,7 +40,7 @@ export function generateScenario(
   if ("errors" in starter) return starter;
   const { compiled, problems } = compileStarter(starter, {}, join(request.out, SCENARIO_FILE));
   // The scenario's file does not exist yet, so a message cannot point into it.
-  const input = request.paths.join(" ") || ".";
+  const input = (request.referenced?.inputs ?? request.paths).join(" ") || ".";
   const ofInput = problems.list().map(({ line: _, column: __, path, ...problem }) => ({
     ...problem,
     file: input,

@@ -31,6 +31,8 @@ export interface FoundManifests extends Snapshot {
   readonly rejected: readonly Problem[];
   /** All errors of those files. */
   readonly errors: readonly Problem[];
+  /** The errors of the rendered objects. They cannot be left out, because a scenario names only their source. */
+  readonly renderedErrors: readonly Problem[];
   /** The notes about paths that match no file, or that must be rendered first. */
   readonly pathErrors: readonly Problem[];
   /** The rejected files that are valid by themselves, but define an object differently from another file. */
@@ -52,12 +54,14 @@ export const IGNORED_FOLDERS = /(?:^|\/)(?:node_modules|vendor|results|testdata)
 
 /**
  * Reads all files that the paths match. An invalid file is reported and left out, so that the others can
- * still be used. A file without Kubernetes objects is skipped silently.
+ * still be used. A file without Kubernetes objects is skipped silently. `rendered` are the objects of charts and overlays,
+ * which are read together with the files.
  */
 export function findManifests(
   inputs: readonly string[],
   from: FileSource,
   options: ReadOptions = { sizeLimits: SIMULATION_LIMITS },
+  rendered: readonly YamlDocument[] = [],
 ): FoundManifests {
   const notes = new Problems();
   const documents = new Map<string, readonly YamlDocument[]>();
@@ -66,12 +70,14 @@ export function findManifests(
   const conflicting: string[] = [];
   const expanded = deployedFiles(inputs, from, notes);
   const paths = expanded.filter((file) => ignoredFolderOf(file, inputs) === undefined);
+  const isOneFile = paths.length === 1 && rendered.length === 0;
   const found = (snapshot: ReturnType<typeof readWithGroups>, problems: Problems): FoundManifests => ({
     ...snapshot,
     files: [...documents.keys()],
     documents: [...documents.values()].flat(),
     rejected: [...rejected.values()].flatMap((errors) => errors.slice(0, 1)),
     errors: [...rejected.values()].flat(),
+    renderedErrors: problems.errors(),
     pathErrors: notes.errors(),
     ignoredFolders: [...new Set(expanded.flatMap((file) => ignoredFolderOf(file, inputs) ?? []))],
     conflicting,
@@ -84,24 +90,24 @@ export function findManifests(
     const problems = new Problems();
     const read = [...readDocuments(file, from, problems)].filter(isManifest);
     if (read.length > 0) syntaxWarnings.push(...problems.list().filter(failsStrict));
-    const snapshot = readWithGroups(read, problems, { ...options, listsOmissions: paths.length === 1 });
+    const snapshot = readWithGroups(read, problems, { ...options, listsOmissions: isOneFile });
     const reason =
       problems.hasErrors && !inputs.includes(file) && whyNoManifest(from.readFile(file), problems);
     if (reason) notes.add(skippedFileWarning(omittedPath(file, reason)));
     else if (problems.hasErrors) rejected.set(file, problems.errors());
     else if (read.length > 0) documents.set(file, read);
     // A single file cannot conflict with another, so a large snapshot is read only once.
-    if (paths.length === 1 && !problems.hasErrors) return found(snapshot, problems);
+    if (isOneFile && !problems.hasErrors) return found(snapshot, problems);
   }
   for (;;) {
     const problems = new Problems();
     for (const warning of syntaxWarnings) if (documents.has(warning.file)) problems.add(warning);
-    const snapshot = readWithGroups([...documents.values()].flat(), problems, {
+    const snapshot = readWithGroups([rendered, ...documents.values()].flat(), problems, {
       ...options,
       listsOmissions: true,
     });
     const conflicts = problems.errors();
-    if (conflicts.length === 0) return found(snapshot, problems);
+    if (!conflicts.some(({ file }) => documents.has(file))) return found(snapshot, problems);
     for (const problem of conflicts) {
       if (!documents.delete(problem.file)) continue;
       rejected.set(problem.file, [problem]);

@@ -1,4 +1,4 @@
-/** Reads the input of a starter scenario: a project's manifests, a cluster snapshot or a table of services. */
+/** Reads the input of a starter scenario: a project's manifests or rendered charts, a cluster snapshot or a table of services. */
 
 import { posix, relative } from "node:path";
 import type { InputMessage } from "../../base/problem.js";
@@ -11,6 +11,8 @@ import { type TextFile, withTexts } from "../../kube/read/texts.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { isMetalLbObject } from "../evidence/timers.js";
+import type { ManifestsEntry } from "../rendered-sources.js";
+import type { WrittenSource } from "../schema/check-sources.js";
 import { EXAMPLE } from "./example.js";
 import { type ClusterInput, isSnapshot } from "./facts.js";
 import { type FoundManifests, findManifests, shortestPaths } from "./manifests.js";
@@ -24,11 +26,11 @@ import { unreadAssumptions } from "./unread.js";
 
 export interface Source extends ClusterInput {
   readonly name: string;
-  /** The paths of the manifest files and folders, as they are written in the scenario. */
-  readonly manifests: readonly string[];
+  /** The charts, overlays, manifest files and folders, as they are written in the scenario. */
+  readonly manifests: readonly ManifestsEntry[];
   /** The files to write next to the scenario. */
   readonly files: readonly TextFile[];
-  /** What the copy in `files` lacks. */
+  /** What the copy in `files` or the charts and overlays lack. */
   readonly assumptions?: readonly Guess[];
 }
 
@@ -37,12 +39,23 @@ export interface InputErrors {
   readonly errors: readonly InputMessage[];
 }
 
+/** The charts and overlays to which the scenario refers. Rendering is asynchronous, so the caller has done it. */
+export interface ReferencedSources {
+  /** All paths that the user has given, for messages. */
+  readonly inputs: readonly string[];
+  readonly entries: readonly WrittenSource[];
+  readonly documents: readonly YamlDocument[];
+  readonly assumptions: readonly Guess[];
+}
+
 export interface InitRequest {
   /**
    * Files, folders, globs or `-` for standard input. An empty list means the current folder. If that folder
    * has no manifests, a built-in example application is used.
    */
   readonly paths: readonly string[];
+  /** With these, an empty list of paths means no further manifests. */
+  readonly referenced?: ReferencedSources;
   /** The name of the scenario. */
   readonly name: string;
   /** The folder that the scenario will be written to. */
@@ -65,7 +78,7 @@ export function readSource(
   const tables = [...new Set(request.paths)].filter((path) => isTable(path, from));
   if (tables.length === 0) return readManifests(request, from, warn);
   const paths = request.paths.filter((path) => !tables.includes(path));
-  const found = findManifests(paths, from);
+  const found = findManifests(paths, from, undefined, request.referenced?.documents);
   const problems = new Problems();
   const table = readTables(tables, from, found.objects, problems);
   if (request.strict === true) problems.rejectTolerated();
@@ -85,41 +98,42 @@ export function readSource(
 }
 
 function readManifests(
-  { paths, name, out, strict }: InitRequest,
+  { paths, referenced, name, out, strict }: InitRequest,
   from: FileSource,
   warn: (line: string) => void,
 ): Source | InputErrors {
-  const searchPaths = paths.length === 0 ? [""] : paths;
+  const searchPaths = paths.length === 0 && referenced === undefined ? [""] : paths;
+  const { entries = [], documents: rendered = [], assumptions: ofSources = [] } = referenced ?? {};
   // Reading standard input as text lets it be read more than once.
   const isPiped = paths.includes("-") && from.readFile("-") !== undefined;
-  const found = findManifests(searchPaths, from, {
-    sizeLimits: SIMULATION_LIMITS,
-    isReadLater: isMetalLbObject,
-  });
+  const reading = { sizeLimits: SIMULATION_LIMITS, isReadLater: isMetalLbObject };
+  const found = findManifests(searchPaths, from, reading, rendered);
+  if (found.renderedErrors.length > 0) return { errors: found.renderedErrors };
   if (isPiped && !found.files.includes("-")) return { errors: found.errors };
   if (!found.objects.some((object) => object.kind === "Pod" || object.kind === "Node" || isWorkload(object)))
-    return withoutManifests(paths, name, found, from);
+    return withoutManifests(referenced?.inputs ?? paths, name, found, from);
   const gaps = [...found.errors, ...found.strictErrors];
   if (strict === true && gaps.length > 0) return { errors: gaps };
   for (const error of found.rejected) warn(`left out: ${formatProblem(error)}`);
   for (const note of found.notes) warn(formatProblem(note));
   const { objects, configuration, nodeGroups, describedProvider } = found;
   // The Nodes of a running cluster are copied like a snapshot, also without their pods.
-  if (isSnapshot(objects) || objects.some(({ kind, metadata }) => kind === "Node" && metadata.uid !== ""))
+  if (isSnapshot(objects) || objects.some(({ kind, metadata }) => kind === "Node" && metadata.uid !== "")) {
+    const copied = rendered.length === 0 ? found : findManifests(found.files, from, reading);
+    // The copy has the objects that have a topic.
+    const omissions = copied.omissions.filter(({ topic }) => topic === undefined);
+    const files = snapshotFiles(copied);
     return {
       name,
-      manifests: [MANIFESTS_FOLDER],
+      manifests: [...entries, ...(files.length > 0 ? [MANIFESTS_FOLDER] : [])],
       objects,
       configuration,
       nodeGroups,
       isCopied: true,
-      files: snapshotFiles(found),
-      // The copy has the objects that have a topic.
-      assumptions: unreadAssumptions(
-        found,
-        found.omissions.filter(({ topic }) => topic === undefined),
-      ),
+      files,
+      assumptions: [...ofSources, ...unreadAssumptions(copied, omissions)],
     };
+  }
   // The scenario's own fields replace the node groups, and a run would warn that it does not read them.
   const documents = found.documents.filter((document) => !describesNodeGroups(document));
   const piped = documents.filter(({ file }) => file === "-");
@@ -132,10 +146,11 @@ function readManifests(
     from,
   );
   const manifests = [
+    ...entries,
     ...files.map(({ path }) => path),
     ...existingPaths.map((path) => relative(out, path).replaceAll("\\", "/")),
   ];
-  const assumptions = isPiped ? unreadAssumptions(found, found.omissions) : [];
+  const assumptions = [...ofSources, ...(isPiped ? unreadAssumptions(found, found.omissions) : [])];
   return {
     name,
     manifests,

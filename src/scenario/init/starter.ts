@@ -10,6 +10,7 @@ import { initialPodCount } from "../../kube/rules/desired-pods.js";
 import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { type CompileOverrides, loadScenario } from "../compile/compile.js";
+import type { ManifestsEntry } from "../rendered-sources.js";
 import { type ClusterFacts, type ClusterInput, clusterFacts, warmUpFor } from "./facts.js";
 import { compileFields } from "./fields.js";
 import { estimateLayout } from "./nodes.js";
@@ -63,8 +64,8 @@ export const QUESTION_PARTS: readonly Part[] = [trafficWithoutAddOnsPart, outage
 
 export interface StarterOptions extends Omit<ClusterInput, "objects"> {
   readonly name: string;
-  /** The value of `workload.manifests`: the paths at which the scenario's file will find the objects. */
-  readonly manifests?: readonly string[];
+  /** The value of `workload.manifests`: the paths and sources in which the scenario's file will find the objects. */
+  readonly manifests?: readonly ManifestsEntry[];
   /** The assumptions that follow from how the objects were read. */
   readonly assumptions?: readonly Guess[];
   /** The default is `CLUSTER_PARTS` followed by `QUESTION_PARTS`. */

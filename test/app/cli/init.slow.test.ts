@@ -3,6 +3,7 @@ import { MINUTE } from "../../../src/base/units/time.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { isOnPath } from "../../real-api-server.js";
 import { deployment, SERVICE, Workspace } from "./harness.js";
 
 let workspace: Workspace;
@@ -51,7 +52,7 @@ spec:
     );
     expect(created.stdout).toContain("next: seatrial run shop/scenario.yaml");
     const { model, replications } = study("shop/scenario.yaml");
-    expect([model.name, replications]).toEqual(["shop", 15]);
+    expect([model.name, replications]).toEqual(["shop", 35]);
     expect(model.topology.centres).toHaveLength(3);
     expect(model.topology.nodes[0]?.labels).toMatchObject({ disk: "fast" });
     expect(model.traffic).toHaveLength(1);
@@ -87,14 +88,37 @@ spec:
     expect(workspace.read("mine/scenario.yaml")).toBe("mine\n");
   });
 
-  it("explains how to render a Helm chart", async () => {
-    workspace.write("chart/Chart.yaml", "name: web\n");
-    workspace.write("chart/templates/web.yaml", "kind: {{ .Values.kind }}\n");
-    const { code, stderr } = await workspace.inProcess("init", "chart", "--out", "rendered");
-    expect(code).toBe(2);
-    expect(stderr).toMatch(/found a Helm chart: render it \(helm template NAME .*chart > NAME\.yaml\)/);
-    expect(workspace.has("rendered")).toBe(false);
-  });
+  it.skipIf(!isOnPath("helm"))(
+    "refers to a chart with its values, which passes each failure with a pod in each zone and fails with one pod",
+    async () => {
+      const spread = `      topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: web } } }]\n`;
+      const template = deployment(0)
+        .replace("replicas: 0", "replicas: {{ .Values.replicas }}")
+        .replace(/^(?= {6}containers:)/m, spread);
+      workspace.write("chart/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n");
+      workspace.write("chart/values.yaml", "replicas: 1\n");
+      workspace.write(
+        "chart/templates/web.yaml",
+        `# {{ required "token" .Values.token }}\n${template}---\n${SERVICE}`,
+      );
+      workspace.write("three.yaml", "replicas: 3\n");
+      const screenOf = async (out: string, ...options: string[]) => {
+        expect(await workspace.inFolder("init", "chart", "--out", out, ...options)).toMatchObject({
+          code: 0,
+        });
+        const trial = ["--each-failure", "--replications=1", "--workers=0", "--out", `${out}/results`];
+        return (await workspace.inFolder("run", `${out}/scenario.yaml`, ...trial)).stdout;
+      };
+      expect(await screenOf("sound", "--values", "three.yaml", "--set", "token=hunter2")).toMatch(
+        /^PASS .*unchanged placeholder: objective/s,
+      );
+      expect(workspace.read("sound/scenario.yaml")).toContain(
+        '{ chart: "../chart", release: web, namespace: default, values: ["../three.yaml"], set: { token: credential-left-out-by-seatrial } }',
+      );
+      expect(await screenOf("flawed")).toMatch(/^FAIL /);
+      expect(workspace.read("flawed/scenario.yaml")).toContain("set: { token: seatrial-placeholder }");
+    },
+  );
 
   it("reads standard input together with files", async () => {
     workspace.write("all.yaml", `${SERVICE}---\n${deployment(2)}`);

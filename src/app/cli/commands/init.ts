@@ -1,8 +1,8 @@
-/** `seatrial init`: creates a first scenario from manifests, a snapshot or a table of services. */
+/** `seatrial init`: creates a first scenario from a chart, an overlay, manifests, a snapshot or a table of services. */
 
 import type { Command } from "commander";
 import { counted } from "../../../base/text-table.js";
-import { initScenario } from "../../../experiments/import/init.js";
+import { type InitOptions, initScenario } from "../../experiments/init/init.js";
 import { EXIT } from "../exit.js";
 import { addWorkerOptions, collect, strictOption } from "../options.js";
 import type { Run } from "../program.js";
@@ -13,16 +13,19 @@ Examples:
   # Use the manifests in this folder, or a sample shop if there are none
   seatrial init
 
+  # Use a Helm chart with its values, or a kustomize overlay
+  seatrial init charts/shop --values values-production.yaml
+  seatrial init overlays/production
+
+  # Use one environment of a repository, which may have Flux or Argo CD
+  seatrial init . --environment prod-eu --out studies/prod-eu
+
   # Use the given files and folders
   seatrial init k8s/ redis.yaml
 
   # Use a snapshot of a running cluster
   seatrial snapshot --out cluster.json
   seatrial init cluster.json --out studies/first
-
-  # Use rendered manifests
-  helm template shop charts/shop | seatrial init -
-  kubectl kustomize overlays/production | seatrial init -
 
   # Use a spreadsheet of services, with the manifests of the databases
   seatrial init services.csv data.yaml
@@ -40,7 +43,7 @@ Other columns: namespace, min replicas, max replicas, CPU target and busy.
 A database or broker needs a profile, such as patroni, cloudnativepg, galera,
 mysql-replication, mongodb, redis-sentinel, kafka, rabbitmq or elasticsearch.`;
 
-interface Options {
+interface Options extends Pick<InitOptions, "values" | "set" | "environment"> {
   readonly out: string;
   readonly sites?: readonly string[];
   readonly strict?: boolean;
@@ -49,19 +52,22 @@ interface Options {
 export function addInitCommand(program: Command, run: Run): void {
   const command = program
     .command("init")
-    .summary("create a scenario from manifests or a spreadsheet")
+    .summary("create a scenario from a chart, manifests or a spreadsheet")
     .description(
-      "Creates a scenario that is ready to run. It contains your manifests, enough nodes for them, traffic for every Service, an outage of each zone in turn, and an objective to edit. A snapshot keeps its nodes and the placement of its pods. The assumptions are listed. Existing files are never overwritten.",
+      "Creates a scenario that is ready to run. It refers to your chart, overlay or manifests, and has enough nodes for them, traffic for every Service, failures of zones, nodes and links, and an objective to edit. A snapshot keeps its nodes and the placement of its pods. The assumptions are listed. Existing files are never overwritten.",
     )
     .argument(
       "[file...]",
-      "manifests, a snapshot or a CSV table of services (files, folders, glob patterns, or - for standard input)",
+      "charts, overlays, manifests, a snapshot or a CSV table of services (files, folders, glob patterns, or - for standard input)",
     )
     .option(
       "--sites <site=centres>",
       "write an outage study with links, etcd, DNS, replication, runbooks and objectives; repeat it for each site, the main one first",
       collect,
     )
+    .option("--environment <name>", "the environment of a repository to study (default: its only production)")
+    .option("-f, --values <file>", "for one chart: a values file, as in Helm (repeatable)", collect)
+    .option("--set <key=value>", "for one chart: values, as in Helm (repeatable)", collect)
     .addOption(strictOption())
     .option("--out <dir>", "folder to write the scenario to", ".");
   addWorkerOptions(command)
@@ -75,6 +81,9 @@ async function init(files: readonly string[], options: Options, terminal: Termin
   const { paths, nodes, zones, objects, services, assumptions } = await initScenario(files, {
     out: options.out,
     sites: options.sites,
+    values: options.values,
+    set: options.set,
+    environment: options.environment,
     strict: options.strict === true,
     warn: warningsTo(terminal),
     onStart: (name) => terminal.status(`${name}: writing the scenario …`),

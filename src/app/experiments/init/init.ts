@@ -1,19 +1,21 @@
-/** Writes a first scenario for the user's manifests into a folder. */
+/** Writes a first scenario for the user's manifests, charts or overlays into a folder. */
 
 import { join } from "node:path";
-import { type Assumption, unconditional } from "../../base/assumption.js";
-import { generateScenario } from "../../scenario/init/generate.js";
-import { SCENARIO_FILE } from "../../scenario/init/starter.js";
-import { parseSites } from "../../scenario/init/study/sites.js";
-import { BadInput } from "../input/bad-input.js";
-import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.js";
-import type { ExperimentOptions } from "../runner/experiment.js";
-import { projectName } from "./names.js";
-import type { ImportedScenario } from "./write-scenario.js";
+import { type Assumption, unconditional } from "../../../base/assumption.js";
+import { projectName } from "../../../experiments/import/names.js";
+import type { ImportedScenario } from "../../../experiments/import/write-scenario.js";
+import { BadInput } from "../../../experiments/input/bad-input.js";
+import { refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.js";
+import type { ExperimentOptions } from "../../../experiments/runner/experiment.js";
+import { generateScenario } from "../../../scenario/init/generate.js";
+import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
+import { parseSites } from "../../../scenario/init/study/sites.js";
+import type { InitSourceOptions } from "./sources.js";
 
 /** `workers`, `workerHeapMiB`, `onProgress` and `run` are accepted for compatibility and have no effect. */
 export interface InitOptions
-  extends Partial<Pick<ExperimentOptions, "workers" | "workerHeapMiB" | "onProgress">> {
+  extends InitSourceOptions,
+    Partial<Pick<ExperimentOptions, "workers" | "workerHeapMiB" | "onProgress">> {
   /** The scenario's folder. */
   readonly out: string;
   /** Fails instead of warning if a file is left out, or has something that is not simulated. */
@@ -38,13 +40,13 @@ export interface InitializedScenario extends ImportedScenario {
 }
 
 /**
- * Generates a scenario for the manifests in `paths` and writes it to `options.out`. It throws instead of
+ * Generates a scenario for the manifests, charts and overlays in `paths` and writes it to `options.out`. It throws instead of
  * overwriting an existing file. `nodes` in the result counts generated nodes, so it is 0 if the input has its
  * own Node objects.
  */
 export async function initScenario(
   paths: readonly string[],
-  { out, strict = false, sites: written, warn, onStart, onNodes }: InitOptions,
+  { out, strict = false, sites: written, values, set, environment, warn, onStart, onNodes }: InitOptions,
 ): Promise<InitializedScenario> {
   const sites = written && parseSites(written);
   if (sites && "errors" in sites) throw new BadInput(sites.errors.map((error) => `--sites ${error}`));
@@ -55,7 +57,19 @@ export async function initScenario(
     );
   refuse([SCENARIO_FILE]);
   const name = projectName(paths, out);
-  const generated = generateScenario({ paths, name, out, strict, sites }, userFiles(), {
+  const from = userFiles();
+  // The help and the other commands do not need the modules of the check.
+  const { withReferencedSources } = await import("./sources.js");
+  const input = await withReferencedSources(paths, from, {
+    name,
+    out,
+    strict,
+    values,
+    set,
+    environment,
+    warn,
+  });
+  const generated = generateScenario({ ...input, name, out, strict, sites }, from, {
     warn,
     onSource: ({ files }) => {
       refuse(files.map(({ path }) => path));

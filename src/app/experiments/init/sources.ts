@@ -1,0 +1,281 @@
+/**
+ * Finds the charts and overlays among the paths of `seatrial init`, and renders them as the scenario will.
+ *
+ * A check judges every environment of a repository, but a scenario is about one cluster. Each path is therefore searched as
+ * `seatrial check` searches it, and must have one production environment, unless `--environment` chooses. The paths that the
+ * user names together run together. A path with nothing to render is left to be read as it is, and so is one that has
+ * readable manifests but cannot be rendered.
+ *
+ * For example, `deploy` has the overlays `dev` and `production`, and `db.yaml` is a manifest. The scenario gets the entry
+ * `{ kustomization: deploy/overlays/production }` and the path `db.yaml`.
+ */
+import { posix } from "node:path";
+import { present } from "../../../base/assert.js";
+import { listText } from "../../../base/words.js";
+import { type CheckConfig, NO_CONFIG } from "../../../check/config.js";
+import { type GuessedSource, guessSources } from "../../../check/init/sources.js";
+import { openCheckFiles } from "../../../check/open-check.js";
+import { type EnvironmentInput, openEnvironments } from "../../../check/open-environments.js";
+import { BadInput, unknownValue, type Warn } from "../../../experiments/input/bad-input.js";
+import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
+import type { FileSource } from "../../../kube/read/file-source.js";
+import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
+import { readerOf } from "../../../repository/deployers/registry.js";
+import { isOtherJson, normalised, scan } from "../../../repository/discovery/scan.js";
+import { sourceFolder } from "../../../repository/environments.js";
+import { rootOf } from "../../../repository/fixes/verify.js";
+import { isAmong } from "../../../repository/given-sources.js";
+import type { RenderedRepository } from "../../../repository/repository.js";
+import { renderScenarioSource } from "../../../repository/scenario-sources.js";
+import type { Release } from "../../../repository/types.js";
+import { findManifests } from "../../../scenario/init/manifests.js";
+import type { Guess } from "../../../scenario/init/part.js";
+import type { InitRequest, ReferencedSources } from "../../../scenario/init/source.js";
+import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
+import { mapPaths } from "../../../scenario/paths.js";
+import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.js";
+import { valuesToWrite } from "./given-values.js";
+
+/** They mean what they mean to `seatrial check`. */
+export interface InitSourceOptions {
+  /** The values files of the only chart. */
+  readonly values?: readonly string[] | undefined;
+  /** Further values of the only chart, each as the argument of Helm's `--set`. */
+  readonly set?: readonly string[] | undefined;
+  /** The environment of a repository to study. Default: the only one that is production. */
+  readonly environment?: string | undefined;
+}
+
+interface Search extends InitSourceOptions {
+  readonly name: string;
+  readonly out: string;
+  readonly strict: boolean;
+  readonly warn: Warn;
+}
+
+/** What one path contributes. */
+interface PathContent {
+  /** The manifests to read as they are. */
+  readonly paths: readonly string[];
+  readonly entries?: readonly WrittenSource[];
+  readonly assumptions?: readonly Guess[];
+  readonly environments?: readonly string[];
+  readonly repository?: RenderedRepository;
+}
+
+const FIELD = "workload.manifests";
+
+/** Returns the paths that remain to be read, and the rest as references. Throws {@link BadInput}. */
+export async function withReferencedSources(
+  paths: readonly string[],
+  from: FileSource,
+  search: Search,
+): Promise<Pick<InitRequest, "paths" | "referenced">> {
+  const { values = [], set = [], environment, name, warn } = search;
+  const inputs = paths.length === 0 ? ["."] : [...new Set(paths)];
+  const scans = new Map(inputs.map((input) => [input, scan([input], from)]));
+  const withChart = inputs.filter((input) => scans.get(input)?.charts.length !== 0);
+  const hasValues = values.length + set.length > 0;
+  if (hasValues && withChart.length !== 1) {
+    const count = [...scans.values()].flatMap(({ charts }) => charts).length;
+    const flag = values.length > 0 ? "--values" : "--set";
+    throw new BadInput([`${flag}: expected the path of one chart, found ${count}`]);
+  }
+  const config = configOf(
+    inputs,
+    from,
+    [...scans.values()].some(({ needsRendering }) => needsRendering),
+  );
+  const contents: PathContent[] = [];
+  for (const input of inputs) {
+    const isSearched =
+      scans.get(input)?.needsRendering === true ||
+      config.sources.some((source) => isAmong(source, [input])) ||
+      (environment !== undefined && from.list(input) !== undefined);
+    const ofInput = withChart.includes(input) ? search : { ...search, values: [], set: [] };
+    contents.push(isSearched ? await contentOf(input, from, config, ofInput) : { paths: [input] });
+  }
+  const known = [...new Set(contents.flatMap(({ environments = [name] }) => environments))];
+  if (environment !== undefined && !known.includes(environment))
+    throw unknownValue("--environment", `one of ${known.join(", ")}`, environment, known);
+  if (contents.every(({ repository }) => repository === undefined)) return { paths };
+  if (Object.keys(config.settings.cluster).length > 0)
+    warn(
+      `${config.settings.document?.file}: warning: its description of the cluster applies only to the check`,
+    );
+  // A shell expands `overlay/*` to the kustomization and the files that it names.
+  const remaining = contents.flatMap((content) =>
+    content.paths.filter(
+      (path) => !contents.some((other) => other !== content && other.repository?.isUsed(normalised(path))),
+    ),
+  );
+  const entries = contents.flatMap((content) => content.entries ?? []);
+  const assumptions = contents.flatMap((content) => content.assumptions ?? []);
+  return {
+    paths: remaining,
+    referenced: { inputs, entries, assumptions, documents: await documentsOf(entries, from, search) },
+  };
+}
+
+/** Plain manifests have never needed seatrial.yaml, so its errors do not stop them. */
+function configOf(inputs: readonly string[], from: FileSource, isNeeded: boolean): CheckConfig {
+  try {
+    return openCheckFiles(inputs, {}, from, () => {}).config;
+  } catch (error) {
+    if (error instanceof BadInput && !isNeeded) return NO_CONFIG;
+    throw error;
+  }
+}
+
+async function contentOf(
+  input: string,
+  from: FileSource,
+  config: CheckConfig,
+  search: Search,
+): Promise<PathContent> {
+  const { name, values = [], set = [], environment, warn } = search;
+  const asWritten = (reason: BadInput): PathContent => {
+    const isAsked = values.length + set.length > 0 || environment !== undefined;
+    if (isAsked || findManifests([input], from).files.length === 0) throw reason;
+    warn(`${input}: warning: it is read as plain manifests: ${reason.lines[0]}`);
+    return { paths: [input] };
+  };
+  // The objects' warnings are given when the scenario reads them.
+  const options = { name, config, values, set, warn: () => {} };
+  const opened = await openEnvironments([input], from, options).catch((error: unknown) => {
+    if (error instanceof BadInput) return error;
+    throw error;
+  });
+  if (opened instanceof BadInput) return asWritten(opened);
+  try {
+    const { repository, environments } = opened;
+    if (repository === undefined) return { paths: [input] };
+    const names = environments.map((candidate) => candidate.name);
+    const production = environments.filter(({ isProduction }) => isProduction);
+    const named = environments.filter((candidate) => candidate.name === environment);
+    const [chosen, ...rivals] = named.length > 0 ? named : production;
+    if (chosen === undefined || rivals.length > 0) {
+      if (environment !== undefined)
+        throw unknownValue("--environment", `one of ${names.join(", ")}`, environment, names);
+      const choices = listText(
+        production.map((candidate) => candidate.name),
+        production.length,
+      );
+      const error = new BadInput([
+        `${input}: expected one production environment, found ${choices}; choose one with --environment`,
+      ]);
+      if (isManifestsBesideCharts(production)) return asWritten(error);
+      throw error;
+    }
+    // No program could render a remote chart.
+    const lacking = chosen.releases.find(
+      ({ source, missingProgram }) =>
+        missingProgram !== undefined && (source.kind !== "chart" || typeof source.chart === "string"),
+    );
+    if (lacking !== undefined && findManifests([input], from).files.length > 0)
+      return asWritten(new BadInput([`${lacking.missingProgram} is not on the PATH`]));
+    const around = { folder: repository.root, inputs: [input], from };
+    const guessed = await guessSources({ ...repository, environments: [chosen] }, around);
+    const isDivided = (root: Release): boolean =>
+      environments.filter(({ releases }) => releases.some((release) => rootOf(release) === root)).length > 1;
+    const choice: Guess[] =
+      environments.length > 1 && named.length === 0
+        ? [{ text: `the environment to study is ${chosen.name} (--environment)`, field: FIELD }]
+        : [];
+    for (const { subject, message, affectsVerdict } of repository.unused)
+      if (affectsVerdict) warn(`${subject}: warning: ${message}`);
+    const content = contentOfSources(guessed, from, search, (root) =>
+      isDivided(root) ? chosen.name : undefined,
+    );
+    const besideScenario = (path: string): string =>
+      posix.relative(normalised(search.out), posix.join(repository.root, path)) || ".";
+    const entries = content.entries.map((entry) =>
+      entry.repository === undefined
+        ? mapPaths(sourceSchema, entry, besideScenario)
+        : { ...mapPaths(sourceSchema, entry, besideScenario), chart: entry.chart },
+    );
+    return {
+      ...content,
+      entries,
+      assumptions: [...choice, ...content.assumptions],
+      environments: names,
+      repository,
+    };
+  } finally {
+    opened.close();
+  }
+}
+
+/** Each chart is an environment of its own. Earlier releases read the manifests, and skipped the charts. */
+function isManifestsBesideCharts(environments: readonly EnvironmentInput[]): boolean {
+  const [other, ...more] = environments.filter(({ releases }) =>
+    releases.some(({ source }) => source.kind !== "chart"),
+  );
+  return other !== undefined && more.length === 0 && other.releases.every(isPlain);
+}
+
+function isPlain(release: Release): boolean {
+  return release.source.kind === "manifests" && release.deployer === undefined && !hasDeployers(release);
+}
+
+function hasDeployers({ documents }: Release): boolean {
+  return documents.some(({ data }) => readerOf(data) !== undefined);
+}
+
+/** A source that cannot be rendered is left out, unless it is the only one. Its entry then gives the error. */
+function contentOfSources(
+  guessed: readonly GuessedSource[],
+  from: FileSource,
+  { strict, warn }: Search,
+  environmentOf: (root: Release) => string | undefined,
+): Required<Pick<PathContent, "paths" | "entries" | "assumptions">> {
+  const skipsFailures = !strict && guessed.some(({ isRendered }) => isRendered);
+  const paths: string[] = [];
+  const entries: WrittenSource[] = [];
+  const assumptions: Guess[] = [];
+  for (const { root, entry: guess, isRendered } of guessed) {
+    const { source } = root;
+    const { environment: _, set: placeholders = {}, ...entry } = guess;
+    if (source.kind === "manifests" && isPlain(root)) {
+      paths.push(...source.files.filter((file) => !isOtherJson(file, from)));
+    } else if (!isRendered && skipsFailures) {
+      warn(`left out: ${sourceFolder(source)} cannot be rendered: ${present(root.failure, "it has failed")}`);
+      const text = `no pods of ${sourceFolder(source)}, which could not be rendered`;
+      assumptions.push({ text, field: FIELD, decidesResult: true });
+    } else {
+      const set = source.kind === "chart" ? valuesToWrite(source, placeholders, from, warn) : {};
+      const environment = hasDeployers(root) ? environmentOf(root) : undefined;
+      entries.push({
+        ...entry,
+        ...(Object.keys(set).length > 0 && { set }),
+        ...(environment && { environment }),
+      });
+    }
+  }
+  return { paths, entries, assumptions };
+}
+
+/** The facts come from the entries as they are written, so that they are those of a run. */
+async function documentsOf(
+  entries: readonly WrittenSource[],
+  from: FileSource,
+  { out, strict, warn }: Search,
+): Promise<ReferencedSources["documents"]> {
+  const document = generatedDocument(posix.join(normalised(out), SCENARIO_FILE));
+  const documents: YamlDocument[] = [];
+  const errors: string[] = [];
+  for (const entry of entries) {
+    const rendering = await renderScenarioSource(
+      entry,
+      { document, path: [] },
+      from,
+      DEFAULT_KUBERNETES_VERSION,
+    );
+    documents.push(...rendering.documents);
+    for (const { message, warning } of rendering.problems)
+      if (warning === undefined || (strict && warning === "missingSource")) errors.push(message);
+      else warn(`warning: ${message}`);
+  }
+  if (errors.length > 0) throw new BadInput(errors);
+  return documents;
+}

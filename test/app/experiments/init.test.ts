@@ -1,0 +1,149 @@
+/** Tests what `initScenario` makes of its paths, and what it says about the scenario that it writes. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
+import { application } from "../../check/fixes/applications.js";
+import { type Files, repository } from "../../check/repository/render/support.js";
+
+const NODE_POOL = `apiVersion: karpenter.sh/v1
+kind: NodePool
+metadata: { name: main }
+spec: { template: { spec: { requirements: [], nodeClassRef: { group: karpenter.k8s.aws } } } }
+`;
+
+it("does not count the nodes that a NodePool may launch later", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "seatrial-init-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "app.yaml");
+  writeFileSync(file, `${application("web")}\n---\n${NODE_POOL}`);
+  const { nodes, assumptions } = await initScenario([file], { out: join(folder, "out"), warn: () => {} });
+  expect(assumptions.map(({ text }) => text)).toContain(`${nodes} nodes in 3 zones`);
+});
+
+const WEB = application("web");
+const CHART = {
+  "chart/Chart.yaml": "apiVersion: v2\nname: cart\nversion: 1.0.0\n",
+  "chart/templates/cart.yaml": application("cart"),
+};
+
+function overlays(...names: string[]): Files {
+  const files = names.map((name) => [
+    `overlays/${name}/kustomization.yaml`,
+    `resources: [../../base]\nnamespace: ${name}\n`,
+  ]);
+  return {
+    "base/kustomization.yaml": "resources: [web.yaml]\n",
+    "base/web.yaml": WEB,
+    ...Object.fromEntries(files),
+  };
+}
+
+function argoApplication(name: string, source: string): string {
+  return `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: { name: ${name}, namespace: argocd }
+spec: { source: ${source}, destination: { server: "https://kubernetes.default.svc", namespace: shop } }
+---
+`;
+}
+
+/** Runs `init` on a machine without helm and kustomize. */
+function initIn(files: Files, paths: readonly string[], options: Partial<InitOptions> = {}) {
+  const root = repository({ ".git/HEAD": "", ...files });
+  vi.stubEnv("PATH", "");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const file = join(root, "study/scenario.yaml");
+  const warnings: string[] = [];
+  const result = initScenario(
+    paths.map((path) => join(root, path)),
+    { out: join(root, "study"), warn: (line) => warnings.push(line), ...options },
+  );
+  const manifests = async (): Promise<string | undefined> => {
+    await result;
+    return /^ {4}manifests:(.*(?:\n {6}- .*)*)/m
+      .exec(readFileSync(file, "utf8"))?.[1]
+      ?.replace(/\s+/g, " ")
+      .trim();
+  };
+  return { result, manifests, warnings, isWritten: () => existsSync(file) };
+}
+
+describe("A repository", () => {
+  it("gives its only production environment, beside the manifests that are named with it", async () => {
+    const files = { ...overlays("dev", "production"), "db.yaml": application("db") };
+    const { manifests, result } = initIn(files, ["overlays", "db.yaml"]);
+    expect(await manifests()).toBe('- { kustomization: "../overlays/production" } - "../db.yaml"');
+    expect(await result).toMatchObject({ services: 2 });
+    expect((await result).assumptions[0]?.text).toContain("production");
+  });
+
+  it("with several production environments needs --environment", async () => {
+    const files = overlays("dev", "prod-eu", "prod-us");
+    const refused = initIn(files, ["."]);
+    await expect(refused.result).rejects.toThrow(/found prod-eu and prod-us; choose one with --environment/);
+    expect(refused.isWritten()).toBe(false);
+    await expect(initIn(files, ["."], { environment: "prod-e" }).result).rejects.toThrow(
+      /did you mean "prod-eu"/,
+    );
+    expect(await initIn(files, ["."], { environment: "dev" }).manifests()).toBe(
+      '- { kustomization: "../overlays/dev" }',
+    );
+  });
+
+  it("gives the sources of its seatrial.yaml", async () => {
+    const settings =
+      "apiVersion: seatrial.dev/v1alpha1\nkind: Check\nspec: { sources: [{ kustomization: overlays/prod-us }] }\n";
+    const { manifests } = initIn({ ...overlays("prod-eu", "prod-us"), "seatrial.yaml": settings }, ["."]);
+    expect(await manifests()).toBe('- { kustomization: "../overlays/prod-us" }');
+  });
+
+  it("gives the objects of Argo CD, and names the chart that is not in it", async () => {
+    const apps =
+      argoApplication("web", '{ repoURL: "https://git.example/repo", path: base }') +
+      argoApplication("cache", '{ repoURL: "https://charts.example", chart: redis, targetRevision: 1.0.0 }');
+    const { manifests, warnings, result } = initIn({ ...overlays(), "apps.yaml": apps }, ["."]);
+    expect(await manifests()).toBe('- { manifests: "../apps.yaml" }');
+    expect(await result).toMatchObject({ services: 1 });
+    expect(warnings).toEqual([expect.stringContaining("argocd/cache")]);
+  });
+
+  it("leaves out a kustomization that fails, and says so beside each verdict", async () => {
+    const files = { "web.yaml": WEB, "db/kustomization.yaml": "resources: [absent.yaml]\n" };
+    const { manifests, result } = initIn(files, ["."]);
+    expect(await manifests()).toBe('["../web.yaml"]');
+    expect((await result).assumptions).toContainEqual(
+      expect.objectContaining({
+        text: expect.stringContaining("repo/db"),
+        decidesResult: true,
+      }),
+    );
+  });
+});
+
+describe("Without the programs", () => {
+  it("a chart is an error that says how to install helm", async () => {
+    const { result, isWritten } = initIn(CHART, ["chart"]);
+    await expect(result).rejects.toThrow("https://helm.sh/docs/intro/install/");
+    expect(isWritten()).toBe(false);
+  });
+
+  it.each<[string, Files]>([
+    [
+      "a kustomization with changes",
+      { "k8s/kustomization.yaml": "resources: [web.yaml]\nreplicas: [{ name: web, count: 5 }]\n" },
+    ],
+    ["a chart beside manifests", CHART],
+  ])("%s leaves the plain manifests, with a warning", async (_, files) => {
+    const { manifests, warnings } = initIn({ "k8s/web.yaml": WEB, ...files }, ["."]);
+    expect(await manifests()).toMatch(/^\["..\/k8s(?:\/web.yaml)?"\]$/);
+    expect(warnings[0]).toContain("plain manifests");
+  });
+});
+
+it("refuses --set without a chart", async () => {
+  await expect(initIn({ "web.yaml": WEB }, ["web.yaml"], { set: ["a=1"] }).result).rejects.toThrow(
+    /^--set: .* found 0$/,
+  );
+});
