@@ -14,7 +14,8 @@ import type { ScenarioOptions } from "../experiments/input/options.js";
 import { withWholeObjects } from "../experiments/input/scenario-file.js";
 import { portableText } from "../experiments/results/portable-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import { pathFrom } from "../scenario/paths.js";
+import { pathBeside, pathFrom, relativePath } from "../scenario/paths.js";
+import { sourceEntries } from "../scenario/rendered-sources.js";
 import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
 import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 
@@ -95,7 +96,12 @@ export function saveRefutation({ risks, bases }: PlanRisks, nodeCount: number, f
 /** Makes the paths relative to the user's scenario. The lines of `planned.yaml` are left out, because the next plan replaces it. */
 function withEditsIn(given: OpenedScenario, planned: OpenedScenario, risk: Risk): Risk {
   if (risk.fix === null) return risk;
+  const isRendered = sourceEntries(given.parsed.scenario.spec).length > 0;
+  const inputs = new Set([...given.read].map((path) => resolve(path)));
   const rebased = (name: string): string => {
+    // The place of a value or an overlay has its whole path.
+    const traced = pathBeside(planned.parsed.file, name);
+    if (isRendered && inputs.has(resolve(traced))) return relativePath(given.parsed.file, traced);
     const [file, other] = [...planned.read].filter((path) => pathFrom(planned.parsed.file, path) === name);
     return file === undefined || other !== undefined
       ? name

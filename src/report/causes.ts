@@ -75,7 +75,7 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   readonly when: string;
   /** The Kubernetes setting involved, or "". */
   readonly setting: string;
-  /** Where that setting is, or would be added, as `FILE:LINE`. It is "" if that is in no file. */
+  /** Where that setting is, or would be added, as `FILE:LINE`, which `, value NAME` follows for a chart. It is "" if that is in no file. */
   readonly location: string;
   /** A full sentence. It is "" if the cause does not matter or has no known remedy. */
   readonly remedy: string;
@@ -276,11 +276,23 @@ function reasonText({ chain, cause }: Diagnosis): string {
   return text === "" ? "" : `reason: ${text}`;
 }
 
-/** Returns `FILE:LINE`, or "" if the field is in no manifest. */
+/** Returns the text of the field's place, or "" if it is in no manifest. */
 export function locationText(field: BlamedField | undefined, lines: ObjectLines): string {
-  const object = field && lines[placeOfSetting(field.setting) ? field.object : storeKey(field.object)];
-  const line = field && object?.lines[field.setting];
-  return line === undefined ? "" : `${(field && object?.files?.[field.setting]) ?? object?.file}:${line}`;
+  if (field === undefined) return "";
+  const { setting } = field;
+  const object = lines[placeOfSetting(setting) ? field.object : storeKey(field.object)];
+  const line = object?.lines[setting];
+  if (object === undefined || line === undefined) return "";
+  return sourcePlaceText({
+    file: object.files?.[setting] ?? object.file,
+    line,
+    value: object.values?.[setting],
+  });
+}
+
+/** For example `web.yaml:7`, or for a chart `values.yaml:3, value replicaCount`. */
+export function sourcePlaceText(place: { file: string; line: number; value?: string | undefined }): string {
+  return `${place.file}:${place.line}${place.value === undefined ? "" : `, value ${place.value}`}`;
 }
 
 function sentencesOf(clauses: readonly string[]): string {

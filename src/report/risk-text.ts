@@ -12,6 +12,7 @@ import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import type { PlacementHistory } from "../outages/placement-kinds.js";
 import { textOf } from "../remedies/list/remedy.js";
 import { keepPodsApart, PENDING_BEFORE_FAILURE } from "../remedies/list/risks.js";
+import { sourcePlaceText } from "./causes.js";
 import { missClause } from "./miss-text.js";
 import { stateClause } from "./state-text.js";
 import type { Explanation } from "./summary/types.js";
@@ -160,11 +161,7 @@ function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[], hasTr
   if (first.fix === null)
     return `No change was found that removes ${first.of === "cluster" ? "this risk" : `the risk of ${names}`}.${hint}`;
   const lines = [
-    ...new Set(
-      [first, ...others]
-        .flatMap(({ fix }) => fix?.edits.slice(0, 1) ?? [])
-        .map(({ file, line }) => `${file}:${line}`),
-    ),
+    ...new Set([first, ...others].flatMap(({ fix }) => fix?.edits.slice(0, 1) ?? []).map(sourcePlaceText)),
   ];
   const change = `${changesText(first.fix)}${lines.length > 0 ? ` (${listText(lines, NAMED_MAX)})` : ""}`;
   const subject = first.of === "cluster" && others.length === 0 ? "" : ` for ${names}`;
@@ -188,7 +185,7 @@ export function riskFixText(
   const [edit] = fix.edits;
   return {
     remedy: `For ${namesOf([risk, ...alike])}, ${changesText(fix)}.`,
-    ...(edit && { location: `${edit.file}:${edit.line}` }),
+    ...(edit && { location: sourcePlaceText(edit) }),
     ...(fix.simulated !== false && { isSimulated: true }),
   };
 }

@@ -23,14 +23,17 @@ import { openCheckout } from "./checkout.js";
 import { deployedBy } from "./deployed.js";
 import { readerOf } from "./deployers/registry.js";
 import { valuesFilesIn } from "./discovery/chart-roots.js";
+import { filesOfRelease } from "./discovery/discover.js";
 import { normalised, scan } from "./discovery/scan.js";
 import { commonFolder, isInside } from "./discovery/walk.js";
 import { isWorkloadKind, sourceFolder } from "./environments.js";
 import { entriesBelow } from "./fixes/data.js";
+import { lineageOf } from "./fixes/verify.js";
 import { type GivenSource, writtenSource } from "./given-sources.js";
 import type { Checkout } from "./in-memory.js";
 import { withNeededPlaceholders } from "./listed-placeholders.js";
 import { PLACEHOLDER } from "./render/placeholders.js";
+import { remembered } from "./render/repository-files.js";
 import { type RenderedRepository, renderRepository } from "./repository.js";
 import type { Environment, Release, Source, WrittenField } from "./types.js";
 
@@ -75,7 +78,7 @@ export async function renderScenarioSource(
   const written = writtenSource(entry, writtenIn, from, (below, message) =>
     problems.push({ below, message, value: valueAt(entry, below) }),
   );
-  if (problems.length > 0) return { documents: [], problems };
+  if (problems.length > 0) return { documents: [], files: [], problems };
   const scenarioFolder = posix.dirname(normalised(writtenIn.document.file));
   const { checkout, folders } = checkoutOf(written, scenarioFolder, from, kubernetesVersion);
   const source = await withNeededPlaceholders(written.source, checkout.render, () => {});
@@ -99,13 +102,32 @@ export async function renderScenarioSource(
   });
   const releases = selectedReleases(repository, hasDeployers ? entry.environment : undefined, problems);
   problems.push(...releases.flatMap((release) => errorOf(release, from) ?? []));
-  if (problems.length > 0) return { documents: [], problems };
+  if (problems.length > 0) return { documents: [], files: [], problems };
   const { documents, gaps, replaced } = deployedBy(releases, repository.blocked);
   const warnings = [
     ...placeholderWarnings(source),
     ...[...gaps, ...replaced].map((gap) => warningOf(gap, checkout.root)),
   ];
-  return { documents, problems: warnings, writtenIn, given, releases, repository, checkout };
+  const files = [...new Set(releases.flatMap(lineageOf).flatMap((release) => inputsOf(release, from)))];
+  return { documents, files, problems: warnings, writtenIn, given, releases, repository, checkout };
+}
+
+/** What a results folder has from the start of a command: its lock or record, the marker of a shard, or a journal. */
+const RESULTS_MARKER = /^(?:\.seatrial-|\.shard$|unfinished\/$)/;
+
+/** Helm gets all files in a chart's folder. Results in there would make each command's inputs differ from the last one's. */
+function inputsOf(release: Release, from: FileSource): string[] {
+  const { source } = release;
+  const files = filesOfRelease(release);
+  if (source.kind !== "chart" || typeof source.chart !== "string") return files;
+  const { chart } = source;
+  const holdsResults = remembered((folder: string): boolean => {
+    if (!isInside(folder, chart) || isInside(chart, folder)) return false;
+    return (
+      from.list(folder)?.some((name) => RESULTS_MARKER.test(name)) || holdsResults(posix.join(folder, ".."))
+    );
+  });
+  return [...files.filter((file) => !holdsResults(posix.dirname(file))), ...valuesFilesIn(source)];
 }
 
 /**

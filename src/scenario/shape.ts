@@ -265,7 +265,9 @@ function errorsOf(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown, abo
  */
 function shapeError(path: YamlPath, message: string, value: unknown, custom = false): ShapeError {
   if (value === undefined) return { path, message: `${message}, but it is missing`, isMissing: true };
-  if (typeof value === "object" && custom) return { path, message };
+  // The values of a chart may be credentials, also if they are written as for Helm's --set.
+  const isChartValues = path.at(-1) === "set" && /^(?:manifests|sources)$/.test(String(path.at(-3)));
+  if ((typeof value === "object" && custom) || isChartValues) return { path, message };
   return { path, message, value };
 }
 

@@ -5,6 +5,7 @@ import { kubernetesJob } from "../../experiments/execution/job/kubernetes.js";
 import type { ClusterJobOptions } from "../../experiments/execution/job/options.js";
 import { slurmScript } from "../../experiments/execution/job/slurm.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
+import { withoutRendering } from "./job-inputs.js";
 import { openExperiment } from "./open.js";
 
 export type { ClusterJobOptions };
@@ -25,6 +26,14 @@ export async function clusterJob(names: readonly string[], options: ClusterJobOp
   if (experiment.source.files.includes("-"))
     throw new BadInput(["expected files, got the standard input, which the job's tasks cannot read"]);
   for (const line of [...experiment.warnings, ...optionWarnings(options)]) options.onWarning?.(line);
+  const { source } = experiment;
+  const isPacked = options.on !== "slurm" && options.filesClaim === undefined;
+  if (source.isRendered && isPacked)
+    return kubernetesJob({ ...experiment, source: await withoutRendering(source) }, options);
+  if (source.isRendered)
+    options.onWarning?.(
+      "warning: each task renders the charts and overlays, so it needs helm or kustomize on its PATH",
+    );
   return options.on === "slurm"
     ? slurmScript(names, experiment, options)
     : kubernetesJob(experiment, options);

@@ -228,6 +228,7 @@ export async function openLayoutsExperiment(
       command: "compare",
       entryFiles: opened.map(({ parsed }) => parsed.file),
       files: [...opened.flatMap(({ read }) => [...read]), ...scenarios.flatMap(policyFiles)],
+      isRendered: (from.renderings?.byKey.size ?? 0) > 0,
     },
     warnings: distinctProblems(warnings).map(formatProblem),
   };

@@ -15,6 +15,7 @@ import type { Purpose } from "../../assessment/depth.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
 import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
 import { withRepairWaits } from "../../base/metrics/repair-waits.js";
+import type { Problem } from "../../base/problem.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
 import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.js";
@@ -22,7 +23,7 @@ import type { Experiment } from "../../experiments/execution/kind.js";
 import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
 import { untilSettled } from "../../experiments/execution/until-settled.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import { openScenario, repeatOptions } from "../../experiments/input/open-scenario.js";
+import { type OpenedScenario, openScenario, repeatOptions } from "../../experiments/input/open-scenario.js";
 import { openVariant } from "../../experiments/input/open-study.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { checkMeasured } from "../../experiments/input/primary.js";
@@ -43,6 +44,8 @@ import { leadSoFar } from "../../report/summary/choice-text.js";
 import { summaryOf } from "../../report/summary/summary.js";
 import type { Summary } from "../../report/summary/types.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
+import { relativePath } from "../../scenario/paths.js";
+import { sourceEntries } from "../../scenario/rendered-sources.js";
 import { FIX_FILES } from "./fix-files.js";
 import { checkFollowUp, checkSurvive } from "./follow-up-options.js";
 import { PENDING, PendingParts } from "./pending.js";
@@ -121,6 +124,7 @@ export async function openScenarioExperiment(
     improves && PENDING.fixes,
     options.margins === true && PENDING.margins,
   ].filter((part) => part !== false);
+  const isRendered = sourceEntries(opened.parsed.scenario.spec).length > 0;
   const experiment: Experiment<ScenarioDetails, Setup, RenderedRun> = {
     kind: SCENARIO,
     head: { seatrial: VERSION, kind: "Scenario", ...identity, inputs },
@@ -129,7 +133,9 @@ export async function openScenarioExperiment(
       question: opened.question,
       objectives,
       inputs,
-      warnings: warnings.map(formatProblem),
+      warnings: warnings.map((warning) =>
+        formatProblem(isRendered ? fromScenario(warning, opened) : warning),
+      ),
       repeat: repeatOptions(opened),
       nodes,
       settingLines,
@@ -145,11 +151,13 @@ export async function openScenarioExperiment(
       command: "compare",
       entryFiles: [opened.parsed.file],
       files: [...opened.read, ...policyFiles(scenario)],
+      isRendered,
+      opened,
     },
     warnings: warnings.map(formatProblem),
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
-  if (pending.length === 0) return experiment;
+  if (pending.length === 0 && !isRendered) return experiment;
   return {
     ...experiment,
     followUpFiles: [
@@ -221,14 +229,37 @@ export async function openScenarioExperiment(
         !isStopped() &&
         (await (await import("./margins.js")).marginsOf(subject, only, runner));
       parts.ended(PENDING.margins);
+      const traced =
+        isRendered &&
+        settingLines &&
+        !isStopped() &&
+        (await (
+          await import("./traced-settings.js")
+        ).tracedSettingLines(
+          settingLines,
+          opened,
+          result && [
+            ...result.replications,
+            ...(assessed ?? []).flatMap(({ chosenRuns }) => chosenRuns.map(({ run }) => run)),
+          ],
+          scenario.model.horizonUs,
+        ));
       return {
         ...setup,
+        ...(traced && { settingLines: traced }),
         ...(costs && { costs }),
         ...(margins && { margins }),
         ...(fixes || {}),
       };
     },
   };
+}
+
+/** Nearly every chart gets a warning, which must not make the report depend on the current folder. */
+function fromScenario(warning: Problem, { parsed }: OpenedScenario): Problem {
+  return warning.file.startsWith("-")
+    ? warning
+    : { ...warning, file: relativePath(parsed.file, warning.file) };
 }
 
 /** Only the answer about the load and the timeline of a runbook say that the remaining nodes are enough. */

@@ -294,6 +294,7 @@ export async function openStudyExperiment(
       command: "run",
       entryFiles: [study.file],
       files: [...files.read, ...policyFiles(compiledVariant(0))],
+      isRendered: (files.from.renderings?.byKey.size ?? 0) > 0,
     },
     warnings: warnings.map(formatProblem),
   };

@@ -28,6 +28,7 @@ import type { FailureModel } from "../../cluster/model/failures.js";
 import type { PolicyModel } from "../../cluster/model/model.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { LossKind } from "../../outages/loss-kinds.js";
+import { sourceEntries } from "../../scenario/rendered-sources.js";
 import type { AssessedScenario, AssessOptions } from "../assessed-scenario.js";
 import type { TriedPolicy } from "../choice/loss-trials.js";
 import type { ChallengeDepth } from "../depth.js";
@@ -86,7 +87,11 @@ export async function challengeScenario(
     const { chosenRuns, ...findings } = challenge;
     const hasWitness = [...findings.risks, ...findings.untried, ...(findings.deciding ?? [])].length > 0;
     const bases = hasWitness ? witnessBases(opened, version.compiled.model.terms) : {};
-    return { ...emptyRecord, findings, chosenRuns, bases };
+    const risks =
+      sourceEntries(spec).length === 0
+        ? findings.risks
+        : await (await import("./traced-fixes.js")).withTracedFixes(findings.risks, opened);
+    return { ...emptyRecord, findings: { ...findings, risks }, chosenRuns, bases };
   } catch (error) {
     // After an error in the user's policy file, the results of the own runs still stand. A plan has none to keep.
     if (purpose === "plan") throw error;

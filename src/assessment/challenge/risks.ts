@@ -107,6 +107,8 @@ export interface RiskFix {
   readonly edits: readonly {
     readonly file: string;
     readonly line: number;
+    /** The name of the chart's value that decides the field, if one is known. */
+    readonly value?: string;
     readonly object: string | null;
     readonly path: YamlPath;
     readonly to: unknown;

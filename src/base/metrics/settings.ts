@@ -101,8 +101,10 @@ export function placeOfSetting(setting: Setting): FieldPlace | undefined {
 export interface SettingLines {
   readonly file: string;
   readonly lines: Partial<Record<Setting, number>>;
-  /** The settings that are not in `file`, but in a scenario that it extends. */
+  /** The settings that are not in `file`, but in a scenario that it extends, or in values or an overlay. */
   readonly files?: Partial<Record<Setting, string>>;
+  /** The name of the chart's value that decides a setting, such as `replicaCount`. */
+  readonly values?: Partial<Record<Setting, string | undefined>>;
 }
 
 export function settingLinesOf(

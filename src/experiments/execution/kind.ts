@@ -4,6 +4,7 @@
  * threads, progress, cancellation, resuming, shards and merging are the same for all kinds; see execute.ts
  * and merge.ts.
  */
+import type { OpenedScenario } from "../input/open-scenario.js";
 import type { ExperimentInputs } from "../results/csv.js";
 import type { ResultsFolder } from "../results/results-folder.js";
 import type { Verdict } from "../runner/objectives.js";
@@ -90,6 +91,12 @@ export interface ExperimentSource {
   readonly entryFiles: readonly string[];
   /** Every file that was read. */
   readonly files: readonly string[];
+  /** Whether a scenario names a chart or an overlay. */
+  readonly isRendered?: boolean;
+  /** Set if the experiment is one scenario. */
+  readonly opened?: OpenedScenario;
+  /** The text that takes the place of the only entry file. */
+  readonly entryText?: string;
 }
 
 /** `Result` is what is kept of each run, and `Details` is what the caller gets for display. */

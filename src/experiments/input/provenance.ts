@@ -10,9 +10,12 @@ import { commandLine } from "../../base/command-line.js";
 import { quoted } from "../../base/shell-word.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
+import type { Rendering } from "../../kube/read/file-source.js";
 import { candidatePaths, chunksOf, type FileSource } from "../../kube/read/files.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
+import { reducedCopy } from "../../scenario/init/piped.js";
+import { renderingOf, sourceEntries } from "../../scenario/rendered-sources.js";
 import type { ExperimentInputs } from "../results/csv.js";
 import type { recorded } from "./files.js";
 import type { OpenedScenario } from "./open-scenario.js";
@@ -34,15 +37,21 @@ export function inputsOfScenario(
     pathFrom(dirname(opened.variantOf?.file ?? parsed.file), path);
   const code = policyFiles(scenario);
   const overrides = overridesOf(opened, selection, relativePath);
+  const renderings = sourceEntries(parsed.scenario.spec).flatMap(
+    ({ entry }) => renderingOf(entry, parsed.file, from) ?? [],
+  );
   return {
     command: commandOf(opened, overrides, relativePath),
-    files: hashedFiles([...read, ...code], relativePath, (path) => {
-      // The hashes are cached, because `seatrial plan` calls this function for each node count that it tries,
-      // and trace files can be large.
-      const hash = hashes.get(path) ?? hashOf(path, from);
-      hashes.set(path, hash);
-      return hash;
-    }),
+    files: [
+      ...hashedFiles([...read, ...code], relativePath, (path) => {
+        // The hashes are cached, because `seatrial plan` calls this function for each node count that it tries,
+        // and trace files can be large.
+        const hash = hashes.get(path) ?? hashOf(path, from);
+        hashes.set(path, hash);
+        return hash;
+      }),
+      ...hashedRenderings(renderings),
+    ],
     overrides,
     policies: scenario.policies.map((policy) => definitionOf(policy, relativePath)),
   };
@@ -80,7 +89,10 @@ export function inputsOfStudy(
   const code = policyFiles(model);
   return {
     command: commandLine(words),
-    files: hashedFiles([...read, ...code], relativePath, (path) => hashOf(path, from)),
+    files: [
+      ...hashedFiles([...read, ...code], relativePath, (path) => hashOf(path, from)),
+      ...hashedRenderings([...(from.renderings?.byKey.values() ?? [])]),
+    ],
     overrides,
     policies: model.policies.map((policy) => definitionOf(policy, relativePath)),
   };
@@ -103,7 +115,7 @@ export function replicationCommand({ command, overrides }: ExperimentInputs, rep
 const SYSTEM_FLAGS = ["variant", "nodes", "kubernetes-version"];
 
 /**
- * Identifies the inputs of a prediction, and of its drill. Without the flags above, it is what `sha256sum FILES | sha256sum`
+ * Identifies the inputs of a prediction, and of its drill. Without the flags above or a chart or overlay, it is what `sha256sum FILES | sha256sum`
  * prints. It is undefined if a file could not be read a second time.
  */
 export function inputsHash({ files, overrides }: ExperimentInputs): string | undefined {
@@ -112,7 +124,7 @@ export function inputsHash({ files, overrides }: ExperimentInputs): string | und
     ...files.map(({ file, sha256 }) => `${sha256}  ${file}\n`),
     ...SYSTEM_FLAGS.flatMap((flag) => (flag in overrides ? `--${flag} ${overrides[flag]}\n` : [])),
   ];
-  return createHash("sha256").update(lines.join("")).digest("hex");
+  return hashOfText(lines.join(""));
 }
 
 /** The paths of the user's policy files. */
@@ -128,6 +140,23 @@ function hashedFiles(
   return [...new Map(paths.map((path) => [relativePath(path), path]))]
     .map(([file, path]) => ({ file, sha256: hash(path) }))
     .sort((a, b) => (a.file < b.file ? -1 : 1));
+}
+
+/** It takes the place of a file's name, in manifest.json and in a message about changed inputs. */
+const RENDERED = "the rendered manifests";
+
+/**
+ * The same files can give other objects with another version of Helm or kustomize. The hash is that of a reduced copy, which
+ * lacks the Secrets and checksums that a chart makes at random.
+ */
+function hashedRenderings(renderings: readonly Rendering[]): ExperimentInputs["files"] {
+  if (renderings.length === 0) return [];
+  const hashes = renderings.map(({ documents }) => hashOfText(reducedCopy(documents)));
+  return [{ file: RENDERED, sha256: hashOfText(hashes.sort().join("")) }];
+}
+
+function hashOfText(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
 }
 
 type Overrides = Readonly<Record<string, OptionValue>>;
@@ -207,7 +236,7 @@ function pathFrom(folder: string, path: string): string {
 /** The SHA-256 of the file as `sha256sum` prints it, or null if it is not a regular file. */
 function hashOf(path: string, from: FileSource): string | null {
   const text = path === "-" || from.isUnwritten?.(path) ? from.readFile(path) : undefined;
-  if (text !== undefined) return createHash("sha256").update(text).digest("hex");
+  if (text !== undefined) return hashOfText(text);
   const name = candidatePaths(".", path).find(
     (each) => statSync(each, { throwIfNoEntry: false })?.isFile() === true,
   );

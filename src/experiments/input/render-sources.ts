@@ -1,6 +1,6 @@
 /** Renders the charts and overlays of a scenario before it is compiled. */
 
-import type { FileSource } from "../../kube/read/file-source.js";
+import type { FileSource, Rendering } from "../../kube/read/file-source.js";
 import { versionOf } from "../../scenario/compile/version.js";
 import { renderingKey, sourceEntries } from "../../scenario/rendered-sources.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
@@ -20,12 +20,16 @@ export async function withRenderedSources(
   const entries = sourceEntries(spec);
   if (entries.length === 0) return from;
   const kubernetesVersion = versionOf(spec, options);
-  const byKey = from.renderings?.byKey ?? new Map();
+  const byKey = from.renderings?.byKey ?? new Map<string, Rendering>();
   for (const { entry, path } of entries) {
     const key = renderingKey(entry, file, kubernetesVersion);
-    if (byKey.has(key)) continue;
     const { renderScenarioSource } = await import("../../repository/scenario-sources.js");
-    byKey.set(key, await renderScenarioSource(entry, { document, path }, from, kubernetesVersion));
+    const rendering =
+      byKey.get(key) ??
+      (await renderScenarioSource(entry, { document, path }, from.unrecorded ?? from, kubernetesVersion));
+    byKey.set(key, rendering);
+    // Reading a file makes it an input, which is hashed, and which no result replaces.
+    for (const input of rendering.files) from.readFile(input);
   }
   return { ...from, renderings: { kubernetesVersion, byKey } };
 }

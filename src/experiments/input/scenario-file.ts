@@ -3,6 +3,7 @@
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { formatDuration } from "../../base/units/time.js";
+import { readDocuments } from "../../kube/read/json-documents.js";
 import { Problems } from "../../kube/read/problems.js";
 import { generatedDocument } from "../../kube/read/yaml-document.js";
 import { withExplicitLoad } from "../../scenario/compile/compile.js";
@@ -11,11 +12,18 @@ import { objectivesWithoutReplacedNames } from "../../scenario/failure-classes.j
 import { rulesForReducedCopy } from "../../scenario/init/derived-rules.js";
 import { clusterFacts } from "../../scenario/init/facts.js";
 import { reducedManifests } from "../../scenario/init/piped.js";
-import type { ScenarioFields } from "../../scenario/schema/scenario.js";
+import { mapPaths, pathBeside, relativePath } from "../../scenario/paths.js";
+import type { WrittenSource } from "../../scenario/schema/check-sources.js";
+import {
+  type Scenario,
+  type ScenarioFields,
+  type ScenarioSpec,
+  scenarioSchema,
+} from "../../scenario/schema/scenario.js";
 import { type PortableScenario, portableText } from "../results/portable-scenario.js";
 import { withFields } from "./derived-scenario.js";
 import type { OpenedScenario } from "./open-scenario.js";
-import { writtenSnapshot } from "./written-manifests.js";
+import { inlineCopies, manifestInputs, writtenSnapshot } from "./written-manifests.js";
 
 /** The paths in the text are relative to `folder`. The file replaces every option but `--horizon` and `--traces`. */
 export function scenarioText(
@@ -26,8 +34,13 @@ export function scenarioText(
   return portableText(portableScenario(opened, terms), folder);
 }
 
-export function portableScenario(opened: OpenedScenario, terms: TopologyTerms | undefined): PortableScenario {
-  const scenario = withExplicitLoad(opened.parsed, opened.from);
+/** It has copies of the charts and overlays that `isCopied` selects, and refers to the others. */
+export function portableScenario(
+  opened: OpenedScenario,
+  terms: TopologyTerms | undefined,
+  isCopied = maySetCredential,
+): PortableScenario {
+  const scenario = withCopiedSources(withExplicitLoad(opened.parsed, opened.from), opened, isCopied);
   const { plan, ...spec } = {
     ...scenario.spec,
     ...objectivesWithoutReplacedNames(opened.parsed),
@@ -35,6 +48,47 @@ export function portableScenario(opened: OpenedScenario, terms: TopologyTerms | 
     ...withoutCredentials({ ...opened, parsed: { ...opened.parsed, scenario } }),
   };
   return { file: opened.parsed.file, scenario: { ...scenario, spec }, terms };
+}
+
+/** A number below this limit, such as a count of replicas, is too short for a password. */
+const HARMLESS_NUMBER_LIMIT = 1000;
+
+/** Which values of a chart are secret cannot be told from their names, so any text in `set` may be. */
+function maySetCredential({ set }: WrittenSource): boolean {
+  const mayBeSecret = (value: unknown): boolean => {
+    if (typeof value === "object" && value !== null) return Object.values(value).some(mayBeSecret);
+    if (typeof value === "number") return value >= HARMLESS_NUMBER_LIMIT;
+    return Boolean(value) && value !== true;
+  };
+  return mayBeSecret(set);
+}
+
+/** Inline objects are created last. Copies of the later entries keep the order, and with it the placements of a seed. */
+function withCopiedSources(
+  scenario: Scenario,
+  { parsed: { file }, from }: OpenedScenario,
+  isCopied: (entry: WrittenSource) => boolean,
+): Scenario {
+  const copying = <Owner extends Pick<ScenarioSpec, "workload">>(owner: Owner): Owner => {
+    const { manifests = [], objects = [] } = owner.workload ?? {};
+    const first = manifests.findIndex((entry) => typeof entry !== "string" && isCopied(entry));
+    if (first < 0) return owner;
+    const kept = manifests.slice(0, first);
+    const inputs = manifestInputs(manifests, file, from).slice(manifestInputs(kept, file, from).length);
+    const documents = inputs.flatMap((input) =>
+      typeof input === "string" ? [...readDocuments(input, from, new Problems())] : input.documents,
+    );
+    const copies = [...inlineCopies(inputs, documents), ...objects];
+    return {
+      ...owner,
+      workload: { ...owner.workload, manifests: first > 0 ? kept : undefined, objects: copies },
+    };
+  };
+  const { clusters } = scenario.spec;
+  return {
+    ...scenario,
+    spec: { ...copying(scenario.spec), ...(clusters && { clusters: clusters.map(copying) }) },
+  };
 }
 
 function fieldsOfOptions({ parsed, options, policies: [chosen] }: OpenedScenario): ScenarioFields {
@@ -78,14 +132,20 @@ function withoutCredentials({ parsed, from }: OpenedScenario): ScenarioFields {
   };
 }
 
-/** Gives a written scenario the inline objects of the user's again, from which its doubts are found. */
-export function withWholeObjects(written: OpenedScenario, { parsed }: OpenedScenario): OpenedScenario {
-  const { objects = [] } = parsed.scenario.spec.workload ?? {};
+/** Gives a written scenario the inline objects and the charts of the user's again, from which its doubts are found. */
+export function withWholeObjects(written: OpenedScenario, given: OpenedScenario): OpenedScenario {
+  const { file, scenario: whole } = given.parsed;
   const { scenario } = written.parsed;
-  const reduced = reducedManifests(objects.map((data) => generatedDocument(parsed.file, data)));
-  if (objects.length === 0 || !isDeepEqual(reduced, scenario.spec.workload?.objects)) return written;
+  const copies = withCopiedSources(whole, given, maySetCredential).spec.workload?.objects ?? [];
+  const reduced = reducedManifests(copies.map((data) => generatedDocument(file, data)));
+  if (copies.length === 0 || !isDeepEqual(reduced, scenario.spec.workload?.objects)) return written;
+  const { workload } = mapPaths(scenarioSchema, whole, (path) =>
+    relativePath(written.parsed.file, pathBeside(file, path)),
+  ).spec;
+  const fields = { workload: { manifests: workload?.manifests, objects: whole.spec.workload?.objects } };
   return {
     ...written,
-    parsed: { ...written.parsed, scenario: withFields(scenario, { workload: { objects } }) },
+    from: { ...written.from, renderings: given.from.renderings },
+    parsed: { ...written.parsed, scenario: withFields(scenario, fields) },
   };
 }

@@ -1,14 +1,16 @@
 import { present } from "../../base/assert.js";
+import { mappingAt } from "../../base/units/plain-data.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { FileSource, Rendering } from "../../kube/read/file-source.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
-import { generatedDocument } from "../../kube/read/yaml-document.js";
+import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
+import { SCENARIO_API_VERSION } from "../../scenario/api-version.js";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { pathBeside } from "../../scenario/paths.js";
-import { renderingOf } from "../../scenario/rendered-sources.js";
+import { type ManifestsEntry, renderingOf } from "../../scenario/rendered-sources.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 
 /** Maps each object of a valid scenario to its manifest as the author wrote it, in the order of the files. */
@@ -31,14 +33,48 @@ export function writtenSnapshot(
   const { spec } = parsed.scenario;
   const owner = spec.clusters?.find((one) => one.name === cluster && hasOwnObjects(one)) ?? spec;
   const { manifests = [], objects = [] } = owner.workload ?? {};
-  const inputs = manifests.flatMap<string | Rendering>((entry) =>
-    typeof entry === "string"
-      ? expandPaths([pathBeside(parsed.file, entry)], from, problems)
-      : present(renderingOf(entry, parsed.file, from), "the sources of a valid scenario are rendered"),
-  );
-  const documents = [...new Set(inputs)].flatMap((input) =>
+  const documents = manifestInputs(manifests, parsed.file, from, problems).flatMap((input) =>
     typeof input === "string" ? [...readDocuments(input, from, problems)] : input.documents,
   );
   const inline = objects.map((data) => generatedDocument(parsed.file, data));
   return readWithRaw([...documents, ...inline], problems, { listsOmissions: true });
 }
+
+/** Returns the distinct files and renderings that entries of `workload.manifests` name, in order. */
+export function manifestInputs(
+  manifests: readonly ManifestsEntry[],
+  file: string,
+  from: FileSource,
+  problems = new Problems(),
+): (string | Rendering)[] {
+  const inputs = manifests.flatMap<string | Rendering>((entry) =>
+    typeof entry === "string"
+      ? expandPaths([pathBeside(file, entry)], from, problems)
+      : present(renderingOf(entry, file, from), "the sources of a valid scenario are rendered"),
+  );
+  return [...new Set(inputs)];
+}
+
+/**
+ * Returns the items of `workload.objects` that take the place of `inputs`, whose `documents` may have been edited. A part
+ * of a chart or an overlay that is missing becomes an object of an unknown kind, so that the copy gets no PASS either.
+ */
+export function inlineCopies(
+  inputs: readonly (string | Rendering)[],
+  documents: readonly YamlDocument[],
+): Record<string, unknown>[] {
+  const lacksPart = inputs.some(
+    (input) => typeof input !== "string" && input.problems.some(({ warning }) => warning === "missingSource"),
+  );
+  const copies = documents.map(({ data, itemOf }) => ({
+    ...(itemOf && { apiVersion: itemOf.apiVersion, kind: itemOf.kind?.replace(/List$/, "") }),
+    ...mappingAt(data),
+  }));
+  return lacksPart ? [...copies, MISSING_PART] : copies;
+}
+
+const MISSING_PART = {
+  apiVersion: SCENARIO_API_VERSION,
+  kind: "MissingSource",
+  metadata: { name: "remote-chart-or-base" },
+};

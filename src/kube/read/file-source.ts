@@ -29,6 +29,8 @@ export interface FileSource {
   readonly keepsDefaultNamespace?: true;
   /** The charts and overlays that the command has rendered. A source that wraps another passes them on. */
   readonly renderings?: Renderings | undefined;
+  /** Set if this source records what is read as an input. A search through a repository uses this one instead. */
+  readonly unrecorded?: FileSource;
 }
 
 export interface Renderings {
@@ -41,6 +43,8 @@ export interface Renderings {
 /** What a chart or an overlay in a scenario's `workload.manifests` deploys. */
 export interface Rendering {
   readonly documents: readonly YamlDocument[];
+  /** The templates, values, bases and other files that it was made from. */
+  readonly files: readonly string[];
   readonly problems: readonly RenderingProblem[];
 }
 

@@ -70,12 +70,30 @@ export function addSettingLines(
   if (!BLAMED_KINDS.has(object.kind)) return;
   const get = (): SettingLines => {
     const lines = (Object.keys(SETTINGS) as Setting[]).flatMap((setting) => {
-      const path = pathOfSetting(field, setting);
-      const applies =
-        path !== undefined && (object.kind === "Service") === (placeOfSetting(setting)?.[0] === "service");
-      return applies ? [[setting, nearestField(field, path).position()] as const] : [];
+      const path = pathInObject(object.kind, field, setting);
+      return path ? [[setting, nearestField(field, path).position()] as const] : [];
     });
     return settingLinesOf(field.file, lines, shownName);
   };
   Object.defineProperty(table, subjectOf(object), { get, enumerable: true, configurable: true });
+  objectsByTable.set(
+    table,
+    (objectsByTable.get(table) ?? new Map()).set(subjectOf(object), { kind: object.kind, field }),
+  );
+}
+
+/** A table is plain data that a shard stores, so the manifests behind it are kept beside it. */
+const objectsByTable = new WeakMap<ObjectLines, Map<string, { kind: string; field: Field }>>();
+
+/** Returns the field of the user's documents that has a setting, or would have it, for each object in `table`. */
+export function fieldsOfSetting(table: ObjectLines, setting: Setting) {
+  return [...(objectsByTable.get(table) ?? [])].flatMap(([subject, { kind, field }]) => {
+    const path = pathInObject(kind, field, setting);
+    return path ? [{ subject, ...field.origin(path) }] : [];
+  });
+}
+
+function pathInObject(kind: string, object: Field, setting: Setting): YamlPath | undefined {
+  const applies = (kind === "Service") === (placeOfSetting(setting)?.[0] === "service");
+  return applies ? pathOfSetting(object, setting) : undefined;
 }

@@ -52,6 +52,7 @@ export function recorded(from: FileSource): {
     ...(from.folder !== undefined && { folder: from.folder }),
     isUnwritten: from.isUnwritten,
     onRead: from.onRead,
+    unrecorded: from.unrecorded ?? from,
     renderings: from.renderings,
     shippedFolder: from.shippedFolder,
     list: (folder) => from.list(folder),

@@ -3,12 +3,14 @@
  * The copies are reduced, because manifests can hold credentials. They can therefore lack a fact that the simulation
  * took from a variable or a ConfigMap, so the model is compiled again and compared.
  */
+import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { isDeepEqual, mappingAt } from "../../base/units/plain-data.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import { withFields } from "../../experiments/input/derived-scenario.js";
 import { isPiped } from "../../experiments/input/files.js";
 import { compileOpened, type OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { portableScenario } from "../../experiments/input/scenario-file.js";
+import { inlineCopies, manifestInputs } from "../../experiments/input/written-manifests.js";
 import type { PortableScenario } from "../../experiments/results/portable-scenario.js";
 import { Problems } from "../../kube/read/problems.js";
 import { reducedModel } from "../../kube/read/reduce/reduce-model.js";
@@ -16,6 +18,7 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { topologyTermsOf } from "../../scenario/aliases.js";
 import { relativePath } from "../../scenario/paths.js";
 import { withPoolCount } from "../../scenario/pool-counts.js";
+import { renderingOf } from "../../scenario/rendered-sources.js";
 import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
 import type { EditedFiles } from "../fixes/files.js";
 import { applyEdits } from "../manifests/edits.js";
@@ -53,37 +56,47 @@ export function fixedScenario(files: EditedFiles): FixedScenario {
 /** Inline objects are created last. Copies of the later files keep the order, and with it the placements of a seed. */
 type Copies = "edited" | "editedAndLater";
 
-/** Moves the edited and the piped manifest files into `workload.objects`. */
+/** Moves the edited and the piped manifest files, and the edited charts and overlays, into `workload.objects`. */
 export function withEditedManifests(files: EditedFiles, which: Copies): Scenario {
-  const { file, scenario } = files.edited().parsed;
-  const byFile = groupedBy(
-    files.documents.filter((one) => one.file !== file),
-    (one) => one.file,
+  const { parsed, from } = files.edited();
+  const { file, scenario } = parsed;
+  const { manifests: entries = [], objects: inline = [] } = scenario.spec.workload ?? {};
+  const sources = new Map(
+    entries.flatMap((entry) =>
+      typeof entry === "string" ? [] : [[renderingOf(entry, file, from), entry] as const],
+    ),
   );
-  const versions = [...byFile].map(([path, documents]) => {
+  const rendered = new Set([...sources.keys()].flatMap((rendering) => rendering?.documents ?? []));
+  const byFile = groupedBy(
+    files.documents.filter((document) => !rendered.has(document)),
+    (document) => document.file,
+  );
+  const versions = manifestInputs(entries, file, from).flatMap((input) => {
+    const isFile = typeof input === "string";
+    const documents = isFile ? byFile.get(input) : input.documents;
+    if (documents === undefined) return [];
     const edited = applyEdits(documents, files.edits);
-    return { path, edited, isEdited: isPiped(path) || edited.some((one) => !documents.includes(one)) };
+    const isEdited = (isFile && isPiped(input)) || edited.some((document) => !documents.includes(document));
+    const entry = isFile
+      ? relativePath(file, input)
+      : present(sources.get(input), "a rendering has an entry");
+    return { input, entry, edited, isEdited };
   });
   const first = versions.findIndex(({ isEdited }) => isEdited);
   if (first < 0) return scenario;
   const copied = which === "edited" ? versions.filter(({ isEdited }) => isEdited) : versions.slice(first);
-  const manifests = versions
-    .filter((one) => !copied.includes(one))
-    .map(({ path }) => relativePath(file, path));
-  const copies = copied
-    .flatMap(({ edited }) => edited)
-    .map(({ data, itemOf }) => ({
-      ...(itemOf && { apiVersion: itemOf.apiVersion, kind: itemOf.kind?.replace(/List$/, "") }),
-      ...mappingAt(data),
-    }));
-  const objects = [...copies, ...(scenario.spec.workload?.objects ?? [])];
+  const manifests = versions.filter((version) => !copied.includes(version)).map(({ entry }) => entry);
+  const copies = inlineCopies(
+    copied.map(({ input }) => input),
+    copied.flatMap(({ edited }) => edited),
+  );
   return withFields(scenario, {
-    workload: { manifests: manifests.length > 0 ? manifests : undefined, objects },
+    workload: { manifests: manifests.length > 0 ? manifests : undefined, objects: [...copies, ...inline] },
   });
 }
 
 /** It leaves out the order of the objects, and their text that only a user's own policy can read. */
-function comparableModel(opened: OpenedScenario): unknown {
+export function comparableModel(opened: OpenedScenario): unknown {
   const model = compileOpened({ ...opened, policies: [] }, [], new Problems())?.compiled.model;
   return reducedModel(
     model && { ...model, objects: Object.fromEntries(groupedBy(model.objects, subjectOf)) },

@@ -17,11 +17,12 @@ const FIXED_NOW = '(toDate "2006-01-02" "2026-01-01")';
 const STRING = /"(?:\\.|[^"\\\n])*"?|`[^`]*`?/.source;
 /** An action of Go's text/template without its closing braces. A comment is one as well. */
 const ACTION = new RegExp(`\\{\\{(?:(-?\\s?/\\*[^]*?(?:\\*/|$))|(?:${STRING}|[^"\`}]+|\\}(?!\\}))*)`, "g");
-/** The functions are those of Sprig. A field or a variable may have the same name, and so may the text of a string. */
-const CALL = new RegExp(
-  `${STRING}|(?<![\\w.$])(now|uuidv4|rand(?:AlphaNum|Alpha|Ascii|Numeric)|randInt +\\d+)\\b`,
-  "g",
-);
+/** The functions are those of Sprig. */
+const RANDOM = /(?:now|uuidv4|rand(?:AlphaNum|Alpha|Ascii|Numeric)|randInt +\d+)\b/.source;
+/** The keys of a Go map come in a random order, which becomes that of the objects in a `range`. */
+const KEYS = /keys +[$.][\w.]*(?= *(?:[|)]|-?$))/.source;
+/** A field or a variable may have the name of a function, and so may the text of a string. */
+const CALL = new RegExp(`${STRING}|(?<![\\w.$])(${RANDOM}|${KEYS})`, "g");
 
 /** Lines keep their numbers, which Helm's errors refer to. */
 export function withFixedCalls(stage: Stage): Stage {
@@ -47,6 +48,7 @@ function fixedTemplate(template: string, path: string): string {
 /** The remaining argument follows the replacement, or comes through a pipe. Each `seed` gives another string. */
 function replacementOf(call: string, seed: string): string {
   if (call === "now") return FIXED_NOW;
+  if (call.startsWith("keys")) return `sortAlpha (${call})`;
   // `and` returns its first argument if that is zero, and `or` does so otherwise.
   if (call.startsWith("randInt")) return call.replace("randInt", / 0+$/.test(call) ? "and" : "or");
   const digest = createHash("sha256").update(seed).digest();

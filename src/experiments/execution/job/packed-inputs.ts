@@ -26,7 +26,7 @@ export interface PackedInputs {
 }
 
 /** Throws {@link BadInput} if the files are too large. */
-export function packInputs({ entryFiles, files }: ExperimentSource): PackedInputs {
+export function packInputs({ entryFiles, files, entryText }: ExperimentSource): PackedInputs {
   const paths = [...new Set(files.map((path) => resolve(path)))].sort();
   let root = dirname(resolve(entryFiles[0] ?? "."));
   while (paths.some((path) => relative(root, path).startsWith(`..${sep}`))) root = dirname(root);
@@ -36,9 +36,13 @@ export function packInputs({ entryFiles, files }: ExperimentSource): PackedInput
     paths.reduce((sum, path) => sum + statSync(path).size, 0),
     "",
   );
+  const bytesOf = (path: string): Buffer =>
+    entryText !== undefined && path === resolve(entryFiles[0] ?? ".")
+      ? Buffer.from(entryText)
+      : readFileSync(path);
   // Latin-1 maps each byte to one character, so binary files survive and text still compresses well.
   const archive = gzipSync(
-    JSON.stringify(paths.map((path) => [fromRoot(path), readFileSync(path, "latin1")])),
+    JSON.stringify(paths.map((path) => [fromRoot(path), bytesOf(path).toString("latin1")])),
   );
   refuseAbove(PACKED_BYTES_MAX, archive.length, " after compression");
   return {

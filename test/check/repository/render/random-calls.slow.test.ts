@@ -7,7 +7,7 @@ const TEMPLATE = `apiVersion: v1
 kind: ConfigMap
 metadata: {name: own}
 {{- /* Don't take "now for a call. */}}
-{{- $now := dict "now" "a field" }}
+{{- $now := dict "now" "a field" "d" 1 "c" 1 "b" 1 "a" 1 }}
 data:
   suffix: {{ randAlphaNum 5 | lower | quote }}
   other: {{ randAlphaNum 5 | quote }}
@@ -16,6 +16,7 @@ data:
   date: {{ now | date "20060102150405" | quote }}
   year: "{{ now.Year }}"
   schedule: "{{ randInt 0 60 }} {{ randInt 2 5 }} * * *"
+  order: {{ range keys $now }}{{ . }}{{ end }} {{ keys $now | first }}
   untouched: now {{ $now.now }} {{ print "now }} " \`uuidv4\` }}
 `;
 
@@ -34,6 +35,7 @@ describe.skipIf(!isOnPath("helm"))("a chart that calls random functions and the 
       date: "20260101000000",
       year: "2026",
       schedule: "0 2 * * *",
+      order: "abcdnow a",
       untouched: "now a field now }} uuidv4",
     });
     expect(valueAt(data, ["other"])).not.toBe(valueAt(data, ["suffix"]));
