@@ -25,6 +25,12 @@ const CONDITIONS: Readonly<Record<InputKind, (limit: string, of: string) => stri
   rerouting: (limit) => `routers reroute within ${limit}`,
   lag: (limit, of) => `${of} lags by at most ${limit}`,
   backupInterval: (limit, of) => `${of} has a backup every ${limit}`,
+  notice: (limit, of) => `damage to ${of} is noticed within ${limit}`,
+  replay: (limit, of) => `${of} replays its log within ${limit}`,
+  archiveInterval: (limit, of) => `${of} archives its log every ${limit}`,
+  retention: (limit, of) => `${of} keeps backups for at least ${limit}`,
+  replicaDelay: (limit, of) => `a replica of ${of} is delayed by at least ${limit}`,
+  replicaRestore: (limit, of) => `the delayed replica of ${of} serves within ${limit}`,
   busy: (limit) => `pods are at most ${limit} busy`,
   traffic: (limit) => `traffic is at most ${limit} higher`,
 };
@@ -63,7 +69,11 @@ export function marginRows({ margins, objectives }: Pick<Summary, "margins" | "o
     if (notes.length + one.margins.length === 0) notes.push("(no varied input takes part)");
     const excepted = (one.exceptStates ?? []).map((name) => STATE_PHRASES[name]);
     if (excepted.length > 0) notes.push(`(except ${listText(excepted)}, where it is missed already)`);
-    return { result, margins: one.margins.map(marginText), notes };
+    // How late damage may be noticed is the first question about it, even if the answer is days.
+    const margins = one.margins.toSorted(
+      (a, b) => Number(b.input === "notice") - Number(a.input === "notice"),
+    );
+    return { result, margins: margins.map(marginText), notes };
   });
 }
 
@@ -75,11 +85,11 @@ export function marginsNote(shown: readonly MarginText[]): string {
 }
 
 function marginText(margin: Margin): MarginText {
-  const { input, of, unit, value, holdsAt, missedAt, failure, field, isAssumed, used } = margin;
+  const { input, of, backup, unit, value, holdsAt, missedAt, failure, field, isAssumed, used } = margin;
   const isUnneeded = unit === "flag" && missedAt === null;
   const unchanged = RANDOM_TIMES.includes(input) ? "the same time as now" : secondsText(value);
   const limit = holdsAt === value && unit === "s" ? unchanged : valueText(holdsAt, unit);
-  const condition = `${CONDITIONS[input](limit, nameText(of))}${missedAt === null ? " (no miss found)" : ""}${isAssumed ? " *" : ""}`;
+  const condition = `${CONDITIONS[input](limit, nameText(of))}${backup === undefined ? "" : ` (backup[${backup}])`}${missedAt === null ? " (no miss found)" : ""}${isAssumed ? " *" : ""}`;
   const now = unit === "s" ? secondsText(value) : valueText(value, unit);
   return {
     condition: isUnneeded ? "(it needs no new nodes)" : condition,

@@ -7,6 +7,7 @@ import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
 import type { FixName } from "../../src/remedies/list/remedy.js";
 import { type Company, PG, scenarioOfCompany } from "../capacity/designs/support.js";
 import type { Partly } from "../hand-made.js";
+import { DAMAGE_CASES } from "./damage-designs.js";
 import * as entry from "./entry-designs.js";
 import { ONE_POD_CASES } from "./one-pod-cases.js";
 import { zonesOf } from "./operated-clusters.js";
@@ -191,7 +192,7 @@ const disaster = (subject: string, steps: readonly object[], spec?: object): Fix
 const SLOW_CHECK = { check: { every: "30s" } };
 
 /** root-fixes.slow.test.ts simulates the others, whose proposals read the root of a real diagnosis. */
-export type ListedFix = Exclude<FixName, keyof typeof ROOT_DESIGNS | "adviceOnly">;
+export type ListedFix = Exclude<FixName, keyof typeof ROOT_DESIGNS | "adviceOnly" | "damageLimits">;
 
 export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
   // Workloads
@@ -443,6 +444,9 @@ export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
   },
 
   ...ONE_POD_CASES,
+
+  // Damaged data
+  ...DAMAGE_CASES,
 
   // Runbooks
   runbookStep: {

@@ -228,6 +228,9 @@ export class ScenarioTrials {
     const stated = doubtStatedAway(
       { scenario: this.#original.opened.parsed.scenario, model: this.#original.compiled.model },
       { scenario: opened.parsed.scenario, model: version.compiled.model },
+      candidate.moves.flatMap((move) =>
+        candidate.changesOf(move).some(({ isWorkByHand }) => isWorkByHand) ? move.wanted.fix : [],
+      ),
     );
     if (stated) throw new BadInput([`it would only rule out, without a test, that ${stated.worse}`]);
     // As in `seatrial run`, a control run without the failure shows which Pending pods only wait for the repair.

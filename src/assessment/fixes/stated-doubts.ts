@@ -3,7 +3,8 @@
  *
  * A doubt exists only while the scenario leaves a field open, so any change that fills in this field makes the WARN go away,
  * without making the cluster any better. Such a change is rejected, unless it states the worse reading. A doubt that goes
- * away because the design has changed, as after a runbook has got a fence, is not affected.
+ * away because the design has changed, as after a runbook has got a fence, is not affected. Nor is one that people
+ * settle by hand, as by locking a backup, because that change enters no patch.
  *
  * For example, gRPC clients may keep their connections to a lost pod. A change may write `keepAliveFraction: 1`, which is the
  * worse reading, and then add a keepalive timeout. It may not write `keepAliveFraction: 0`.
@@ -12,6 +13,8 @@
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import type { Model } from "../../cluster/model/model.js";
 import { withFields } from "../../experiments/input/derived-scenario.js";
+import { SETTLED_BY_HAND } from "../../remedies/list/doubts.js";
+import type { FixName } from "../../remedies/list/remedy.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { type Doubt, doubtRowOf, doubtsAbout } from "../doubts/table.js";
 
@@ -21,11 +24,15 @@ interface ScenarioWithModel {
 }
 
 /** Returns the first doubt about the `original` that the `changed` scenario has only stated away. */
-export function doubtStatedAway(original: ScenarioWithModel, changed: ScenarioWithModel): Doubt | undefined {
+export function doubtStatedAway(
+  original: ScenarioWithModel,
+  changed: ScenarioWithModel,
+  fixesByHand: readonly FixName[] = [],
+): Doubt | undefined {
   const { spec } = original.scenario;
   const filledIn = doubtsAbout(spec, original.model).filter((doubt) => {
     const path = doubtRowOf(doubt.name).statedIn?.split(".");
-    if (path === undefined) return false;
+    if (path === undefined || fixesByHand.some((fix) => fix === SETTLED_BY_HAND[doubt.name])) return false;
     const worse = withFields(original.scenario, doubt.fields(spec)).spec;
     const allowed = [...valuesAt(spec, path), ...valuesAt(worse, path)];
     return valuesAt(changed.scenario.spec, path).some(

@@ -2,7 +2,11 @@
 
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
-import type { ApplicationModel, BackupModel } from "../../cluster/applications/rules/model.js";
+import type {
+  ApplicationModel,
+  BackupModel,
+  DelayedReplicaModel,
+} from "../../cluster/applications/rules/model.js";
 import { hasOnlyShortShifts } from "../../cluster/entry-points/dns-shifts.js";
 import type { EntryPointModel, HealthCheck } from "../../cluster/entry-points/rules/model.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
@@ -133,12 +137,32 @@ export function withLag(model: Model, of: string, us: Micros): Model {
   }));
 }
 
-/** Changes the first backup of the store. */
-export function withBackup(model: Model, of: string, times: Partial<BackupModel>): Model {
+export function withBackup(model: Model, of: string, index: number, times: Partial<BackupModel>): Model {
   return withStore(model, of, ({ recovery }) => {
-    const [first, ...others] = recovery?.backups ?? [];
-    return first ? { recovery: { ...recovery, backups: [{ ...first, ...times }, ...others] } } : {};
+    const backups = recovery?.backups?.map((backup, place) =>
+      place === index ? { ...backup, ...times } : backup,
+    );
+    return backups ? { recovery: { ...recovery, backups } } : {};
   });
+}
+
+export function withDelayedReplica(model: Model, of: string, times: Partial<DelayedReplicaModel>): Model {
+  return withStore(model, of, ({ recovery }) =>
+    recovery?.delayedReplica
+      ? { recovery: { ...recovery, delayedReplica: { ...recovery.delayedReplica, ...times } } }
+      : {},
+  );
+}
+
+/** Every damage of the store goes unnoticed for at least this long. */
+export function withLaterNotice(model: Model, of: string, us: Micros): Model {
+  const failures = model.failures.map((failure) => {
+    const { damage, targets } = failure;
+    if (damage === undefined || !targets.some((target) => target.kind === "store" && target.of === of))
+      return failure;
+    return { ...failure, damage: { ...damage, unnoticedUs: Math.max(damage.unnoticedUs, us) } };
+  });
+  return { ...model, failures };
 }
 
 export function withEntryFailover(model: Model, us: Micros): Model {

@@ -76,7 +76,11 @@ export async function marginOf(
     const miss = holdsAt === input.value ? undefined : await findMiss(ranked, holdsAt, readGroups);
     if (miss === undefined) {
       const used = usedFraction(input, holdsAt);
-      return { ...inputValueOf(input), holdsAt, missedAt, failure: missedAt === null ? null : failure, used };
+      const limits = {
+        holdsAt: statedValue(input, holdsAt),
+        missedAt: missedAt === null ? null : statedValue(input, missedAt),
+      };
+      return { ...inputValueOf(input), ...limits, failure: missedAt === null ? null : failure, used };
     }
     searched = miss.group;
     missed = miss.point;
@@ -116,9 +120,11 @@ function withRange(group: MarginGroup, input: MarginInputRow): GroupWithRange {
   // The input may still come to matter in such a group, but nothing says at which value.
   if (longest === undefined) return { ...group, start, estimate: Number.MAX_VALUE, max: input.value };
 
+  // Damage that is noticed late loses days of writes already.
+  const secondsMax = Math.max(ALLOWED_SECONDS_MAX, longest.losses.size > 0 ? 2 * longest.seconds : 0);
   const allowedSeconds =
     start.used > 0 && longest.seconds > 0
-      ? Math.min(longest.seconds / start.used, ALLOWED_SECONDS_MAX)
+      ? Math.min(longest.seconds / start.used, secondsMax)
       : ALLOWED_SECONDS_IF_UNKNOWN;
   // A loss of data does not depend on the phase of a timer, so there is no need to aim low.
   const spareSeconds = (allowedSeconds - longest.seconds) * (longest.losses.size > 0 ? 1 : AIM_FRACTION);
@@ -167,9 +173,15 @@ async function findMiss(
   return undefined;
 }
 
+/** Returns a value of the search as the scenario would state it. */
+function statedValue({ takenFrom }: MarginInputRow, value: number): number {
+  return takenFrom === undefined ? value : Number((takenFrom - value).toFixed(3));
+}
+
 /** See {@link Margin.used}. */
-function usedFraction({ unit, value, offset = 0 }: MarginInputRow, holdsAt: number): number {
+function usedFraction({ unit, value, offset = 0, takenFrom }: MarginInputRow, holdsAt: number): number {
   if (holdsAt === value) return 1;
+  if (takenFrom !== undefined) return Number((1 - holdsAt / takenFrom).toFixed(4));
   const isUnstatedLoad = unit === "share" && value === 0;
   const used = isUnstatedLoad ? 1 - holdsAt : (value + offset) / (holdsAt + offset);
   return Number(used.toFixed(4));

@@ -18,14 +18,22 @@ export type InputKind =
   | "rerouting"
   | "lag"
   | "backupInterval"
+  | "notice"
+  | "replay"
+  | "archiveInterval"
+  | "retention"
+  | "replicaDelay"
+  | "replicaRestore"
   | "busy"
   | "traffic";
 
-/** A quantity of the scenario. Higher values are worse. */
+/** A quantity of the scenario. Higher values are worse, except for `retention` and `replicaDelay`. */
 export interface InputValue {
   readonly input: InputKind;
   /** The store or entry point, or `cluster`. */
   readonly of: string;
+  /** The place of the backup in the store's list, if that has several. */
+  readonly backup?: number;
   /** Where to change it, below `spec`. */
   readonly field: string;
   /** A `flag` is 1 if something fails, and otherwise 0. */
@@ -37,9 +45,9 @@ export interface InputValue {
 }
 
 export interface Margin extends InputValue {
-  /** The highest value at which the objective was met in all the runs that it covers. */
+  /** The worst value at which the objective was met in all the runs that it covers. */
   readonly holdsAt: number;
-  /** The lowest value at which it was missed. It is null if no value that was tried misses it. */
+  /** The best value at which it was missed. It is null if no value that was tried misses it. */
   readonly missedAt: number | null;
   /** The failure under which it was missed. */
   readonly failure: string | null;

@@ -84,7 +84,21 @@ export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
     ...runbookChain(run, conditions, cause, roots),
   ];
   const root = chain.at(-1);
-  return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(run, cause) };
+  const field = root ? fieldOfRoot(root, object) : fieldOfCause(run, cause);
+  const damage = damageBehind(whole, cause);
+  return { cause, object, chain, field, ...(damage && { damage }) };
+}
+
+/** The requests can have needed another workload of the store than the one after which it is named. */
+function damageBehind({ conditions = [] }: DiagnosedRun, cause: CauseRow): Diagnosis["damage"] {
+  const damages = conditions.flatMap(({ of, fromUs, untilUs, facts }) =>
+    facts?.damage && fromUs <= cause.untilUs && cause.fromUs <= (untilUs ?? Infinity)
+      ? { of, facts: facts.damage }
+      : [],
+  );
+  const { outage, storage } = cause.facts ?? {};
+  const ofObject = damages.find(({ of }) => of === cause.object || of === storage?.of);
+  return ofObject ?? (outage === "dataDamaged" ? damages[0] : undefined);
 }
 
 /** Explains the periods in which a Service was down. It returns undefined if no request failed in them. */

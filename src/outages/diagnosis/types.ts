@@ -18,6 +18,7 @@ import type {
   DatabaseFacts,
   LaunchOutcome,
 } from "../../base/metrics/conditions.js";
+import type { DamageFacts } from "../../base/metrics/damage-facts.js";
 import type { PodRejection } from "../../base/metrics/pod-rejection.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { Setting } from "../../base/metrics/settings.js";
@@ -147,6 +148,8 @@ export interface ExplainedWait {
 /** Why requests failed. */
 export interface Diagnosis extends ExplainedWait {
   readonly cause: CauseRow;
+  /** Set if the store that the requests needed had damaged data then. */
+  readonly damage?: { readonly of: string; readonly facts: DamageFacts };
 }
 
 /** Why something was in a bad state. If it has neither a cause nor a chain, the model does not know. */

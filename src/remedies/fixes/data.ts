@@ -1,15 +1,23 @@
 /** Fixes for what `spec.data` states: copies, standby clusters and backups. */
+
 import { namePattern } from "../../base/name-pattern.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { formatDuration, HOUR, MINUTE } from "../../base/units/time.js";
+import { HOUR, MINUTE, type Micros } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import { backupGapUs } from "../../cluster/applications/rules/clean-copies.js";
+import type { ApplicationModel, BackupModel } from "../../cluster/applications/rules/model.js";
+import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
 import { mean } from "../../engine/variates.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { durationUs, fullReference } from "../../scenario/scalars.js";
-import { itemsAt } from "../workloads/remedy.js";
+import { itemsAt, type Obstacle } from "../workloads/remedy.js";
 import type { EditedFiles } from "./files.js";
-import { fixOf, type Proposal } from "./fix.js";
+import { fixOf, type Proposal, type Situation } from "./fix.js";
+import { scenarioOnlyStep } from "./manual-steps.js";
 import { changeTo, sparedCentres } from "./store.js";
+import { ARCHIVE_INTERVALS_US } from "./stores/clean-copies.js";
+import { backupField, pathOfCopy, settingChange } from "./stores/copy-settings.js";
+import { canReplayLog, type DamagedStore, damageIn, LIMIT_FRACTION_MAX } from "./stores/damage.js";
 
 /** The last is the usual `archive_timeout` of continuous archiving. */
 const BACKUP_INTERVALS_US = [
@@ -25,35 +33,36 @@ const BACKUP_INTERVALS_US = [
   5 * MINUTE,
 ];
 
-/**
- * A backup protects its writes only once it has been taken and uploaded, which the simulation does at once. An interval may
- * therefore use only this fraction of the RPO.
- */
-const RPO_FRACTION_MAX = 0.8;
-
 /** The longest interval that the objective allows, or else the next shorter one. */
 export const BACKUP_INTERVAL = fixOf(backupInterval(0), backupInterval(1));
 
 /** Only to another site. Within one, a move would avoid just the centre that this run happens to lose. */
 export const BACKUP_PLACE = fixOf((situation) => {
-  const { files, subject } = situation;
-  const path = [...(itemOf(files, subject) ?? []), "backup"];
-  const old = files.original.field([...path, "in"]);
+  const { files, model, subject } = situation;
+  const store = storeOf(subject, storeRulesOf(model));
+  const backups = store?.recovery?.backups ?? [];
   const spared = sparedCentres(situation);
-  const { sites, centres } = situation.model.topology;
-  const site = centres.find(({ name }) => name === old)?.site ?? sites.findIndex(({ name }) => name === old);
   const [centre] = spared;
-  if (old === undefined || centre === undefined) return undefined;
-  if (spared.some((one) => one.site === site)) return undefined;
+  const isInSparedSite = (id: number): boolean =>
+    spared.some(({ site }) => site === model.topology.centres[id]?.site);
+  if (
+    store === undefined ||
+    centre === undefined ||
+    backups.some(({ centres }) => centres.some(isInSparedSite))
+  )
+    return undefined;
+  const index = newestBackup(backups, () => true);
+  const path = index === undefined ? undefined : pathOfCopy(files, store, { kind: "backup", backup: index });
+  const old = path && files.original.field([...path, "in"]);
+  if (index === undefined || path === undefined || old === undefined) return undefined;
   const change = changeTo(
     subject,
-    `backup.in ${old} -> ${centre.name}`,
+    `${backupField(store, index)}.in ${old} -> ${centre.name}`,
     files.set(path, { in: centre.name }),
     "A restore from another site can take longer.",
   );
-  return (
-    change && { ...change, manualSteps: [`Send the backups of ${nameText(subject)} to ${centre.name}.`] }
-  );
+  const step = scenarioOnlyStep(`Send the backups of ${nameText(subject)} to ${centre.name}`);
+  return change && { ...change, manualSteps: [step] };
 });
 
 export const SYNC_STANDBY = fixOf(({ files, subject }) => {
@@ -106,37 +115,106 @@ export function synchronousCopies(countMax: number): Proposal {
   };
 }
 
+/** If the log is archived, its interval decides the loss, and not that of the backups. */
 function backupInterval(skipped: number): Proposal {
-  return ({ files, subject }) => {
-    const path = [...(itemOf(files, subject) ?? []), "backup"];
-    const [old, now] = [files.original, files].map((one) => one.field([...path, "every"]));
-    if (typeof old !== "string" || typeof now !== "string") return undefined;
-    const limitsUs = (files.opened.parsed.scenario.spec.objectives ?? []).flatMap(
-      ({ metric, of = "*", atMost }) =>
-        metric === "rpo" &&
-        typeof atMost === "string" &&
-        namePattern(of.includes("*") ? of : fullReference(of)).test(subject)
-          ? durationUs(atMost)
-          : [],
-    );
-    const longestUs = RPO_FRACTION_MAX * Math.min(...limitsUs);
-    const allowedUs = BACKUP_INTERVALS_US.filter((us) => us < durationUs(old) && us <= longestUs);
-    if (allowedUs.length === 0)
-      return {
-        obstacle: `${nameText(subject)} would need a backup more often than every 5m. Only a replica can do that.`,
-      };
-    const us = allowedUs[skipped];
-    if (us === undefined || us >= durationUs(now)) return undefined;
-    const change = changeTo(
-      subject,
-      `backup.every ${durationText(durationUs(old))} -> ${durationText(us)}`,
-      files.set(path, { every: formatDuration(us) }),
-      "More backups take more storage and I/O.",
-      "backup",
-    );
-    const how = us < HOUR ? ", which usually means archiving its log" : "";
-    const step = `Back up ${nameText(subject)} every ${durationText(us)}${how}.`;
-    return change && { ...change, manualSteps: [step] };
+  return (situation) => {
+    const { files, model, subject } = situation;
+    const damaged = damageIn(situation);
+    const store = damaged?.store ?? storeOf(subject, storeRulesOf(model));
+    const index = store && restoredBackup(situation, store, damaged);
+    const backup = index === undefined ? undefined : store?.recovery?.backups?.[index];
+    if (store === undefined || index === undefined || backup === undefined) return undefined;
+    const source = { kind: "backup", backup: index } as const;
+    const key = backup.pointInTime ? "archiveEvery" : "every";
+    const below = backup.pointInTime ? ["pointInTime", key] : [key];
+    const path = pathOfCopy(files, store, source);
+    const [oldUs = backupGapUs(backup), nowUs = oldUs] = [files.original, files].map((version) => {
+      const stated = path && version.field([...path, ...below]);
+      return typeof stated === "string" ? durationUs(stated) : undefined;
+    });
+    const allowed = damaged ? intervalsForDamage(damaged, backup) : intervalsForLoss(situation, backup);
+    if ("obstacle" in allowed) return allowed;
+    const us = allowed.filter((intervalUs) => intervalUs < oldUs)[skipped];
+    if (us === undefined || us >= nowUs) return undefined;
+    const [name, field, interval] = [nameText(subject), backupField(store, index), durationText(us)];
+    const how = us < HOUR && canReplayLog(store) ? ", which usually means archiving its log" : "";
+    const action = backup.pointInTime
+      ? `Archive the log of ${name} every ${interval}`
+      : `Back up ${name} every ${interval}${how}`;
+    return {
+      of: name,
+      summary: `${[field, ...below].join(".")} ${durationText(oldUs)} -> ${interval}`,
+      topic: field,
+      ...settingChange(files, store, { source, key, us, action }),
+      caveats: [`More ${backup.pointInTime ? "segments of the log" : "backups"} take more storage and I/O.`],
+      ...(damaged &&
+        !backup.pointInTime && {
+          questions: [{ text: `Does a backup of ${name} end well within ${interval}?` }],
+        }),
+    };
+  };
+}
+
+/** Returns the index of the backup whose age decided the loss of the run. */
+function restoredBackup(
+  { run, model }: Situation,
+  { name, recovery }: ApplicationModel,
+  damaged: DamagedStore | undefined,
+): number | undefined {
+  if (damaged !== undefined) {
+    const source = damaged.facts.copy?.source;
+    return source?.kind === "delayedReplica" ? undefined : source?.backup;
+  }
+  const place = run.conditions?.find(({ of, cause }) => of === name && cause === "sinceBackup")?.detail;
+  return newestBackup(
+    recovery?.backups ?? [],
+    ({ centres }) => !place || centres.some((centre) => model.topology.centres[centre]?.name === place),
+  );
+}
+
+function newestBackup(
+  backups: readonly BackupModel[],
+  isLeft: (backup: BackupModel) => boolean,
+): number | undefined {
+  const [newest] = backups.filter(isLeft).sort((a, b) => backupGapUs(a) - backupGapUs(b));
+  return newest && backups.indexOf(newest);
+}
+
+function intervalsForLoss({ files, subject }: Situation, { pointInTime }: BackupModel): Micros[] | Obstacle {
+  const limitsUs = (files.opened.parsed.scenario.spec.objectives ?? []).flatMap(
+    ({ metric, of = "*", atMost }) =>
+      metric === "rpo" &&
+      typeof atMost === "string" &&
+      namePattern(of.includes("*") ? of : fullReference(of)).test(subject)
+        ? durationUs(atMost)
+        : [],
+  );
+  const usualUs = pointInTime ? ARCHIVE_INTERVALS_US : BACKUP_INTERVALS_US;
+  const allowedUs = usualUs.filter((us) => us <= LIMIT_FRACTION_MAX * Math.min(...limitsUs));
+  if (allowedUs.length > 0) return allowedUs;
+  return {
+    obstacle: `${nameText(subject)} would need a backup more often than every ${durationText(Math.min(...usualUs))}. Only a replica can do that.`,
+  };
+}
+
+/**
+ * The time until the notice is lost too. A backup is taken to need as long as its restore, so none can be more frequent.
+ * Below an hour, a product with a log archives that instead, which is a fix of its own.
+ */
+function intervalsForDamage({ store, facts, rpoUs }: DamagedStore, backup: BackupModel): Micros[] | Obstacle {
+  const { unnoticedUs, destroysBackups } = facts;
+  if (backup.pointInTime !== undefined) {
+    const losesUnarchivedLog = destroysBackups && backup.pointInTime.archiveEveryUs > unnoticedUs;
+    return losesUnarchivedLog
+      ? ARCHIVE_INTERVALS_US.filter((us) => us <= Math.max(unnoticedUs, LIMIT_FRACTION_MAX * rpoUs))
+      : [];
+  }
+  const shortestUs = Math.max(backup.restoreUs, canReplayLog(store) ? HOUR : 0);
+  const leftUs = rpoUs - unnoticedUs;
+  const allowedUs = BACKUP_INTERVALS_US.filter((us) => us >= shortestUs && us <= LIMIT_FRACTION_MAX * leftUs);
+  if (allowedUs.length > 0 || leftUs < 0 || canReplayLog(store)) return allowedUs;
+  return {
+    obstacle: `After the ${durationText(unnoticedUs)} until the notice, an RPO of ${durationText(rpoUs)} leaves ${durationText(leftUs)} between the backups of ${nameText(store.name)}. That is too short for one whose restore takes ${durationText(backup.restoreUs)}, and the product has no log to archive.`,
   };
 }
 

@@ -3,7 +3,11 @@
 import { present } from "../../base/assert.js";
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import { stopOnErrors } from "../../experiments/input/bad-input.js";
-import type { OpenedScenario, ValidatedScenario } from "../../experiments/input/open-scenario.js";
+import {
+  compileOpened,
+  type OpenedScenario,
+  type ValidatedScenario,
+} from "../../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { readManifests } from "../../kube/read/manifests.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
@@ -32,6 +36,7 @@ import { setMembers } from "../workloads/remedy.js";
 import { type Rename, renamesIn } from "./renames.js";
 
 type Opened = OpenedScenario<ExperimentInputOptions>;
+type CompiledFiles = Pick<ValidatedScenario, "compiled" | "objectives">;
 
 export class EditedFiles {
   readonly opened: Opened;
@@ -39,6 +44,8 @@ export class EditedFiles {
   readonly #documents: readonly YamlDocument[];
   #manifests: Manifests | undefined;
   #edited: WrittenObject | undefined;
+  #original: EditedFiles | undefined;
+  #compiled: { readonly valid: CompiledFiles | undefined } | undefined;
 
   constructor(
     opened: Opened,
@@ -61,7 +68,8 @@ export class EditedFiles {
 
   /** The same files without any edit. */
   get original(): EditedFiles {
-    return new EditedFiles(this.opened, this.#documents);
+    this.#original ??= this.#edits.length === 0 ? this : new EditedFiles(this.opened, this.#documents);
+    return this.#original;
   }
 
   get edits(): readonly Edit[] {
@@ -120,6 +128,14 @@ export class EditedFiles {
   /** Compiles the edited files with the command's options. Throws `BadInput` if they are invalid. */
   async compile(): Promise<ValidatedScenario> {
     return compileWithFailures(this.edited(), this.opened.options.nodes);
+  }
+
+  /** For a fix that needs values which the scenario and the manifests give together. It is undefined if they are invalid. */
+  get compiled(): CompiledFiles | undefined {
+    this.#compiled ??= {
+      valid: compileOpened(this.edited(), this.opened.options.nodes ?? [], new Problems()),
+    };
+    return this.#compiled.valid;
   }
 
   /** Returns the files with the edits. Throws `BadInput` if the scenario is invalid. */

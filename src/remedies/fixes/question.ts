@@ -38,6 +38,15 @@ const QUESTION: readonly (readonly string[])[] = [
   ...["actors.*.when", "actors.*.at", "actors.*.after"],
 ].map((path) => path.split("."));
 
+/** People measure these times, so a fix keeps those that the scenario states. It may add a copy, and says which times it assumes. */
+const MEASURED_TIMES: readonly (readonly string[])[] = [
+  ...["data.*.backup", "data.*.backup.*"].flatMap((backup) => [
+    `${backup}.restore`,
+    `${backup}.pointInTime.replay`,
+  ]),
+  "data.*.delayedReplica.restore",
+].map((path) => path.split("."));
+
 const CONNECTION_SETTINGS = ["connectionLifetime", "deadConnectionTimeout"];
 
 /**
@@ -58,7 +67,11 @@ export function changedQuestion(before: EditedFiles, edits: readonly Edit[]): st
   if (requests !== undefined) return `the resources of ${requests.object}`;
   const judged = edits.filter((edit) => !statesKeptConnections(before, edit));
   const [old, now] = [renamed(before.field([]), renamesIn(edits)), before.with(judged).field([])];
-  const changed = QUESTION.flatMap((pattern) => pathsIn(old, pattern)).find(
+  const stated = before.original.field([]);
+  const times = MEASURED_TIMES.flatMap((pattern) => pathsIn(stated, pattern)).filter(
+    (path) => valueAt(stated, path) !== undefined,
+  );
+  const changed = [...QUESTION.flatMap((pattern) => pathsIn(old, pattern)), ...times].find(
     (path) => !isDeepEqual(questionAt(old, path), questionAt(now, path)),
   );
   return changed && formatPath(changed);
@@ -97,11 +110,9 @@ function isContainers(step: string | number): boolean {
 }
 
 /** An item that a fix adds, such as a runbook, is not among them. */
-function pathsIn(data: unknown, pattern: readonly string[]): YamlPath[] {
+function pathsIn(data: unknown, pattern: YamlPath): YamlPath[] {
   const index = pattern.indexOf("*");
   if (index < 0) return [pattern];
   const items = valueAt(data, pattern.slice(0, index));
-  return Array.isArray(items)
-    ? items.map((_, item) => pattern.map((step) => (step === "*" ? item : step)))
-    : [];
+  return Array.isArray(items) ? items.flatMap((_, item) => pathsIn(data, pattern.with(index, item))) : [];
 }

@@ -128,7 +128,9 @@ import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.js";
 import { KEEP_AWAY, SPREAD } from "./spread.js";
 import { ANY_SERVER_NODE, NEAR_STORAGE } from "./storage-places.js";
 import { AUTOMATIC_FAILOVER } from "./stores/automatic-failover.js";
-import { BACKUP_AND_RESTORE } from "./stores/backup.js";
+import { BACKUP_AND_RESTORE, WRITE_ALONE_AFTER_RESTORE } from "./stores/backup.js";
+import { ARCHIVED_LOG, DELAYED_REPLICA, LONGER_RETENTION, PROTECTED_BACKUP } from "./stores/clean-copies.js";
+import { DAMAGE_LIMITS } from "./stores/damage-limits.js";
 import { STRICT_REPLICATION } from "./strict-replication.js";
 import { TENANT_POOL } from "./tenant-pool.js";
 import { SHORTER_GRACE_PERIOD, SHORTER_TOLERATIONS } from "./timers.js";
@@ -240,6 +242,14 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   placedFailover: PLACED_FAILOVER,
   shorterLag: SHORTER_LAG,
   moreBandwidth: MORE_BANDWIDTH,
+
+  // Damaged data
+  damageLimits: DAMAGE_LIMITS,
+  longerRetention: LONGER_RETENTION,
+  protectedBackup: PROTECTED_BACKUP,
+  archivedLog: ARCHIVED_LOG,
+  delayedReplica: DELAYED_REPLICA,
+  writeAloneAfterRestore: WRITE_ALONE_AFTER_RESTORE,
 
   // Runbooks
   runbookStep: RUNBOOK_STEP,

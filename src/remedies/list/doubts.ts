@@ -11,6 +11,15 @@ const DOUBT_FIXES: Readonly<Partial<Record<SimplificationName, readonly FixName[
   lostAutoscaler: ["replicas", "spread"],
 };
 
+/**
+ * People settle these doubts by making the better reading true, as by locking the backups. That is work by hand, so its result
+ * may state the field that was open.
+ */
+export const SETTLED_BY_HAND: Readonly<Partial<Record<SimplificationName, FixName>>> = {
+  keptBackup: "longerRetention",
+  protectedBackup: "protectedBackup",
+};
+
 export function needsForDoubt({
   name,
   of,

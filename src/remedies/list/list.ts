@@ -4,8 +4,9 @@ import type { Cause, CauseRow } from "../../base/metrics/causes.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { subjectText } from "../../base/words.js";
 import type { Expiry } from "../../outages/diagnosis/expiry.js";
-import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
+import type { Diagnosis, ExplainedWait, Root } from "../../outages/diagnosis/types.js";
 import { CAUSE_REMEDIES } from "./causes.js";
+import { damageOutageRemedies } from "./damage.js";
 import { externalAdvice } from "./external.js";
 import type { RunCauses } from "./quorum.js";
 import { fix, listed, type Need, needOf, type Remedies, textOf, type Words } from "./remedy.js";
@@ -13,7 +14,8 @@ import { replacementRemedies, soonerEviction } from "./replacements.js";
 import { leaveCluster } from "./requests.js";
 import { ROOT_REMEDIES } from "./roots.js";
 
-type Diagnosed = ExplainedWait & { readonly cause?: Cause | CauseRow | undefined };
+type Diagnosed = ExplainedWait &
+  Pick<Diagnosis, "damage"> & { readonly cause?: Cause | CauseRow | undefined };
 
 /** Returns an imperative clause, or "" if the model knows of nothing that would help in this case. */
 export function adviceFor(diagnosis: Diagnosed, causes: RunCauses = []): string {
@@ -31,8 +33,10 @@ export function needsFor(diagnosis: Diagnosed, causes: RunCauses = []): Need[] {
     listed(remedies)
       .flatMap((remedy) => needOf(remedy, object, isAdvised))
       .map((need) => ({ ...need, ...(cause && "fromUs" in cause && { cause }), ...(root && { root }) }));
+  const advised = needs(partsOf(diagnosis, words), chain.at(-1), true);
+  if (diagnosis.damage !== undefined) return advised;
   return [
-    ...needs(partsOf(diagnosis, words), chain.at(-1), true),
+    ...advised,
     ...chain
       .slice(0, -1)
       .toReversed()
@@ -56,9 +60,10 @@ export function needsForLatePods(expiry: Expiry, causes: RunCauses = []): Need[]
 }
 
 /** Each part is needed, whereas the remedies within one are alternatives. */
-function partsOf({ chain, cause }: Diagnosed, words: Words): Remedies[] {
+function partsOf({ chain, cause, damage }: Diagnosed, words: Words): Remedies[] {
   const { outage, staysOnLostNode, storage } = cause?.facts ?? {};
   const root = chain.at(-1);
+  if (damage !== undefined) return [damageOutageRemedies(damage.of, damage.facts, root)];
   const external = words.kind === "external" ? externalAdvice(cause?.facts ?? {}, words.object) : undefined;
   return [
     staysOnLostNode ? soonerEviction(words.object) : "",

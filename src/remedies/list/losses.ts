@@ -1,13 +1,15 @@
 /** Why a store has lost acknowledged writes, and the remedies. Unlike those of the other entries, their texts are sentences. */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { CAUSES, type ConditionRow } from "../../base/metrics/conditions.js";
+import type { DamageFacts } from "../../base/metrics/damage-facts.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { capitalised, nameText } from "../../base/words.js";
 import type { DataStorage } from "../../cluster/applications/rules/model.js";
 import type { DiagnosedRun } from "../../outages/diagnosis/types.js";
 import type { StoreTraits, SyncStore } from "../../outages/store-traits.js";
+import { damageLossRemedies, worstDamage } from "./damage.js";
 import { quorumAdvice } from "./quorum.js";
-import { fix, notSimulated, type Remedies, worded } from "./remedy.js";
+import { fix, notSimulated, type Remedies, textOf, worded } from "./remedy.js";
 
 type Loss = [sentence: string, remedies: Remedies];
 
@@ -56,6 +58,8 @@ export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: 
   const { conditions = [], causes = [] } = run;
   const name = nameText(of);
   const rows = conditions.filter((one) => one.of === of);
+  const damage = worstDamage(of, conditions);
+  if (damage !== undefined) return damagedData(of, damage);
   const { storage, hasOneCopy } = stores.dataStorages?.find((one) => one.of === of) ?? {};
   const isRestored = rows.some(({ cause }) => cause === "sinceBackup");
   const backup = isRestored ? fix("backupInterval") : [];
@@ -91,6 +95,14 @@ export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: 
         ];
   }
   return twoWriters(of, conditions, stores) ?? missingWrites(of, rows, stores, keepQuorum);
+}
+
+function damagedData(of: string, damage: DamageFacts): Loss {
+  const remedies = damageLossRemedies(of, damage);
+  const sentence = damage.copy
+    ? `The lost writes were newer than the newest copy of ${nameText(of)} without the damage.`
+    : `${nameText(of)} had no copy without the damage, because ${CAUSES[damage.cause]}.`;
+  return [sentence, worded(`${capitalised(textOf(remedies))}.`, remedies)];
 }
 
 function otherPlaces(of: string): Remedies {

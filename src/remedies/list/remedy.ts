@@ -120,6 +120,14 @@ export const FIX_RANKS = {
   shorterLag: 0,
   moreBandwidth: 0,
 
+  // Damaged data. What no fix can reach is the first thing to report.
+  damageLimits: -1,
+  longerRetention: 0,
+  protectedBackup: 0,
+  archivedLog: 0,
+  delayedReplica: 0,
+  writeAloneAfterRestore: 0,
+
   // Runbooks
   runbookStep: 0,
   restart: 0,

@@ -22,15 +22,25 @@ export function proceduresOf(
 
 export function compileProcedures(rows: readonly ProcedureRow[], mayRewind = true): Procedures {
   return Object.fromEntries(
-    rows.map(({ step, source: _source, command: _command, refused, duration, ...effects }) => [
-      step,
-      refused
-        ? { refusal: `${refused.because}; instead, ${refused.instead}` }
-        : {
-            ...effects,
-            ...(duration !== undefined && { durationUs: durationUs(duration) }),
-            ...(effects.data === "rewound" && !mayRewind && { data: "keptUnlessDiverged" }),
-          },
-    ]),
+    rows.map(
+      ({
+        step,
+        source: _source,
+        command: _command,
+        pointInTime: _pointInTime,
+        refused,
+        duration,
+        ...effects
+      }) => [
+        step,
+        refused
+          ? { refusal: `${refused.because}; instead, ${refused.instead}` }
+          : {
+              ...effects,
+              ...(duration !== undefined && { durationUs: durationUs(duration) }),
+              ...(effects.data === "rewound" && !mayRewind && { data: "keptUnlessDiverged" }),
+            },
+      ],
+    ),
   );
 }

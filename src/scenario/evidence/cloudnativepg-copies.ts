@@ -32,15 +32,20 @@ export interface ShownCopies {
   /** For each ScheduledBackup that takes no backup, a clause that says why. */
   readonly idleSchedules: readonly string[];
   /** The longest delay of a replica cluster that follows the store. */
-  readonly delay?: Timer;
+  readonly delay?: ShownSetting;
+}
+
+export interface ShownSetting extends Timer {
+  /** Where a fix can change it. The field need not be present. It is absent if several resources decide the value. */
+  readonly field?: Field;
 }
 
 export interface ShownBackup {
   /** The longest time between two backups. */
-  readonly every: Timer;
-  readonly retention?: Timer;
+  readonly every: ShownSetting;
+  readonly retention?: ShownSetting;
   /** Set if the log is archived, so that the backup can be restored to a point in time. */
-  readonly archiveEvery?: Timer;
+  readonly archiveEvery?: ShownSetting;
 }
 
 const GROUP = "postgresql.cnpg.io";
@@ -126,7 +131,7 @@ function parseSchedule(resource: Field): CronSchedule | CronInterval | undefined
 }
 
 /** Returns undefined if the schedules do not fire twice in two years. */
-function intervalOf(resources: readonly Field[]): Timer | undefined {
+function intervalOf(resources: readonly Field[]): ShownSetting | undefined {
   const series = resources
     .flatMap((resource) => parseSchedule(resource) ?? [])
     .map((schedule) => cronMinutes(schedule, 0, SCHEDULE.minutes, undefined, SCHEDULE.countMax));
@@ -135,15 +140,24 @@ function intervalOf(resources: readonly Field[]): Timer | undefined {
   const minutes = series.flat().filter((minute) => minute <= end);
   const gap = max(pairs(minutes.sort((a, b) => a - b)), ([earlier, later]) => later - earlier);
   const source = `ScheduledBackup ${resources.map(nameIn).join(" and ")}`;
-  return gap ? { us: Math.round(gap * MINUTE), source } : undefined;
+  const field = resources.length === 1 ? resources[0]?.in("spec", "schedule") : undefined;
+  return gap ? { us: Math.round(gap * MINUTE), source, ...(field && { field }) } : undefined;
 }
 
 /** The operator deletes no volume snapshot, so the manifests do not show how long one is kept. */
-function retentionOf(method: string, cluster: Field, configuration: PodConfiguration): Timer | undefined {
-  const policyIn = (resource: Field, ...path: string[]): Timer | undefined => {
+function retentionOf(
+  method: string,
+  cluster: Field,
+  configuration: PodConfiguration,
+): ShownSetting | undefined {
+  const policyIn = (resource: Field, ...path: string[]): ShownSetting | undefined => {
     const us = amountUs(textIn(resource, "spec", ...path, "retentionPolicy"), RETENTION_UNITS);
     return us
-      ? { us, source: `the retentionPolicy of ${textIn(resource, "kind")} ${nameIn(resource)}` }
+      ? {
+          us,
+          source: `the retentionPolicy of ${textIn(resource, "kind")} ${nameIn(resource)}`,
+          field: resource.in("spec", ...path, "retentionPolicy"),
+        }
       : undefined;
   };
   if (method === "barmanObjectStore") return policyIn(cluster, "backup");
@@ -154,7 +168,7 @@ function retentionOf(method: string, cluster: Field, configuration: PodConfigura
   return store && policyIn(store);
 }
 
-function archiveIntervalOf(cluster: Field, every: Timer): Timer | undefined {
+function archiveIntervalOf(cluster: Field, every: Timer): ShownSetting | undefined {
   const hasArchive =
     cluster.in("spec", "backup", "barmanObjectStore").present ||
     enabledPlugins(cluster).some((plugin) => plugin.at("isWALArchiver").value === true);
@@ -163,7 +177,11 @@ function archiveIntervalOf(cluster: Field, every: Timer): Timer | undefined {
   const timeout = textIn(cluster, "spec", "postgresql", "parameters", "archive_timeout") || ARCHIVE_TIMEOUT;
   // With a timeout of 0, only a full segment is archived, and the one that a backup ends in.
   const us = Math.min(amountUs(timeout, POSTGRESQL_UNITS) || every.us, every.us);
-  return { us, source: `the archive_timeout of Cluster ${nameIn(cluster)}` };
+  return {
+    us,
+    source: `the archive_timeout of Cluster ${nameIn(cluster)}`,
+    field: cluster.in("spec", "postgresql", "parameters", "archive_timeout"),
+  };
 }
 
 /** A replica cluster streams from a Service of its source, or reads the archive that has the source's name. */
@@ -184,14 +202,14 @@ function follows(replica: Field, cluster: Field): boolean {
 }
 
 /** The delay applies only while the cluster is a replica (`IsReplica` in api/v1/cluster_funcs.go). */
-function delayOf(cluster: Field): Timer | undefined {
+function delayOf(cluster: Field): ShownSetting | undefined {
   const replica = cluster.in("spec", "replica");
   const isReplica =
     replica.at("enabled").value ??
     (textIn(replica, "self") || nameIn(cluster)) !== textIn(replica, "primary");
   const us = parseDuration(textIn(replica, "minApplyDelay")) ?? 0;
   return isReplica === true && us > 0
-    ? { us, source: `the minApplyDelay of Cluster ${nameIn(cluster)}` }
+    ? { us, source: `the minApplyDelay of Cluster ${nameIn(cluster)}`, field: replica.at("minApplyDelay") }
     : undefined;
 }
 

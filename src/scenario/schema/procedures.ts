@@ -9,7 +9,7 @@ import {
   REQUIREMENTS,
   RETURNING_DATA,
 } from "../../cluster/applications/rules/procedures.js";
-import { oneOf, optional } from "../fields.js";
+import { flag, oneOf, optional } from "../fields.js";
 import { positiveDuration } from "../scalars.js";
 
 const text = z.string().min(1);
@@ -52,6 +52,11 @@ const row = z.strictObject({
     "For `restoreData`. `kept`: a restored member still counts the others, so the step is refused unless it reaches a quorum of them. `reset`: the restored members form a cluster of their own.",
     "kept",
   ),
+  pointInTime: optional(
+    flag,
+    "For `restoreData`: whether the product can replay its log up to a point in time. Only then does `--try-fixes` propose an archived log or a delayed replica.",
+    false,
+  ),
   data: optional(
     oneOf(RETURNING_DATA),
     "For `rebuildReplica`: what becomes of a returning member's data. `rewound`: it undoes the writes that the primary lacks. `keptUnlessDiverged`: it copies the whole store only if it has such writes. `copied`: it always does.",
@@ -66,6 +71,7 @@ const STEPS_USING = new Map<keyof ProcedureRow, readonly ProcedureName[]>([
   ["leftOut", ["promoteReplica", "forceQuorum", "restoreData"]],
   ["duration", ["promoteCluster", "switchoverCluster"]],
   ["membership", ["restoreData"]],
+  ["pointInTime", ["restoreData"]],
   ["data", ["rebuildReplica"]],
   ["risk", PROCEDURE_NAMES],
   ["requires", PROCEDURE_NAMES],

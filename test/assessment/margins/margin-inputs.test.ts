@@ -5,6 +5,7 @@ import { inputsOf } from "../../../src/assessment/margins/inputs/table.js";
 import { findLimit } from "../../../src/assessment/margins/limit.js";
 import type { MarginOutage } from "../../../src/assessment/margins/outage.js";
 import type { MarginSample } from "../../../src/assessment/margins/samples.js";
+import type { CopySource } from "../../../src/base/metrics/damage-facts.js";
 import type { ApplicationModel } from "../../../src/cluster/applications/rules/model.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import type { Objective } from "../../../src/scenario/objectives.js";
@@ -168,6 +169,76 @@ it.each<[string, Case, string[]]>([
       ({ input, value, offset = 0, isAssumed }) => `${input} ${value + offset}${isAssumed ? " assumed" : ""}`,
     ),
   ).toEqual(expected);
+});
+
+describe("damaged data", () => {
+  const HOUR = 3600;
+  const daily = { everyUs: seconds(24 * HOUR), restoreUs: seconds(600), retentionUs: seconds(168 * HOUR) };
+  const logged = { ...daily, pointInTime: { archiveEveryUs: seconds(300), replayUs: seconds(900) } };
+  const recovery = {
+    backups: [daily, logged],
+    delayedReplica: { delayUs: seconds(HOUR), restoreUs: seconds(120) },
+  };
+  const failed = { causes: [{ object: DB, fromUs: seconds(100) }] };
+
+  /** The damage went unnoticed for 20m, and the restore started 10m later. */
+  function restoredFrom(source: CopySource, harm: Case, destroysBackups = false) {
+    const ageUs = seconds(source.kind === "backup" ? 24 * HOUR + 1200 : 1200);
+    const damage = {
+      unnoticedUs: seconds(1200),
+      destroysBackups,
+      chosenAfterUs: seconds(600),
+      copy: { source, ageUs },
+    };
+    const conditions = [{ of: DB, fromUs: seconds(100), untilUs: null, facts: { damage } }];
+    return inputsIn({ ...withStore({ recovery }), ...harm, run: { ...RESTORED.run, conditions } });
+  }
+
+  it.each<[CopySource, Case, boolean, string[]]>([
+    [{ kind: "backup", backup: 0 }, failed, false, ["backup[0].restore", "backup[0].retention"]],
+    [{ kind: "backup", backup: 0 }, LOSS, false, ["backup[0].every", "backup[0].retention"]],
+    [
+      { kind: "pointInTime", backup: 1 },
+      failed,
+      false,
+      ["backup[1].restore", "backup[1].pointInTime.replay", "backup[1].retention"],
+    ],
+    [{ kind: "pointInTime", backup: 1 }, LOSS, false, ["backup[1].retention"]],
+    [
+      { kind: "pointInTime", backup: 1 },
+      LOSS,
+      true,
+      ["backup[1].pointInTime.archiveEvery", "backup[1].retention"],
+    ],
+    [{ kind: "delayedReplica" }, failed, false, ["delayedReplica.restore", "delayedReplica.delay"]],
+  ])("has the notice and the times of the copy %j, and no failover or lag", (source, harm, destroysBackups, fields) => {
+    expect(restoredFrom(source, harm, destroysBackups).inputs.map(({ field }) => field)).toEqual([
+      "failures[].unnoticedFor",
+      ...fields.map((field) => `data[].${field}`),
+    ]);
+  });
+
+  it.each<[CopySource, number]>([
+    [{ kind: "backup", backup: 0 }, 144 * HOUR - 600],
+    [{ kind: "pointInTime", backup: 1 }, 168 * HOUR - 600],
+    [{ kind: "delayedReplica" }, HOUR - 600],
+  ])("expects the latest notice where the copy %j ends", (source, expected) => {
+    const { inputs, outage } = restoredFrom(source, failed);
+    expect(inputs[0]?.estimate?.(outage, 50)).toBeCloseTo(expected);
+  });
+
+  it("changes only the copy of the input", () => {
+    const { inputs } = restoredFrom({ kind: "pointInTime", backup: 1 }, failed);
+    const model = partly<Model>(withStore({ recovery }).model);
+    const changed = inputs
+      .slice(1)
+      .map((input) => input.inModel?.(model, 60).applications?.[0]?.recovery?.backups);
+    expect(changed).toEqual([
+      [daily, { ...logged, restoreUs: seconds(60) }],
+      [daily, { ...logged, pointInTime: { ...logged.pointInTime, replayUs: seconds(60) } }],
+      [daily, { ...logged, retentionUs: seconds(168 * HOUR - 60) }],
+    ]);
+  });
 });
 
 it("estimates the limits from the people's part of the outage, and from the pods that are left", () => {

@@ -4,14 +4,26 @@ import { SECOND } from "../../../base/units/time.js";
 import { firstFailureUs } from "../../../outages/recovery-time.js";
 import { withSlowerPeople } from "../changes.js";
 import { hasStage, type MarginOutage } from "../outage.js";
-import { clusterInput, earliestFailureUs, type MarginInputRow, type MarginSources } from "./row.js";
+import {
+  clusterInput,
+  damagesIn,
+  earliestFailureUs,
+  type MarginInputRow,
+  type MarginSources,
+} from "./row.js";
+
+/** Slower people lose more of damaged data only once its clean copy is gone. That can take days, which are slow to simulate. */
+const DAMAGE_FACTOR_MAX = 10;
 
 export function people(sources: MarginSources): MarginInputRow[] {
   const recoverySpans = sources.outages.flatMap(({ run }) => run.failures).flatMap(({ users = [] }) => users);
   const responders = new Set(recoverySpans.flatMap(({ runbook }) => runbook ?? []));
+  const isLossByDamage = ({ run, losses }: MarginOutage): boolean =>
+    [...losses.keys()].some((of) => damagesIn(run, of).length > 0);
   return [
     {
       ...clusterInput("people", "actors", "factor", 1),
+      ...(sources.outages.some(isLossByDamage) && { max: DAMAGE_FACTOR_MAX }),
       tookPart: (outage) =>
         runbookSecondsIn(outage) > 0 || hasStage(outage, "triggered", "reacted", "step", "shifted"),
       estimate: (outage, spareSeconds) => 1 + spareSeconds / (runbookSecondsIn(outage) || outage.seconds),

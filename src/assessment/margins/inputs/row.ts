@@ -1,6 +1,7 @@
 /** A row of the table of inputs (table.ts), and what the rows of several files have in common. */
 
 import type { AssumptionCondition } from "../../../base/assumption.js";
+import type { DamageFacts } from "../../../base/metrics/damage-facts.js";
 import type { CompactRun } from "../../../base/metrics/replication.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
@@ -23,6 +24,8 @@ export interface MarginInputRow extends InputValue {
   readonly step?: number;
   /** Set if `value` is only an addition: the seconds to which it adds. */
   readonly offset?: number;
+  /** Set if less is worse. `value` is then 0, the search finds how much may be taken from these seconds, and the result has the rest. */
+  readonly takenFrom?: number;
   /** Sets the input in the compiled scenario. It is applied to each of the scenario's clusters too. */
   inModel?(model: Model, value: number): Model;
   /** Sets the input in the scenario file, which is then compiled again. */
@@ -37,8 +40,17 @@ export interface MarginSources extends Pick<ScenarioModel, "model" | "assumption
 }
 
 /** Returns the members that are part of the result, in the order in which JSON has them. */
-export function inputValueOf({ input, of, field, unit, value, isAssumed }: MarginInputRow): InputValue {
-  return { input, of, field, unit, value, isAssumed };
+export function inputValueOf(row: MarginInputRow): InputValue {
+  const { input, of, backup, field, unit, value, isAssumed, takenFrom } = row;
+  return {
+    input,
+    of,
+    ...(backup !== undefined && { backup }),
+    field,
+    unit,
+    value: takenFrom ?? value,
+    isAssumed,
+  };
 }
 
 /** The start of a row. It is of the whole cluster and not assumed, unless the row overrides that. */
@@ -84,6 +96,10 @@ export function earliestFailureUs({ outages }: MarginSources): Micros {
 export function hasStep({ runbooks = [] }: CompactRun, kind: string, store?: string): boolean {
   const steps = runbooks.flatMap((runbook) => runbook.steps);
   return steps.some((step) => step.kind === kind && (store?.endsWith(step.of ?? "") ?? true));
+}
+
+export function damagesIn({ conditions = [] }: CompactRun, store: string): DamageFacts[] {
+  return conditions.flatMap(({ of, facts }) => (of === store && facts?.damage) || []);
 }
 
 /** Whether nothing happened but the loss of one node, which affects no link, and leaves its centre in service. */

@@ -1,4 +1,4 @@
-/** The inputs of each store: how soon it fails over, how far its copies are behind, and its backups. */
+/** The inputs of each store: how soon it fails over, and how far its replicas are behind. */
 
 import type { CompactRun } from "../../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
@@ -6,9 +6,10 @@ import type { ApplicationModel } from "../../../cluster/applications/rules/model
 import { storeRulesOf } from "../../../cluster/applications/rules/places.js";
 import { mean } from "../../../engine/variates.js";
 import { fullReference } from "../../../scenario/scalars.js";
-import { withBackup, withDetection, withLag, withSlowerFailover } from "../changes.js";
+import { withDetection, withLag, withSlowerFailover } from "../changes.js";
 import type { MarginOutage } from "../outage.js";
 import {
+  damagesIn,
   hasStep,
   isDefault,
   losesOnlyOneNode,
@@ -104,9 +105,9 @@ function lagInput(sources: MarginSources, of: string, lags: readonly StatedLag[]
   const [nearest] = lags.toSorted((a, b) => Math.abs(a.lagUs - lostUs) - Math.abs(b.lagUs - lostUs));
   if (nearest === undefined) return [];
 
-  // What a restored store has lost depends on its backup.
+  // What a restored or damaged store has lost depends on its backup.
   const decidedLoss = ({ losses, run }: MarginOutage): boolean =>
-    losses.has(of) && !hasStep(run, "restoreData", of);
+    losses.has(of) && !hasStep(run, "restoreData", of) && damagesIn(run, of).length === 0;
   const store = model.applications?.find(({ name }) => name === of);
   const decidedFailover = (outage: MarginOutage): boolean =>
     store !== undefined && canLagPreventFailover(store) && isCauseOf(outage, store);
@@ -135,32 +136,6 @@ function isLagAssumed(sources: MarginSources, of: string, field: string): boolea
   return field.endsWith("replication.lag") && placed.replication?.lag === undefined;
 }
 
-/** The time to restore a backup lengthens an outage, and the interval between backups enlarges a loss. */
-export function backups({ model }: MarginSources): MarginInputRow[] {
-  return storeRulesOf(model).flatMap(({ name: of, recovery }): MarginInputRow[] => {
-    const [backup] = recovery?.backups ?? [];
-    if (backup === undefined) return [];
-    const wasRestored = ({ run }: MarginOutage): boolean => hasStep(run, "restoreData", of);
-    return [
-      {
-        ...timeInput("restore", "data[].backup.restore", backup.restoreUs, (changed, restoreUs) =>
-          withBackup(changed, of, { restoreUs }),
-        ),
-        of,
-        canAffect: (run) => hasStep(run, "restoreData"),
-        tookPart: (outage) => wasRestored(outage) && outage.causes.length > 0,
-      },
-      {
-        ...timeInput("backupInterval", "data[].backup.every", backup.everyUs, (changed, everyUs) =>
-          withBackup(changed, of, { everyUs }),
-        ),
-        of,
-        tookPart: (outage) => wasRestored(outage) && outage.losses.has(of),
-      },
-    ];
-  });
-}
-
 /** The list of the scenario in which the store's settings are. */
 function fieldOf({ name, isPlaced }: ApplicationModel): string {
   if (!isPlaced) return "applications.rules[]";
@@ -179,7 +154,14 @@ function isMember({ members }: ApplicationModel, of: string): boolean {
   return members.some(({ workload }) => workload === of);
 }
 
-function isCauseOf({ causes }: MarginOutage, store: ApplicationModel): boolean {
+/** No failover ends an outage that damaged data causes. */
+function isCauseOf({ causes, run }: MarginOutage, store: ApplicationModel): boolean {
   const isStorage = store.name.startsWith("storageclass/");
-  return causes.some(({ kind, object }) => isMember(store, object) || (isStorage && kind === "storageDown"));
+  const damages = (run.conditions ?? []).filter(({ of, facts }) => of === store.name && facts?.damage);
+  return causes
+    .filter(
+      ({ fromUs }) =>
+        !damages.some((damage) => damage.fromUs <= fromUs && fromUs <= (damage.untilUs ?? Infinity)),
+    )
+    .some(({ kind, object }) => isMember(store, object) || (isStorage && kind === "storageDown"));
 }

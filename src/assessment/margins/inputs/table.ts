@@ -13,15 +13,17 @@
 
 import { placeholderPath } from "../../../scenario/assumptions.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
+import { backups, delayedReplicas, notice } from "./copies.js";
 import { load } from "./load.js";
 import { entryPointTimers, rerouting } from "./network.js";
 import { people } from "./people.js";
 import { nodeDetection, nodeStart, podStart } from "./pods-and-nodes.js";
 import type { MarginInputRow, MarginSources } from "./row.js";
-import { backups, replicationLag, storeDetection, storeFailover } from "./stores.js";
+import { replicationLag, storeDetection, storeFailover } from "./stores.js";
 
 /** Margins that are equally tight are shown in this order. */
 const TABLE: readonly ((sources: MarginSources) => MarginInputRow[])[] = [
+  notice,
   people,
   podStart,
   nodeStart,
@@ -32,6 +34,7 @@ const TABLE: readonly ((sources: MarginSources) => MarginInputRow[])[] = [
   rerouting,
   replicationLag,
   backups,
+  delayedReplicas,
   load,
 ];
 

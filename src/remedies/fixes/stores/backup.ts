@@ -1,17 +1,30 @@
-/** Gives a store that has lost every copy a backup, and a runbook step that restores it. People must set up both. */
+/** Gives a store whose copies are all lost or damaged a backup, and the runbook steps that restore it. */
+
+import type { DamageFacts } from "../../../base/metrics/damage-facts.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
-import { nameText } from "../../../base/words.js";
+import { durationText } from "../../../base/units/duration-text.js";
+import { formatDuration, MINUTE } from "../../../base/units/time.js";
+import { listText, nameText } from "../../../base/words.js";
+import { type ApplicationModel, canBeRestored } from "../../../cluster/applications/rules/model.js";
 import { storeOf, storeRulesOf } from "../../../cluster/applications/rules/places.js";
 import { canPerform } from "../../../cluster/applications/rules/recovery-steps.js";
-import { withNewPods } from "../../../scenario/applications/runbook-steps.js";
+import { FENCE_TIME, withNewPods } from "../../../scenario/applications/runbook-steps.js";
+import { unmetNeed } from "../../../scenario/compile/data-steps.js";
 import { BACKUP } from "../../../scenario/init/study/stores.js";
+import { durationUs } from "../../../scenario/scalars.js";
+import type { ActorInput, StepInput } from "../../../scenario/schema/actors.js";
 import { hasClaimTemplate } from "../../manifests/replication.js";
 import { itemsAt } from "../../workloads/remedy.js";
 import { itemOf } from "../data.js";
-import { type Fix, failuresBehind, type Proposal, type Situation } from "../fix.js";
-import { lossIn, withSteps } from "../runbook-edits.js";
+import type { EditedFiles } from "../files.js";
+import { type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "../fix.js";
+import { scenarioOnlyStep } from "../manual-steps.js";
+import { kindOf, lossIn, storeIn, withSteps } from "../runbook-edits.js";
 import { ALERT_TIME, newRunbook } from "../runbooks/new-runbooks.js";
 import { sparedCentres } from "../store.js";
+import { retentionFor } from "./clean-copies.js";
+import { pathOfStore } from "./copy-settings.js";
+import { type DamagedStore, damageIn, LIMIT_FRACTION_MAX, ofDamage, restorableStore } from "./damage.js";
 
 /** The rate decides only how many writes a loss counts, and not the RPO. */
 export const ASSUMED_WRITES = "1/s";
@@ -20,12 +33,14 @@ const RESTORE_COST = "A restore loses the writes since the backup.";
 /** The second alternative is for a store that has its backup already. */
 export const BACKUP_AND_RESTORE: Fix = { alternatives: [[backup, restoreStep], [restoreStep]] };
 
+export const WRITE_ALONE_AFTER_RESTORE = fixOf(ofDamage(writeAlone));
+
 function backup(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject, failures } = situation;
   const name = nameText(subject);
-  const item = itemOf(files, subject);
-  if (item !== undefined && files.field([...item, "backup"]) !== undefined) return undefined;
   const store = storeOf(subject, storeRulesOf(model));
+  const item = store ? pathOfStore(files, store) : itemOf(files, subject);
+  if (item !== undefined && files.field([...item, "backup"]) !== undefined) return undefined;
   if (store !== undefined && !canPerform(store, "restoreData"))
     return { obstacle: `Seatrial knows no documented procedure that restores ${name} from a backup.` };
   const lost = failures.flatMap((failure) => lossIn(failure, model.topology)?.centres ?? []);
@@ -33,14 +48,26 @@ function backup(situation: Situation): ReturnType<Proposal> {
     lost.includes(centre) ? site : [],
   );
   const spared = sparedCentres(situation);
-  const place = spared.find(({ site }) => !lostSites.includes(site)) ?? spared.at(-1);
+  const damaged = damageIn(situation);
+  // Damage spares every place, and the last is usually the farthest from the store.
+  const place = (damaged ? undefined : spared.find(({ site }) => !lostSites.includes(site))) ?? spared.at(-1);
   if (place === undefined)
     return { obstacle: `The scenario has no place for a backup of ${name} that survives the failure.` };
-  const settings = { backup: { ...BACKUP, in: place.name } };
+  const retentionUs = damaged && retentionFor(damaged.facts.unnoticedUs + durationUs(BACKUP.every), damaged);
+  const isProtected = damaged?.facts.destroysBackups === true;
+  const kept = retentionUs === undefined ? "" : `, kept for ${durationText(retentionUs)}`;
+  const settings = {
+    backup: {
+      ...BACKUP,
+      in: place.name,
+      ...(retentionUs !== undefined && { retention: formatDuration(retentionUs) }),
+      ...(isProtected && { protected: true }),
+    },
+  };
   const { length } = itemsAt(files.field([]), ["data"]);
   return {
     of: name,
-    summary: `a backup every ${BACKUP.every} in ${place.name}`,
+    summary: `${isProtected ? "an immutable" : "a"} backup every ${BACKUP.every} in ${place.name}${kept}`,
     topic: "backup",
     edits: item
       ? files.set(item, settings)
@@ -54,28 +81,35 @@ function backup(situation: Situation): ReturnType<Proposal> {
 
 function restoreStep(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject: of, run } = situation;
-  const place = files.field([...(itemOf(files, of) ?? []), "backup", "in"]);
-  if (typeof place !== "string") return undefined;
+  const damaged = damageIn(situation);
+  const hasCopy = (version: EditedFiles): boolean =>
+    damaged
+      ? canBeRestored(restorableStore(version, of)?.recovery)
+      : version.field([...(itemOf(version, of) ?? []), "backup"]) !== undefined;
+  // A second runbook would replace the user's time for the decision by an assumed one.
+  if (!hasCopy(files) || (damaged && restoringRunbook(situation, damaged.store))) return undefined;
   // The step needs the backup, so no patch has it without that.
-  const isWorkByHand = files.original.field([...(itemOf(files.original, of) ?? []), "backup"]) === undefined;
-  const [loss] = failuresBehind(situation).flatMap((failure) => lossIn(failure, model.topology) ?? []);
+  const isWorkByHand = !hasCopy(files.original);
+  const [loss] = damaged
+    ? []
+    : failuresBehind(situation).flatMap((failure) => lossIn(failure, model.topology) ?? []);
   const [successor] = loss?.successors ?? [];
   if (loss === undefined || successor === undefined) {
     // A loss of data has no cause of its own, so the trigger is the outage that comes with it.
     const cause = situation.cause ?? run.causes?.find(({ object }) => object === of);
     if (cause === undefined) return undefined;
     const { namespace, name } = parseSubject(cause.of);
-    const { sites, centres, nodes } = model.topology;
-    const site = sites.find(({ id }) => nodes.some(({ centre }) => centres[centre]?.site === id));
+    const site = homeOf(situation);
     if (site === undefined) return undefined;
     const when = { serviceDown: { service: `${namespace}/${name}`, for: ALERT_TIME } };
     const runbook = {
       name: `restore-${parseSubject(of).name}`,
       when,
-      do: [{ restoreData: { of, in: site.name } }],
+      do: [{ restoreData: { of, in: site } }],
     };
     const change = newRunbook(files, runbook, RESTORE_COST);
-    const text = `Can people tell from an outage of ${nameText(cause.of)} that ${nameText(of)} has lost its data?`;
+    const harm = damaged ? "has damaged data" : "has lost its data";
+    const text = `Can people tell from an outage of ${nameText(cause.of)} that ${nameText(of)} ${harm}?`;
     return change && { ...change, questions: [{ text }], ...(isWorkByHand && { isWorkByHand }) };
   }
   const target = files.manifests().target(of);
@@ -86,4 +120,84 @@ function restoreStep(situation: Situation): ReturnType<Proposal> {
   const pods = { of, hasClaims: target !== undefined && hasClaimTemplate(target) };
   const change = withSteps(situation, loss, withNewPods(part, [pods], loss));
   return change && { ...change, caveats: [RESTORE_COST], ...(isWorkByHand && { isWorkByHand }) };
+}
+
+/** Returns the cluster or the site in which the store has its first primary, or else the first site with nodes. */
+function homeOf({ model, subject }: Situation): string | undefined {
+  const { sites, centres, nodes, clusters } = model.topology;
+  const store = storeOf(subject, storeRulesOf(model));
+  if (store?.acrossClusters && !store.isPlaced) return clusters?.[store.acrossClusters.primary];
+  const placed = model.placedStores?.find(({ name }) => name === store?.name);
+  const [home] = placed?.centres ?? store?.primaryIn ?? [];
+  const homes = home === undefined ? nodes.map(({ centre }) => centre) : [home];
+  return sites.find(({ id }) => homes.some((centre) => centres[centre]?.site === id))?.name;
+}
+
+/** Returns the runbook that has started in the run, and has a step that restores the store. */
+function restoringRunbook(
+  { files, run }: Situation,
+  store: ApplicationModel,
+): { readonly actor: ActorInput; readonly index: number } | undefined {
+  const { actors = [] } = files.edited().parsed.scenario.spec;
+  const actor = actors.find(
+    ({ name, do: steps }) =>
+      run.runbooks?.some((runbook) => runbook.actor === name) &&
+      steps.some((step) => step.restoreData && actsOn(step, store)),
+  );
+  return actor && { actor, index: actors.indexOf(actor) };
+}
+
+function actsOn(step: StepInput, { members }: ApplicationModel): boolean {
+  return members.some(({ workload }) => workload === storeIn(step));
+}
+
+/**
+ * A restored primary accepts no write until a replica has copied all its data. The runbook lets it write alone meanwhile,
+ * and makes the replication synchronous again once the replicas are rebuilt.
+ */
+function writeAlone({ store, facts }: DamagedStore, situation: Situation): ReturnType<Proposal> {
+  const { files, model } = situation;
+  const runbook = restoringRunbook(situation, store);
+  const canRelax = canPerform(store, "relaxReplication") && canPerform(store, "restoreReplication");
+  if (runbook === undefined || store.replication.confirmations === 0 || !canRelax) return undefined;
+  const { actor, index } = runbook;
+  const lastOf = (kind: string): number =>
+    actor.do.findLastIndex((step) => kindOf(step) === kind && actsOn(step, store));
+  const [restoreIndex, rebuildIndex] = [lastOf("restoreData"), lastOf("rebuildReplica")];
+  const restore = actor.do[restoreIndex]?.restoreData;
+  if (restore === undefined || lastOf("relaxReplication") >= 0) return undefined;
+  const { of } = restore;
+  const name = nameText(store.name);
+  const isRebuilt = rebuildIndex > restoreIndex;
+  const canRebuild = unmetNeed("rebuildReplica", store, model.topology, restore.in) === undefined;
+  const rebuild = canRebuild ? { rebuildReplica: restore } : waitForReplica(facts);
+  if (rebuild === undefined)
+    return {
+      obstacle: `Letting ${name} write without a replica after its restore, because the step that rebuilds the replicas needs a size and a copyRate in spec.data.`,
+    };
+  const relax = { relaxReplication: { of }, duration: FENCE_TIME };
+  const wayBack = [...(isRebuilt ? [] : [rebuild]), { restoreReplication: { of } }];
+  // The steps are kept as they are written, with their aliases. A rebuild takes long, so a new one delays no other step.
+  const written = [files.field(["actors", index, "do"])].flat();
+  const steps = written
+    .toSpliced(isRebuilt ? rebuildIndex + 1 : written.length, 0, ...wayBack)
+    .toSpliced(restoreIndex + 1, 0, relax);
+  return {
+    of: `runbook ${actor.name}`,
+    summary: `add ${listText([relax, ...wayBack].map(kindOf))} for ${name}`,
+    edits: files.set(["actors", index], { do: steps }),
+    assumes: `relaxReplication takes ${FENCE_TIME}`,
+    caveats: [`Until its replicas are rebuilt, the loss of the primary of ${name} loses the new writes.`],
+    questions: [{ text: `May ${name} accept writes without a replica after a restore?` }],
+    manualSteps: [scenarioOnlyStep(`Add these steps to runbook ${actor.name}, and rehearse it`)],
+  };
+}
+
+/** Returns undefined unless a replica has copied the restored data by itself in the run. */
+function waitForReplica({ stages }: DamageFacts): StepInput | undefined {
+  const stage = stages.find((candidate) => candidate.stage === "replica");
+  if (stage === undefined || stage.untilUs === null) return undefined;
+  return {
+    wait: formatDuration(Math.ceil((stage.untilUs - stage.fromUs) / LIMIT_FRACTION_MAX / MINUTE) * MINUTE),
+  };
 }

@@ -41,6 +41,7 @@ export const MONGODB_PROCEDURES: ProcedureRow[] = [
   {
     step: "restoreData",
     command: "Start one member from the backup without its `local` database, then `rs.initiate()`",
+    pointInTime: true,
     membership: "reset",
     leftOut: "continue",
     source: `${DOCS}/tutorial/restore-replica-set-from-backup/`,

@@ -24,6 +24,7 @@ const RESTORE = {
   step: "restoreData",
   command:
     "`xtrabackup --copy-back --target-dir=BACKUP_DIR` or `mariadb-backup --copy-back --target-dir=BACKUP_DIR`, from a prepared backup into an empty data directory",
+  pointInTime: true,
   membership: "reset",
   leftOut: "continue",
   source: "https://github.com/percona/pxb-docs: docs/restore-a-backup.md",

@@ -36,6 +36,7 @@ export const PATRONI_PROCEDURES: ProcedureRow[] = [
     step: "restoreData",
     command:
       "Stop all members, `patronictl remove CLUSTER`, then start an empty member with a `bootstrap.method`",
+    pointInTime: true,
     requires: ["lock"],
     membership: "reset",
     leftOut: "stop",
@@ -93,6 +94,7 @@ export const CLOUDNATIVEPG_PROCEDURES: ProcedureRow[] = [
   {
     step: "restoreData",
     command: "Create a Cluster with `bootstrap.recovery`",
+    pointInTime: true,
     requires: ["lock"],
     membership: "reset",
     leftOut: "continue",

@@ -15,6 +15,7 @@ const HAND_OVER = {
 const RESTORE = {
   step: "restoreData",
   command: "Start from a base backup with `recovery.signal`",
+  pointInTime: true,
   membership: "reset",
   leftOut: "continue",
   source: `${DOCS}/continuous-archiving.html`,

@@ -1,0 +1,111 @@
+/**
+ * Changes a setting of a backup or of a delayed replica where it is stated: in the scenario, in CloudNativePG's resources,
+ * or in both. If no resource is edited, a manual step says that the real system has yet to follow.
+ *
+ * A setting that nothing states is a doubt, and writing a value for it would only give the convenient answer. People must
+ * make that value true, so the change is then work by hand.
+ */
+import type { CopySource } from "../../../base/metrics/damage-facts.js";
+import { DAY, formatDuration, HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
+import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import { copiesShownFor, type ShownSetting } from "../../../scenario/evidence/cloudnativepg-copies.js";
+import { fullReference } from "../../../scenario/scalars.js";
+import { type Edit, keyOfManifest } from "../../manifests/edits.js";
+import { itemsAt, setMembers } from "../../workloads/remedy.js";
+import type { EditedFiles } from "../files.js";
+import type { Change } from "../fix.js";
+import { scenarioOnlyStep } from "../manual-steps.js";
+
+export interface CopySetting {
+  readonly source: CopySource;
+  readonly key: keyof typeof SETTINGS;
+  readonly us: Micros;
+  /** What people do for it, as an imperative sentence without its full stop. */
+  readonly action: string;
+}
+
+/** For each setting, the mapping below its copy that has it, whether more is better, and its text in CloudNativePG's resources. */
+const SETTINGS = {
+  every: { within: [], grows: false, text: scheduleText },
+  archiveEvery: { within: ["pointInTime"], grows: false, text: (us: Micros) => `${us / SECOND}s` },
+  retention: { within: [], grows: true, text: (us: Micros) => `${Math.ceil(us / DAY)}d` },
+  delay: { within: [], grows: true, text: (us: Micros) => `${Math.ceil(us / HOUR)}h` },
+} as const;
+
+export function settingChange(
+  files: EditedFiles,
+  store: ApplicationModel,
+  setting: CopySetting,
+): Pick<Change, "edits" | "manualSteps" | "isWorkByHand"> {
+  const { source, key, us, action } = setting;
+  const copyPath = pathOfCopy(files, store, source);
+  const path = [...(copyPath ?? []), ...SETTINGS[key].within];
+  const inScenario = copyPath ? files.set(path, { [key]: formatDuration(us) }) : [];
+  const isStated = copyPath !== undefined && files.original.field([...path, key]) !== undefined;
+  const inResources = resourceEdits(files, store, setting);
+  if (inResources.length > 0) return { edits: [...inResources, ...(isStated ? inScenario : [])] };
+  return isStated
+    ? { edits: inScenario, manualSteps: [scenarioOnlyStep(action)] }
+    : { edits: inScenario, manualSteps: [`${action}.`], isWorkByHand: true };
+}
+
+/** Returns the path of the store's item in `spec.data`, which can name any of its workloads. */
+export function pathOfStore(files: EditedFiles, { members }: ApplicationModel): YamlPath | undefined {
+  const index = itemsAt(files.field([]), ["data"]).findIndex(({ of }) =>
+    members.some(({ workload }) => workload === fullReference(String(of))),
+  );
+  return index < 0 ? undefined : ["data", index];
+}
+
+/** Returns undefined if the scenario does not have the copy. */
+export function pathOfCopy(
+  files: EditedFiles,
+  store: ApplicationModel,
+  source: CopySource,
+): YamlPath | undefined {
+  const item = pathOfStore(files, store);
+  if (item === undefined) return undefined;
+  const path = [...item, source.kind === "delayedReplica" ? "delayedReplica" : "backup"];
+  const written = files.field(path);
+  if (written === undefined) return undefined;
+  return Array.isArray(written) && source.kind !== "delayedReplica" ? [...path, source.backup] : path;
+}
+
+/** For example `backup`, or `backup[1]` in a list of several. */
+export function backupField({ recovery }: ApplicationModel, index: number): string {
+  return (recovery?.backups?.length ?? 0) > 1 ? `backup[${index}]` : "backup";
+}
+
+/** A resource that is better than the scenario says is left as it is. */
+function resourceEdits(files: EditedFiles, store: ApplicationModel, setting: CopySetting): Edit[] {
+  const { grows, text } = SETTINGS[setting.key];
+  const shown = files.canEditManifests ? shownSetting(files, store, setting) : undefined;
+  if (shown?.field === undefined || (grows ? shown.us >= setting.us : shown.us <= setting.us)) return [];
+  const resource = shown.field.manifest();
+  const written = files.manifests().written.get(keyOfManifest(resource.value as Mapping));
+  const path = shown.field.path().slice(resource.path().length);
+  return written ? setMembers(written, path.slice(0, -1), { [String(path.at(-1))]: text(setting.us) }) : [];
+}
+
+/** A backup of the scenario is that of the resources with the same interval, or the only one of both. */
+function shownSetting(
+  files: EditedFiles,
+  { name, recovery }: ApplicationModel,
+  { source, key }: CopySetting,
+): ShownSetting | undefined {
+  const manifests = files.manifests();
+  const workload = manifests.target(name)?.workload;
+  const copies = workload && copiesShownFor(workload, manifests.configuration);
+  if (copies === undefined || source.kind === "delayedReplica" || key === "delay") return copies?.delay;
+  const isOnlyBackup = copies.backups.length === 1 && recovery?.backups?.length === 1;
+  const everyUs = recovery?.backups?.[source.backup]?.everyUs;
+  return copies.backups.find(({ every }) => isOnlyBackup || every.us === everyUs)?.[key];
+}
+
+/** The first field of a ScheduledBackup's schedule has the seconds. Each interval of a fix divides an hour or a day. */
+function scheduleText(us: Micros): string {
+  if (us < HOUR) return `0 */${us / MINUTE} * * * *`;
+  return us < DAY ? `0 0 */${us / HOUR} * * *` : "0 0 0 * * *";
+}

@@ -1,0 +1,112 @@
+/**
+ * The remedies for damaged data. Every replica copies the damage, so they replace those of the cause and of its roots, which
+ * would be more replicas, other zones or a failover. Their texts are imperative clauses.
+ */
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { DamageFacts, NoCleanCopy, RestoreStage } from "../../base/metrics/damage-facts.js";
+import { nameText } from "../../base/words.js";
+import type { Root } from "../../outages/diagnosis/types.js";
+import { type FixName, fix, notSimulated, type Remedies, worded } from "./remedy.js";
+
+/** Any of them can bring back a copy that is newer or faster than the one that was restored. Only the search tries them. */
+const BETTER_COPIES: readonly FixName[] = ["longerRetention", "protectedBackup", "delayedReplica"];
+
+const WITHOUT_CLEAN_COPY: Readonly<Record<NoCleanCopy, (of: string) => Remedies>> = {
+  noBackup: (of) =>
+    fix(
+      "backupAndRestore",
+      `keep a backup of ${nameText(of)} (backup in spec.data), and add a runbook step that restores it (restoreData)`,
+      of,
+    ),
+  backupExpired: (of) =>
+    fix(
+      "longerRetention",
+      `keep the backups of ${nameText(of)} for longer than damage goes unnoticed (retention)`,
+      of,
+    ),
+  backupDestroyed: (of) =>
+    worded(
+      `keep a backup of ${nameText(of)} that is immutable or offline (protected)`,
+      fixesOf(of, "protectedBackup", "backupAndRestore"),
+    ),
+  delayPassed: (of) =>
+    worded(
+      `raise the delay of the delayed replica of ${nameText(of)}, or keep a backup too`,
+      fixesOf(of, "delayedReplica", "backupAndRestore"),
+    ),
+  backupUnreachable: (of) =>
+    fix("backupPlace", `keep a backup of ${nameText(of)} where the other failures do not reach`, of),
+};
+
+/** Returns the damage of the store that lost the most, if the run has any. */
+export function worstDamage(of: string, conditions: readonly ConditionRow[]): DamageFacts | undefined {
+  const damages = conditions.flatMap((row) => (row.of === of && row.facts?.damage) || []);
+  const lostUs = ({ copy }: DamageFacts): number => copy?.ageUs ?? Number.MAX_VALUE;
+  return damages.sort((a, b) => lostUs(b) - lostUs(a))[0];
+}
+
+/** For the requests that fail until the store `of` is restored. `root` is that of their diagnosis. */
+export function damageOutageRemedies(of: string, facts: DamageFacts, root: Root | undefined): Remedies {
+  if (facts.cause !== undefined) return WITHOUT_CLEAN_COPY[facts.cause](of);
+  const { isPlanned = false, atEnd } = root?.kind === "needsRunbook" ? root : {};
+  const others = fixesOf(of, "damageLimits", ...BETTER_COPIES);
+  if (atEnd === "working")
+    return [
+      notSimulated(
+        "raise the horizon, because the run ended before the runbook was done",
+        "the horizon is a part of the question",
+      ),
+      others,
+    ];
+  if (facts.chosenAfterUs !== undefined) return [soonerRestore(of, facts), others];
+  const text = isPlanned
+    ? `let a runbook restore ${nameText(of)} after this failure too; check its trigger, its earlier steps and the horizon`
+    : `add a runbook step that restores ${nameText(of)} (restoreData)`;
+  return fix("backupAndRestore", text, of);
+}
+
+/** For the writes that the store `of` has lost. */
+export function damageLossRemedies(of: string, facts: DamageFacts): Remedies {
+  const limits = fixesOf(of, "damageLimits");
+  if (facts.cause !== undefined) return [WITHOUT_CLEAN_COPY[facts.cause](of), limits];
+  const { source, ageUs } = facts.copy;
+  if (ageUs === facts.unnoticedUs)
+    return worded("notice the damage sooner, because a restore drops all writes since it began", limits);
+  const text =
+    source.kind === "pointInTime"
+      ? `archive the log of ${nameText(of)} more often (archiveEvery)`
+      : `back up ${nameText(of)} more often, or archive its log if it has one (pointInTime)`;
+  return worded(text, [limits, fixesOf(of, "backupInterval", "archivedLog", ...BETTER_COPIES)]);
+}
+
+/** The advice is about the longest stage of the outage. */
+function soonerRestore(of: string, { copy, stages, destroysBackups }: DamageFacts): Remedies {
+  const name = nameText(of);
+  // Only the last stage can lack its end.
+  const lengthUs = ({ fromUs, untilUs }: RestoreStage): number => (untilUs ?? Infinity) - fromUs;
+  const longest = stages.toSorted((a, b) => lengthUs(b) - lengthUs(a))[0]?.stage;
+  const writeAlone = stages.some(({ stage }) => stage === "replica")
+    ? fixesOf(of, "writeAloneAfterRestore")
+    : [];
+  if (longest === "replica")
+    return worded(
+      `let the runbook rebuild the replicas of ${name} (rebuildReplica), and let it write without them meanwhile (relaxReplication)`,
+      writeAlone,
+    );
+  if (longest === "decision")
+    return [
+      fix("damageLimits", `start the restore of ${name} sooner, with a shorter decision`, of),
+      writeAlone,
+    ];
+  const faster = fix("damageLimits", `make the restore of ${name} faster, and measure it`, of);
+  const canDelay = !destroysBackups && copy?.source.kind !== "delayedReplica";
+  const replica = "keep a replica that applies its log late, if it has a log (delayedReplica)";
+  return [
+    canDelay ? worded(`${faster.text}, or ${replica}`, [faster, fixesOf(of, "delayedReplica")]) : faster,
+    writeAlone,
+  ];
+}
+
+function fixesOf(of: string, ...names: readonly FixName[]): Remedies {
+  return names.map((name) => fix(name, "", of));
+}

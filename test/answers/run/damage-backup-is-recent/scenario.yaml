@@ -1,0 +1,14 @@
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: shop }
+spec:
+  extends: ../../common/damaged-database.yaml
+  failures:
+    - { name: wrong-delete, kind: dataDamage, scope: { data: statefulset/default/db }, at: 2m, unnoticedFor: 20m }
+  data:
+    - of: statefulset/default/db
+      writes: 10/s
+      backup: { every: 2h, in: b, restore: 30m, retention: 7d }
+  objectives:
+    - { metric: rto, of: statefulset/default/db, atMost: 1h, over: worst }
+    - { metric: rpo, of: statefulset/default/db, atMost: 3h, over: worst }

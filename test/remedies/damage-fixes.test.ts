@@ -1,0 +1,365 @@
+/** Each fix for damaged data is proposed only where a restore would take its copy, and says what people must do for it. */
+import { afterAll, describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { NO_CLEAN_COPY } from "../../src/base/metrics/damage-facts.js";
+import { MINUTE } from "../../src/base/units/time.js";
+import { changedQuestion } from "../../src/remedies/fixes/question.js";
+import { damageLossRemedies, damageOutageRemedies } from "../../src/remedies/list/damage.js";
+import { type FixName, listed, textOf } from "../../src/remedies/list/remedy.js";
+import { Workspace } from "../app/cli/harness.js";
+import {
+  COPY_SPEED,
+  DAILY,
+  type DamageDesign,
+  damaged,
+  factsOf,
+  LOGGED,
+  RESTORE,
+  SYNCHRONOUS,
+} from "./damage-designs.js";
+import { candidatesIn, openedIn } from "./situations.js";
+import { cloudNativePg, DB, lost, object, redis, scenario, spilo, TWO_SITES } from "./store-designs.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** Returns the mildest alternative: its edited fields, and whether it is work by hand or leaves a step to people. */
+async function proposed(fix: FixName, design: DamageDesign) {
+  const { scenario: text, ...asked } = damaged(design);
+  const { candidates, obstacles } = await candidatesIn(workspace, text, { fix, ...asked });
+  const { candidate } = candidates[0] ?? {};
+  const changes = candidate?.shown() ?? [];
+  const fields = (candidate?.files.fieldEdits() ?? []).map(({ object: of, path, to }) => [
+    `${of ? `${of} ` : ""}${path.slice(1).join(".")}`,
+    to,
+  ]);
+  await candidate?.files.compile();
+  return {
+    fields: Object.fromEntries(fields),
+    isWorkByHand: changes.some(({ isWorkByHand }) => isWorkByHand),
+    stepCount: changes.flatMap(({ manualSteps = [] }) => manualSteps).length,
+    obstacles,
+  };
+}
+
+const NOTHING = { fields: {}, isWorkByHand: false, stepCount: 0, obstacles: [] };
+const inScenario = (fields: object) => ({ ...NOTHING, fields, stepCount: 1 });
+const byHand = (fields: object) => ({ ...inScenario(fields), isWorkByHand: true });
+const RANSOMWARE = { destroysBackups: true };
+const UNPROTECTED = { ...DAILY, protected: false };
+const SHORT_DELAY = { in: "b", delay: "15m", restore: "5m" };
+
+describe("a fix for damaged data", () => {
+  it.each<[FixName, string, DamageDesign, object]>([
+    // 10d + 24h + 10m take 79 % of 14d, and a day more does not leave a fifth.
+    [
+      "longerRetention",
+      "a late notice",
+      { backups: [DAILY], unnoticedFor: "10d" },
+      inScenario({ "data.0.backup.retention": "14d" }),
+    ],
+    [
+      "longerRetention",
+      "a later one",
+      { backups: [DAILY], unnoticedFor: "11d" },
+      inScenario({ "data.0.backup.retention": "30d" }),
+    ],
+    ["longerRetention", "a backup that is kept", { backups: [DAILY] }, NOTHING],
+    [
+      "longerRetention",
+      "the newer of two expired backups",
+      { backups: [DAILY, { ...DAILY, every: "1h" }], unnoticedFor: "10d" },
+      inScenario({ "data.0.backup.1.retention": "14d" }),
+    ],
+    [
+      "longerRetention",
+      "an expired backup that is older than the restored one",
+      { backups: [DAILY, { ...LOGGED, retention: "30d" }], unnoticedFor: "10d" },
+      NOTHING,
+    ],
+    [
+      "longerRetention",
+      "a doubt",
+      { backups: [{ ...DAILY, retention: undefined }], simulated: [{ ...DAILY, retention: "24h" }] },
+      byHand({ "data.0.backup.retention": "2d" }),
+    ],
+    [
+      "protectedBackup",
+      "ransomware",
+      { backups: [UNPROTECTED], ...RANSOMWARE },
+      byHand({ "data.0.backup.protected": true }),
+    ],
+    ["protectedBackup", "a wrong DELETE", { backups: [UNPROTECTED] }, NOTHING],
+    // Of 3h, the notice takes 20m, and 80 % of the rest is 2h 08m. The RPO of 0s is for other failures.
+    [
+      "backupInterval",
+      "an RPO of 3h",
+      { backups: [DAILY], rpo: "3h" },
+      inScenario({ "data.0.backup.every": "2h" }),
+    ],
+    [
+      "backupInterval",
+      "a later notice",
+      { backups: [DAILY], rpo: "3h", unnoticedFor: "1h" },
+      inScenario({ "data.0.backup.every": "1h" }),
+    ],
+    [
+      "backupInterval",
+      "a restore that takes longer",
+      { backups: [{ ...DAILY, restore: "3h" }], rpo: "3h" },
+      NOTHING,
+    ],
+    ["backupInterval", "an archived log", { backups: [LOGGED], rpo: "3h" }, NOTHING],
+    [
+      "backupInterval",
+      "a log that ransomware cuts short",
+      { backups: [LOGGED], rpo: "3m", unnoticedFor: "1m", ...RANSOMWARE },
+      inScenario({ "data.0.backup.pointInTime.archiveEvery": "2m" }),
+    ],
+    [
+      "backupInterval",
+      "the second backup of a list",
+      { backups: [{ ...UNPROTECTED, every: "1h" }, DAILY], rpo: "3h", ...RANSOMWARE },
+      inScenario({ "data.0.backup.1.every": "2h" }),
+    ],
+    [
+      "archivedLog",
+      "PostgreSQL",
+      { backups: [DAILY] },
+      byHand({ "data.0.backup.pointInTime": { archiveEvery: "5m", replay: "30m" } }),
+    ],
+    ["archivedLog", "Redis", { backups: [DAILY], objects: redis("") }, NOTHING],
+    // A day of the log is replayed in 48m, so an hour takes 2m. The promotion takes 4m.
+    [
+      "delayedReplica",
+      "a known replay",
+      { backups: [LOGGED] },
+      byHand({ "data.0.delayedReplica": { in: "c", delay: "1h", restore: "6m" } }),
+    ],
+    [
+      "delayedReplica",
+      "an unknown replay",
+      { backups: [DAILY] },
+      byHand({ "data.0.delayedReplica": { in: "c", delay: "1h", restore: "1h4m" } }),
+    ],
+    [
+      "delayedReplica",
+      "a delay that passed",
+      { delayedReplica: SHORT_DELAY, unnoticedFor: "1h" },
+      inScenario({ "data.0.delayedReplica.delay": "2h" }),
+    ],
+    ["delayedReplica", "ransomware", { backups: [LOGGED], ...RANSOMWARE }, NOTHING],
+    ["delayedReplica", "a notice after days", { backups: [LOGGED], unnoticedFor: "3d" }, NOTHING],
+    ["delayedReplica", "Redis", { backups: [DAILY], objects: redis("") }, NOTHING],
+    ["writeAloneAfterRestore", "asynchronous replicas", { backups: [DAILY], ...COPY_SPEED }, NOTHING],
+    ["backupAndRestore", "a runbook that restores already", { backups: [DAILY] }, NOTHING],
+  ])("%s for %s", async (fix, _, design, expected) => {
+    expect(await proposed(fix, design)).toEqual(expected);
+  });
+
+  it("adds a backup that outlasts the damage, and a runbook, by hand", async () => {
+    const { fields, isWorkByHand } = await proposed("backupAndRestore", {
+      steps: [],
+      unnoticedFor: "3d",
+      ...RANSOMWARE,
+    });
+    expect(isWorkByHand).toBe(true);
+    expect(fields).toMatchObject({
+      "data.0.backup": { every: "1h", in: "c", retention: "7d", protected: true },
+      "actors.0.do": [RESTORE],
+    });
+  });
+
+  it("adds only the runbook for a delayed replica that is clean", async () => {
+    const { scenario: text, ...asked } = damaged({
+      steps: [],
+      delayedReplica: { ...SHORT_DELAY, delay: "2h" },
+    });
+    const { candidates } = await candidatesIn(workspace, text, { fix: "backupAndRestore", ...asked });
+    const { candidate } = present(candidates.at(-1), "the fix applies");
+    expect([candidate.hasWorkByHand(), candidate.files.field(["actors", 0, "do"])]).toEqual([
+      false,
+      [RESTORE],
+    ]);
+  });
+
+  it.each<[string, DamageDesign, string[]]>([
+    ["a size", COPY_SPEED, ["restoreData", "relaxReplication", "rebuildReplica", "restoreReplication"]],
+    [
+      "a rebuild",
+      { ...COPY_SPEED, steps: [RESTORE, { rebuildReplica: RESTORE.restoreData }, { wait: "1m" }] },
+      ["restoreData", "relaxReplication", "rebuildReplica", "restoreReplication", "wait"],
+    ],
+    [
+      "replicas that return by themselves",
+      { stages: [{ stage: "replica", fromUs: 0, untilUs: 20 * MINUTE }] },
+      ["restoreData", "relaxReplication", "wait", "restoreReplication"],
+    ],
+  ])("lets a restored primary write alone, and undoes that, with %s", async (_, design, kinds) => {
+    const { fields } = await proposed("writeAloneAfterRestore", {
+      backups: [DAILY],
+      objects: SYNCHRONOUS,
+      ...design,
+    });
+    expect(fields["actors.0.do"].map((step: object) => Object.keys(step)[0])).toEqual(kinds);
+  });
+});
+
+describe("CloudNativePG's resources", () => {
+  const schedule = object("postgresql.cnpg.io/v1", "ScheduledBackup", "daily", {
+    spec: { schedule: "0 0 2 * * *", cluster: { name: "db" } },
+  });
+  const backup = { barmanObjectStore: { destinationPath: "s3://db" }, retentionPolicy: "1w" };
+  const replica = object("postgresql.cnpg.io/v1", "Cluster", "late", {
+    spec: {
+      instances: 1,
+      storage: { size: "1Gi" },
+      replica: { enabled: true, source: "db", minApplyDelay: "15m" },
+    },
+  });
+  const objects = [...cloudNativePg({ backup }), schedule, replica];
+
+  it.each<[FixName, DamageDesign, object]>([
+    [
+      "longerRetention",
+      { backups: [LOGGED], unnoticedFor: "10d" },
+      { "Cluster db backup.retentionPolicy": "14d", "data.0.backup.retention": "14d" },
+    ],
+    [
+      "backupInterval",
+      { backups: [LOGGED], rpo: "3m", unnoticedFor: "1m", ...RANSOMWARE },
+      {
+        "Cluster db postgresql.parameters.archive_timeout": "120s",
+        "data.0.backup.pointInTime.archiveEvery": "2m",
+      },
+    ],
+    [
+      "delayedReplica",
+      { delayedReplica: SHORT_DELAY },
+      { "Cluster late replica.minApplyDelay": "1h", "data.0.delayedReplica.delay": "1h" },
+    ],
+  ])("get the value of %s, which then needs no step by hand", async (fix, design, fields) => {
+    expect(await proposed(fix, { ...design, objects, service: "db-rw" })).toEqual({ ...NOTHING, fields });
+  });
+
+  it("get a schedule that starts with the seconds", async () => {
+    const snapshots = [
+      ...cloudNativePg({ backup: { volumeSnapshot: {} } }),
+      { ...schedule, spec: { schedule: "0 0 2 * * *", method: "volumeSnapshot", cluster: { name: "db" } } },
+    ];
+    const { fields } = await proposed("backupInterval", {
+      backups: [DAILY],
+      rpo: "3h",
+      objects: snapshots,
+      service: "db-rw",
+    });
+    expect(fields).toEqual({
+      "ScheduledBackup daily schedule": "0 0 */2 * * *",
+      "data.0.backup.every": "2h",
+    });
+  });
+});
+
+describe("what no fix can reach", () => {
+  it.each<[string, DamageDesign, string[]]>([
+    [
+      "an RPO below the time until the notice",
+      { backups: [LOGGED], rpo: "15m", isOfLoss: true },
+      ["15m", "20m"],
+    ],
+    ["a restore that exceeds the RTO", { backups: [LOGGED], rto: "1h", ...RANSOMWARE }, ["1h 18m", "1h"]],
+    ["a long decision", { backups: [DAILY], rto: "36m" }, ["30m", "36m", "6m", "10m"]],
+  ])("is explained with its numbers for %s", async (_, design, durations) => {
+    const { fields, obstacles } = await proposed("damageLimits", design);
+    expect([fields, obstacles.join().match(/\d+h( \d+m)?|\d+m/g)]).toEqual([{}, durations]);
+    expect(obstacles).toMatchSnapshot();
+  });
+
+  it("is not claimed for objectives that the copy meets", async () => {
+    const design = { backups: [LOGGED], rpo: "20m", rto: "88m" };
+    expect(await proposed("damageLimits", design)).toEqual(NOTHING);
+    expect(await proposed("damageLimits", { ...design, isOfLoss: true })).toEqual(NOTHING);
+  });
+});
+
+it("no fix may change the damage, or a stated time of a restore", async () => {
+  const design = { backups: [DAILY, LOGGED], delayedReplica: SHORT_DELAY, ...RANSOMWARE };
+  const files = await openedIn(workspace, damaged(design).scenario);
+  const changed = (path: (string | number)[], members: Record<string, unknown>) =>
+    changedQuestion(files, files.set(path, members));
+  expect([
+    changed(["failures", 0], { unnoticedFor: "1m" }),
+    changed(["failures", 0], { destroysBackups: false }),
+    changed(["data", 0, "backup", 0], { restore: "1m" }),
+    changed(["data", 0, "backup", 1, "pointInTime"], { replay: "1m" }),
+    changed(["data", 0, "delayedReplica"], { restore: "1m" }),
+    changed(["data", 0, "backup", 0], { pointInTime: LOGGED.pointInTime, retention: "30d" }),
+  ]).toEqual([
+    "failures",
+    "failures",
+    "data[0].backup[0].restore",
+    "data[0].backup[1].pointInTime.replay",
+    "data[0].delayedReplica.restore",
+    undefined,
+  ]);
+  const single = await openedIn(workspace, damaged({ backups: [DAILY] }).scenario);
+  expect(changedQuestion(single, single.set(["data", 0, "backup"], { restore: "1m" }))).toBe(
+    "data[0].backup.restore",
+  );
+});
+
+it("no remedy for damaged data is a replica, a zone or a failover", () => {
+  const withCopy = [factsOf({ backups: [DAILY] }), factsOf({ backups: [LOGGED], steps: [] })];
+  const withoutCopy = NO_CLEAN_COPY.map((cause) => ({
+    unnoticedUs: 0,
+    destroysBackups: false,
+    cause,
+    unusable: [],
+    stages: [],
+  }));
+  const remedies = [...withCopy, ...withoutCopy].flatMap((facts) => [
+    damageOutageRemedies(DB, facts, undefined),
+    damageLossRemedies(DB, facts),
+  ]);
+  const fixes = listed(remedies).flatMap((remedy) => ("fix" in remedy ? remedy.fix : []));
+  expect([...new Set(fixes)].sort()).toEqual([
+    "archivedLog",
+    "backupAndRestore",
+    "backupInterval",
+    "backupPlace",
+    "damageLimits",
+    "delayedReplica",
+    "longerRetention",
+    "protectedBackup",
+  ]);
+  expect([...new Set(remedies.map(textOf))]).toMatchSnapshot();
+});
+
+describe("after the loss of a site, a list of backups", () => {
+  const fieldsFor = async (fix: FixName, backup: readonly object[]) => {
+    const text = scenario(spilo(), {
+      topology: TWO_SITES,
+      data: [{ of: DB, writes: "1/s", backup }],
+      objectives: [{ metric: "rpo", of: DB, atMost: "3h", over: "worst" }],
+      ...lost({ site: "eu" }),
+    });
+    const run = { conditions: [{ of: DB, cause: "sinceBackup", detail: "far" }] } as const;
+    const { candidates } = await candidatesIn(workspace, text, { fix, subject: DB, run });
+    return candidates[0]?.candidate.files
+      .fieldEdits()
+      .map(({ path, to }) => `${path.slice(3).join(".")} ${to}`);
+  };
+  const [near, far] = [
+    { ...DAILY, every: "1h", in: "a" },
+    { ...DAILY, in: "far" },
+  ];
+
+  it("gets a shorter interval for the one that was restored", async () => {
+    expect(await fieldsFor("backupInterval", [near, far])).toEqual(["backup.1.every 2h"]);
+  });
+
+  it("has its newest one moved, unless one is in another site already", async () => {
+    expect(await fieldsFor("backupPlace", [{ ...DAILY, in: "b" }, near])).toEqual(["backup.1.in far"]);
+    expect(await fieldsFor("backupPlace", [near, far])).toBeUndefined();
+  });
+});
