@@ -228,6 +228,10 @@ const ROWS = {
     "A failover to another cluster, or a pod's own way to finish its Job, is not simulated.",
     "It takes no pod and no request away from a Service.",
   ),
+  unlistedCopy: harmless(
+    "The manifests have a backup or a delayed replica that `spec.data` does not list.",
+    "A further copy can only lose fewer writes.",
+  ),
   unreadPattern: harmless(
     "A route's regular expression cannot be evaluated.",
     "Its Service then gets no traffic from that route, so no objective is met by it.",

@@ -1,4 +1,6 @@
 /** Finds what each data store lost in its worst run. */
+import { greatest } from "d3-array";
+import type { ConditionRow } from "../base/metrics/conditions.js";
 import { worseFirst } from "../base/metrics/run-values.js";
 import { groupedBy } from "../base/units/lists.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
@@ -27,16 +29,16 @@ export function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
         return loss && strandedWrites?.value ? { ...loss, isUpperBound: true } : loss;
       };
       const rpo = bounded(worstOf("rpo"));
-      const clusters = clustersWithLoss(
-        runs.find(({ replication }) => replication === rpo?.replication),
-        store,
-      );
+      const worstRun = runs.find(({ replication }) => replication === rpo?.replication);
+      const clusters = clustersWithLoss(worstRun, store);
+      const damage = damageRowOf(worstRun, store)?.facts?.damage;
       return {
         store,
         rpo: rpo && clusters.length > 0 ? { ...rpo, clusters } : rpo,
         lostWrites: bounded(worstOf("writesLost")),
         ...(singleCopy !== null && singleCopy.value > 0 && { singleCopy }),
         ...(strandedWrites !== null && strandedWrites.value > 0 && { strandedWrites }),
+        ...(damage && { damage }),
       };
     },
   );
@@ -59,6 +61,16 @@ export function hasLostData({
 export function clustersWithLoss(run: Pick<OutageRun, "conditions"> | undefined, store: string): string[] {
   const rows = run?.conditions?.filter(({ of, condition }) => condition === "dataLost" && of === store) ?? [];
   return [...new Set(rows.flatMap(({ cluster }) => cluster ?? []))];
+}
+
+/** Returns the row of the damage by which the store lost the most. */
+export function damageRowOf(
+  run: Pick<OutageRun, "conditions"> | undefined,
+  store: string,
+): ConditionRow | undefined {
+  const rows =
+    run?.conditions?.filter(({ of, condition }) => condition === "dataDamaged" && of === store) ?? [];
+  return greatest(rows, ({ facts }) => facts?.damage?.copy?.ageUs ?? Infinity);
 }
 
 export function worst(values: readonly Measured[]): Measured | null {

@@ -124,6 +124,7 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
     censored: end === "none",
     end,
     course: courseOfEnd(end) ?? lastingCourse(run, service, facts),
+    ...(end === "none" && endsWithDamage(run) && { needsRestore: true }),
   });
   const times = rowsOf(run, service).map((row) => {
     const { rtoUs, censored } = recoveryIn(row, service);
@@ -138,6 +139,10 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
   if (isByFailure && last.fromUs >= firstFailureUs(run) && times.every(({ censored }) => !censored))
     return timeOf((run.endUs ?? facts.horizonUs) - last.fromUs, "none");
   return times.sort(slowerFirst)[0] ?? timeOf(0, "automatic");
+}
+
+function endsWithDamage({ conditions = [] }: OutageRun): boolean {
+  return conditions.some(({ condition, untilUs }) => condition === "dataDamaged" && untilUs === null);
 }
 
 /** See `RecoveryRow.failing`. */

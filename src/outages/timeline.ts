@@ -11,7 +11,7 @@ import { idleSinceUs, interventionOf, type RunbookRun, type RunbookStep } from "
 import { qualifiedName } from "../base/metrics/subject.js";
 import { isStep } from "../base/step-kinds.js";
 import { type Micros, SECOND } from "../base/units/time.js";
-import { stagesOf } from "./diagnosis/stages.js";
+import { type OutageStage, stagesOf } from "./diagnosis/stages.js";
 import { type OutageRun, recoveryTimeOf, rowsOf, withFailuresFirst } from "./recovery-time.js";
 import type {
   CarriedLoad,
@@ -76,13 +76,24 @@ function recoveryStages(run: OutageRun, row: FailureRow, service: string): Timel
   let atUs = last.toUs;
   const tail = stagesOf(run, causes, [period]).map(({ stage, durationUs }) => {
     atUs += durationUs;
-    return { stage, fromUs: atUs - durationUs, toUs: atUs };
+    const isRestoring = WAITS_FOR_STORE.includes(stage) && isDamagedAt(run, row.atUs + atUs - durationUs);
+    return { stage: isRestoring ? ("restored" as const) : stage, fromUs: atUs - durationUs, toUs: atUs };
   });
   return [...head, ...tail].map(({ fromUs, toUs, ...stage }) => ({
     ...stage,
     fromSeconds: fromUs / SECOND,
     toSeconds: toUs / SECOND,
   }));
+}
+
+/** No failover undoes a damage. After its restore, these stages wait for the replicas that must confirm writes. */
+const WAITS_FOR_STORE: readonly OutageStage[] = ["failover", "writable", "primary", "quorum"];
+
+function isDamagedAt({ conditions = [] }: OutageRun, us: Micros): boolean {
+  return conditions.some(
+    ({ condition, fromUs, untilUs }) =>
+      condition === "dataDamaged" && fromUs <= us && us < (untilUs ?? Infinity),
+  );
 }
 
 function timelineOf(

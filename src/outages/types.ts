@@ -9,6 +9,7 @@
 import type { FailureKindName } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { CauseName } from "../base/metrics/conditions.js";
+import type { DamageFacts } from "../base/metrics/damage-facts.js";
 import type { OutageEnd } from "../base/metrics/outage-ends.js";
 import type { BusyWorkload, Certainty } from "../base/metrics/replication.js";
 import type { Survivors } from "./survivor-types.js";
@@ -52,6 +53,8 @@ export interface RecoveryTime extends Measured {
   readonly course: RecoveryCourse;
   /** If a step of a runbook caused the outage, this is its name in failures.csv. */
   readonly step?: string;
+  /** Set if the outage outlasts the run because data is damaged, which no repair undoes. */
+  readonly needsRestore?: true;
 }
 
 /** etcd or an application under one failure, in its worst run. */
@@ -92,6 +95,8 @@ export interface StoreOutcome extends Pick<MeasuredRow, "rpo" | "lostWrites" | "
   readonly singleCopy?: Measured;
   /** The writes that an old primary accepted beside the new one. It is absent if there were none. */
   readonly strandedWrites?: Measured;
+  /** Set if its data was damaged: the copy and the stages of the restore in the run with the worst RPO. */
+  readonly damage?: DamageFacts;
 }
 
 /**

@@ -141,6 +141,7 @@ const SEVERITY_ORDER: readonly ConditionRow["condition"][] = [
   "stepRefused",
   "twoWriters",
   "dataLost",
+  "dataDamaged",
   "noQuorum",
   "noPrimary",
   "noSpace",

@@ -35,6 +35,7 @@ import {
   conditionGroups,
   launchOutcomeOf,
 } from "./condition-groups.js";
+import { cleanCopySentences } from "./damage-text.js";
 import { causeText } from "./phrases/roots.js";
 import { affectedRunsText } from "./run-counts.js";
 
@@ -213,7 +214,7 @@ function textOf(group: ConditionGroup): string {
       return `${subjectText(of)} had two writers ${whenWithStart}: its old members in ${detail} were not fenced, and could accept ${lost} that the new primary does not have`;
     }
     case "dataDamaged":
-      return `the data of ${subjectText(row.of)} was found to be damaged at ${at(row.fromUs)}`;
+      return cleanCopySentences(row).join(" ").replace(/\.$/, "");
     case "catchingUp":
       return row.cause === null
         ? `${subjectText(of)} was copying its data to ${detail} ${whenWithStart}`

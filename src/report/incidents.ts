@@ -145,6 +145,11 @@ export function incidentClause(
 /** For example "a node", or "3 etcd members and a node". */
 function unnamedText(targets: readonly NamedTarget[]): string {
   const parts = [...groupedBy(targets, ({ noun }) => noun)].map(([noun, alike]) => {
+    if (noun === "")
+      return listText(
+        alike.map(({ name }) => name),
+        2,
+      );
     if (alike[0]?.kind === "podsOf")
       return `${noun} ${listText(
         alike.map(({ name }) => name),
@@ -171,7 +176,12 @@ function sharedSlowdown([first, ...others]: readonly Incident[]): Incident["slow
 }
 
 function distinctTargets(incidents: readonly Incident[], terms: TopologyTerms | undefined): NamedTarget[] {
-  const all = incidents.flatMap(({ scope }) => namedTargets(targetsOfScope(scope)));
+  const all = incidents.flatMap(({ scope, kind }) =>
+    namedTargets(targetsOfScope(scope)).map((target) =>
+      // The summary of this kind speaks of the store's data, and not of its members.
+      hasTrait(kind, "damagesData") ? { ...target, noun: "" } : target,
+    ),
+  );
   const targets = new Map(all.map((target) => [`${target.noun} ${target.name}`, target]));
   return [...targets.values()].map((target) => ({ ...target, noun: termFor(target.noun, terms) }));
 }
@@ -232,9 +242,10 @@ function subjectOf(targets: readonly NamedTarget[]): FailureSubject {
   const isPlural = targets.length > 1 || kinds.includes("podsOf") || kinds.includes("store");
   const sharesNoun = !noun.startsWith("the ") && targets.every((target) => target.noun === noun);
   // A name such as `zone-a` already says what it is.
-  const prefix = targets.every(({ name }) => placeText(noun, name) === name)
-    ? ""
-    : `${noun}${isPlural ? "s" : ""} `;
+  const prefix =
+    noun === "" || targets.every(({ name }) => placeText(noun, name) === name)
+      ? ""
+      : `${noun}${isPlural ? "s" : ""} `;
   const text = sharesNoun
     ? prefix + listText(targets.map(({ name }) => name))
     : listText(targets.map((target) => placeText(target.noun, target.name)));
@@ -252,7 +263,10 @@ function timeOf({ atUs, endedUs, repairDueUs, kind }: Incident, { kinds }: Failu
   if (repairDueUs !== undefined)
     return `${start}, for ${durationText(repairDueUs - atUs)}, beyond the end of the run`;
   // Leave out the word "permanently" if the failure needs no repair. That is true of maintenance, and of
-  // killed containers and pod sandboxes, which the kubelet restarts.
-  const needsNoRepair = hasTrait(kind, "isMaintenance") || kinds.every((target) => target === "podsOf");
+  // killed containers and pod sandboxes, which the kubelet restarts. Damaged data is restored instead.
+  const needsNoRepair =
+    hasTrait(kind, "isMaintenance") ||
+    hasTrait(kind, "damagesData") ||
+    kinds.every((target) => target === "podsOf");
   return needsNoRepair ? start : `${start}, permanently`;
 }

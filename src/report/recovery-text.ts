@@ -90,7 +90,7 @@ export function rtoCell({ rto, wasDown, didNotOccur }: RecoveryRow): string {
   if (rto === null) return wasDown ? "was down" : NOT_MEASURED;
   // Neither the length of the run nor the scenario's own repair time is a result.
   const { course, value } = rto;
-  if (course === "untilRepair") return "until repair";
+  if (course === "untilRepair") return rto.needsRestore ? "no recovery" : "until repair";
   return `${course === "unknown" ? "unknown after " : ""}${amountText(value, "s")}`;
 }
 

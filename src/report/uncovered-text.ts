@@ -107,7 +107,7 @@ function worstHarm(failures: readonly FailureOutcome[]): { rank: number; harm: s
     return { rank: isLasting ? 0 : 2, harm: `all data of ${nameText(lost.store)} lost` };
   const loss = lost && `RPO ${rpoCell(lost)}`;
   const outage = isLasting
-    ? "outage until repair"
+    ? `outage ${failures.every(({ rto }) => rto?.needsRestore) ? "without recovery" : "until repair"}`
     : slowest?.rto?.value
       ? `RTO ${rtoCell(slowest)}`
       : undefined;

@@ -1,7 +1,10 @@
 /** The worse readings of a backup that does not state its retention or its protection. */
 
+import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { formatDuration } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import type { BackupModel } from "../../cluster/applications/rules/model.js";
 import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
 import type { UnstatedBackup } from "../../outages/simplification-facts.js";
 import { fullReference } from "../../scenario/scalars.js";
@@ -16,7 +19,15 @@ export function keptBackupReadings(sources: ReadingSources): DoubtReading[] {
     sources,
     "retention",
     (name) => `only the newest backup of ${name} is kept`,
-    ({ every, pointInTime }) => ({ retention: pointInTime ? SHORTEST_WINDOW : every }),
+    ({ every, pointInTime: stated }, { pointInTime: log }) => {
+      if (log === undefined) return { retention: every };
+      // A window below the interval is valid only beside a log, which the manifests may have shown instead.
+      const shown = {
+        archiveEvery: formatDuration(log.archiveEveryUs),
+        replay: formatDuration(log.replayUs),
+      };
+      return { retention: SHORTEST_WINDOW, pointInTime: stated ?? shown };
+    },
   );
 }
 
@@ -34,7 +45,7 @@ function backupReadings(
   { model, facts: { unstatedBackups = [] } }: ReadingSources,
   field: UnstatedBackup["lacks"],
   worseOf: (name: string) => string,
-  changeOf: (backup: BackupInput) => Partial<BackupInput>,
+  changeOf: (backup: BackupInput, compiled: BackupModel) => Partial<BackupInput>,
 ): DoubtReading[] {
   const stores = storeRulesOf(model);
   const byStore = groupedBy(
@@ -42,8 +53,11 @@ function backupReadings(
     ({ of }) => of,
   );
   return Array.from(byStore, ([of, unstated]) => {
-    const changed = (backup: BackupInput, index = 0): BackupInput =>
-      unstated.some((other) => other.index === index) ? { ...backup, ...changeOf(backup) } : backup;
+    const changed = (backup: BackupInput, index = 0): BackupInput => {
+      if (unstated.every((other) => other.index !== index)) return backup;
+      const compiled = present(storeOf(of, stores)?.recovery?.backups?.[index], "the store has the backup");
+      return { ...backup, ...changeOf(backup, compiled) };
+    };
     return {
       of,
       worse: worseOf(nameText(of)),

@@ -33,6 +33,8 @@ export interface CleanCopy {
 export interface UnusableCopy {
   readonly source: CopySource;
   readonly cause: NoCleanCopy;
+  /** For a retention or a delay that was too short: its length, and how far the copy would have had to reach back. */
+  readonly limit?: { readonly statedUs: Micros; readonly neededUs: Micros };
 }
 
 /** The newest clean copy, or why there is none. `unusable` has the other copies that could not be restored. */

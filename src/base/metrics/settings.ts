@@ -1,5 +1,7 @@
 /** The settings that a diagnosis can blame, and where each of them is in a manifest. */
 
+import type { CopySource } from "./damage-facts.js";
+
 /** What a path starts from. A `service` setting belongs to the Service, even if the cause lies with its pods. */
 type Parent = "object" | "service" | "pod" | "container";
 
@@ -86,6 +88,11 @@ export const SETTINGS = {
   primaryIn: undefined,
   copies: undefined,
   acrossClusters: undefined,
+  every: undefined,
+  restore: undefined,
+  retention: undefined,
+  protected: undefined,
+  delay: undefined,
   "check.service": undefined,
   "topology.routing": undefined,
   "load_balancing.cross_zone.enabled": undefined,
@@ -124,6 +131,11 @@ export function settingLinesOf(
 /** The key of a store's settings in the scenario, which is usually another file than its manifest. */
 export function storeKey(subject: string): string {
   return `store:${subject}`;
+}
+
+/** Stands for the subject in the `storeKey` of one of a store's backups, or of its delayed replica. */
+export function copyKey(store: string, source: CopySource): string {
+  return `${store}/${"backup" in source ? source.backup : source.kind}`;
 }
 
 /** By the subject of each object, such as `deployment/shop/web`. */

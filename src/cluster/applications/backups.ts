@@ -11,7 +11,13 @@ import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { DataLoss } from "../results/data-loss.js";
 import { combinedDamage, type Damage, stagesOf } from "./damage.js";
-import { backupGapUs, newestCleanCopy, newestFirst, restoreOf } from "./rules/clean-copies.js";
+import {
+  backupGapUs,
+  gapClosedForDamageUs,
+  newestCleanCopy,
+  newestFirst,
+  restoreOf,
+} from "./rules/clean-copies.js";
 import type { BackupModel, RecoveryModel, StoreModel } from "./rules/model.js";
 import type { Copy, WriteLog } from "./write-log.js";
 
@@ -153,7 +159,7 @@ export class Backups {
 
   #cleanCopy(damage: Damage, waitedUs: Micros, isReachable: Reach): CopyChoice {
     const behindUs = this.#backups.map((backup) =>
-      this.#archivesRest(backup) ? 0 : this.#log.missingUs(backup),
+      this.#archivesRest(backup) ? 0 : this.#log.missingUs(backup) - gapClosedForDamageUs(backup.model),
     );
     return newestCleanCopy(this.#recovery, damage, { waitedUs, isReachable, behindUs });
   }

@@ -1,10 +1,12 @@
 /** Describes the steps of runbooks in a few words, which complete "time to ...". */
+
 import { unreachable } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { isStep } from "../../base/step-kinds.js";
 import { countText, listText, nameText } from "../../base/words.js";
 import type { Topology } from "../../topology/topology.js";
+import { storeOf, storeRulesOf } from "../applications/rules/places.js";
 import type { ActorStep, AwaitedState, MemberTarget } from "../model/manual-actions.js";
 import type { Model } from "../model/model.js";
 
@@ -12,11 +14,12 @@ const RESTARTS_NAMED_MAX = 3;
 
 export function stepText(step: ActorStep, model: Model): string {
   const cluster = model.clusters?.[step.cluster ?? -1];
-  const text = actionText(step, cluster?.model ?? model);
+  const text = actionText(step, cluster?.model ?? model, model);
   return cluster && isStep(step.kind, "ambiguous") ? `${text} in cluster ${cluster.name}` : text;
 }
 
-function actionText(step: ActorStep, { topology, controlPlane }: Model): string {
+/** The stores are those of the `whole` scenario, which can have several clusters. */
+function actionText(step: ActorStep, { topology, controlPlane }: Model, whole: Model): string {
   const several = { observed: "the etcd members that are down", all: "the etcd members that were left out" };
   const member = (id: MemberTarget): string =>
     typeof id === "string" ? several[id] : (controlPlane.etcd.members[id]?.name ?? "");
@@ -87,8 +90,10 @@ function actionText(step: ActorStep, { topology, controlPlane }: Model): string 
       return `make ${nameText(step.of)} synchronous again`;
     case "forceQuorum":
       return `force a quorum of ${nameText(step.of)} in ${locationText(step.centres, topology)}`;
-    case "restoreData":
-      return `restore ${nameText(step.of)} in ${locationText(step.centres, topology)} from its backup`;
+    case "restoreData": {
+      const hasReplica = storeOf(step.of, storeRulesOf(whole))?.recovery?.delayedReplica !== undefined;
+      return `restore ${nameText(step.of)} in ${locationText(step.centres, topology)} from its ${hasReplica ? "best copy" : "backup"}`;
+    }
     case "rebuildReplica":
       return `rebuild ${nameText(step.of)} in ${locationText(step.centres, topology)}`;
     case "switchover":

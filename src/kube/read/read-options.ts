@@ -8,6 +8,8 @@ import type { SizeLimits } from "./size-limits.js";
 export interface ReadOptions {
   /** Set if no call between workloads is simulated, so that a mesh which routes only calls needs no warning. */
   readonly withoutCalls?: boolean;
+  /** Set if the delayed replicas of stores are simulated, so that their resources need no warning. */
+  readonly readsCopies?: boolean;
   /** Whether an object without a reader needs no warning, because the compiler of scenarios reads it. */
   readonly isReadLater?: (object: Field, kind: string) => boolean;
   /**

@@ -34,6 +34,7 @@ export type OutageStage =
   | "quorum"
   | "primary"
   | "writable"
+  | "restored"
   | "serving"
   | "recovered";
 

@@ -32,6 +32,7 @@ export const STAGE_ENDS: Readonly<Record<OutageStage, string>> = {
   quorum: "the application has a quorum",
   primary: "the primary runs again",
   writable: "writes no longer wait for a lost member",
+  restored: "enough replicas have the restored data",
   serving: "a new or restarted pod gets requests",
   recovered: "requests succeed again",
 };

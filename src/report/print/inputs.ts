@@ -13,6 +13,7 @@ import { bytesText, listText, nameText } from "../../base/words.js";
 import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
 import { storeRulesOf } from "../../cluster/applications/rules/places.js";
 import { stepText } from "../../cluster/manual-actions/step-text.js";
+import { damagesOf } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { usesEntryFailover } from "../../cluster/model/network.js";
 import { gracePeriodsOf } from "../../cluster/results/grace-periods.js";
@@ -138,11 +139,37 @@ function stores({ spec, model, add }: Context): void {
         origin(store.hasDefaultDetection),
       );
     if (recovery?.backups) {
-      for (const { everyUs, restoreUs } of recovery.backups) {
-        add("Interval of the backups", of, timeText(everyUs), at("backup.every") ?? at("backup"));
-        add("Time to restore a backup", of, timeText(restoreUs), at("backup.restore") ?? at("backup"));
+      const damages = damagesOf(name, model.failures);
+      for (const [index, backup] of recovery.backups.entries()) {
+        const { everyUs, restoreUs, retentionUs, isProtected, pointInTime } = backup;
+        const subject = recovery.backups.length > 1 ? `${of}, backup ${index + 1}` : of;
+        const addSetting = (label: string, value: string, field: string): void =>
+          add(label, subject, value, at(`backup[${index}].${field}`) ?? at(`backup.${field}`));
+        addSetting("Interval of the backups", timeText(everyUs), "every");
+        addSetting("Time to restore a backup", timeText(restoreUs), "restore");
+        if (pointInTime) {
+          addSetting(
+            "Interval of the archived log",
+            timeText(pointInTime.archiveEveryUs),
+            "pointInTime.archiveEvery",
+          );
+          addSetting("Time to replay the log", timeText(pointInTime.replayUs), "pointInTime.replay");
+        }
+        if (damages.length > 0)
+          addSetting(
+            "Retention of the backups",
+            retentionUs === undefined ? "long enough" : timeText(retentionUs),
+            "retention",
+          );
+        if (damages.some(({ destroysBackups }) => destroysBackups))
+          addSetting("Backups are immutable or offline", isProtected === false ? "no" : "yes", "protected");
       }
     } else if (!store.isCache) add("Interval of the backups", of, "no backup is described", undefined);
+    if (recovery?.delayedReplica) {
+      const { delayUs, restoreUs } = recovery.delayedReplica;
+      add("Delay of the delayed replica", of, timeText(delayUs), at("delayedReplica.delay"));
+      add("Time to restore from the delayed replica", of, timeText(restoreUs), at("delayedReplica.restore"));
+    }
     const size = at("size");
     if (size) add("Size of the data", of, String(valueAt(spec, size)), size);
   }

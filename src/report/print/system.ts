@@ -123,6 +123,9 @@ function copiesOf(model: Model, run: CompactRun | undefined): { of: string; cent
       ...placed(name, "voter", witnesses),
       ...placed(name, "standby", standby?.centres),
     ]),
+    ...stores.flatMap(({ name, recovery }) =>
+      placed(name, "delayed replica", recovery?.delayedReplica?.centres),
+    ),
     ...stores.flatMap(({ name, recovery }) => placed(name, "backup", backupCentresOf(recovery))),
   ];
 }

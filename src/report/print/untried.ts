@@ -2,16 +2,16 @@
 
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { termFor } from "../../base/topology-terms.js";
-import { listText } from "../../base/words.js";
+import { listText, nameText } from "../../base/words.js";
+import { storeRulesOf } from "../../cluster/applications/rules/places.js";
+import { damagesOf, type FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { failureCount } from "../failure-groups.js";
 
 /** No scenario can describe these. */
-const NEVER = [
-  "Corrupted, deleted or maliciously encrypted data. Replicas copy such damage, so the RPO does not apply to it.",
-  "Attacks, faults in the applications' code, and mistakes of the people who recover.",
-];
+const NEVER = "faults in the applications' code, and mistakes of the people who recover.";
+const REPLICAS_COPY_IT = "Replicas copy such damage, so the RPO does not apply to it.";
 
 export function untriedSentences(
   model: Model,
@@ -22,6 +22,9 @@ export function untriedSentences(
   const absent = outcomes.flatMap(({ failure, didNotOccur }) => (didNotOccur ? failure : []));
   const tried = (trialFacts?.failures ?? []).filter(
     ({ name }) => outcomes.length > 0 && !absent.includes(name),
+  );
+  const damages = model.failures.filter(
+    ({ name, damage }) => damage && tried.some((other) => other.name === name),
   );
   const classified = tried.flatMap(({ classified }) => classified ?? []);
   const lacks = (wanted: string): boolean =>
@@ -49,10 +52,39 @@ export function untriedSentences(
   const lost = failureCount(outcomes.filter((one) => one.class === "anyNode"));
   const count = nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length;
   return [
-    ...NEVER,
+    ...damageSentences(model, damages),
+    `${damages.some(({ damage }) => damage?.destroysBackups) ? "Other attacks" : "Attacks"}, ${NEVER}`,
     ...(untried.length > 0 ? [`Not simulated: ${untried.join("; ")}.`] : []),
     ...(lost > 0 && lost < count
       ? [`The loss of each node in turn. The simulated losses stand for ${lost} of the ${count} nodes.`]
       : []),
   ];
+}
+
+/** Damage counts for each store by itself. A wrong DELETE does not show that the backups survive ransomware. */
+function damageSentences(model: Model, simulated: readonly FailureModel[]): string[] {
+  if (simulated.length === 0)
+    return [`Corrupted, deleted or maliciously encrypted data. ${REPLICAS_COPY_IT}`];
+  const stores = [
+    ...storeRulesOf(model).map(({ name, isCache }) => ({ of: name, isCache })),
+    ...(model.singleStores ?? []),
+    ...(model.data ?? []).filter(({ source }) => source !== undefined),
+  ].flatMap(({ of, isCache }) => (isCache ? [] : of));
+  // A store is damaged with the storage system that has its volumes.
+  const damagesTo = (store: string) =>
+    [
+      store,
+      ...(model.storage ?? []).flatMap(({ of, workloads }) => (workloads.includes(store) ? of : [])),
+    ].flatMap((of) => damagesOf(of, simulated));
+  const namesOf = (some: readonly string[]): string => listText([...new Set(some)].map(nameText), 6);
+  const undamaged = stores.filter((store) => damagesTo(store).length === 0);
+  const unattacked = stores.filter(
+    (store) =>
+      !undamaged.includes(store) && damagesTo(store).every(({ destroysBackups }) => !destroysBackups),
+  );
+  return [
+    undamaged.length > 0 &&
+      `Corrupted, deleted or maliciously encrypted data in ${namesOf(undamaged)}. ${REPLICAS_COPY_IT}`,
+    unattacked.length > 0 && `Ransomware that also destroys the backups of ${namesOf(unattacked)}.`,
+  ].filter((text) => text !== false);
 }

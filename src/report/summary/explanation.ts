@@ -3,6 +3,7 @@
  * failure, the same Service or store, and its worst run.
  */
 
+import { greatest } from "d3-array";
 import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import { type ReportedRisk, reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { capacityRemedy } from "../../assessment/fixes/harms-to-remedy.js";
@@ -12,6 +13,7 @@ import type { Reason } from "../../assessment/judgement/reasons.js";
 import { fails, statusOf } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { outageStartUs } from "../../base/metrics/replication.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
@@ -22,6 +24,7 @@ import type { FailureOutcome } from "../../outages/types.js";
 import { quorumAdvice } from "../../remedies/list/quorum.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { recoveryCourse } from "../course-text.js";
+import { cleanCopySentences, restoreSentence } from "../damage-text.js";
 import { idleRunbookSentences, refusalSentences, wayBackRemedy } from "../disaster-text.js";
 import { riskClause, riskFixText } from "../risk-text.js";
 import { stateClause } from "../state-text.js";
@@ -172,6 +175,24 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
   const etcd = outcome?.noQuorum?.censored && isUnrecovered(service) ? quorumExplanation(sources) : undefined;
   const needs = cause.via ? `${service.name} needs ${nameText(cause.via)}. ` : "";
   const [culprit = ""] = cause.objects;
+  const damage = damageBehind(run, cause, service.of);
+  if (damage !== undefined) {
+    const hasCopy = damage.facts?.damage?.copy !== undefined;
+    const needed = service.workloads.includes(damage.of)
+      ? []
+      : [`${service.name} needs ${nameText(damage.of)}.`];
+    const restore = restoreSentence(damage);
+    const unrestored = [...refusals, ...(outcome ? idleRunbookSentences(outcome) : [])];
+    const course = restore
+      ? [restore]
+      : unrestored.length > 0
+        ? unrestored
+        : ["Nothing has restored it when the run ends."];
+    return {
+      ...remedyOf(cause),
+      cause: [...needed, ...cleanCopySentences(damage, input.settingLines), ...(hasCopy ? course : [])],
+    };
+  }
   const own = outcome?.stores.some(
     ({ store, rpo }) => store === culprit && isPlacedStore(store) && rpo?.censored,
   )
@@ -208,6 +229,27 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
         ...(risk && { witness: risk.witness }),
       };
   return { ...steps, cause: sentences };
+}
+
+/** Returns the damage during which the cause failed the requests to the Service, if that is why they failed. */
+function damageBehind(
+  run: Pick<CompactRun, "causes" | "conditions">,
+  { kind, objects }: RankedCause,
+  service: string,
+): ConditionRow | undefined {
+  const rows = (run.causes ?? []).filter((row) => row.of === service && row.kind === kind);
+  const stores = [...objects, ...rows.flatMap(({ facts }) => facts?.storage?.of ?? [])];
+  const damages = (run.conditions ?? []).filter(
+    ({ condition, fromUs, untilUs }) =>
+      condition === "dataDamaged" &&
+      rows.some((row) => fromUs < row.untilUs && row.fromUs < (untilUs ?? Infinity)),
+  );
+  const isByDamage = rows.some(({ facts }) => facts?.outage === "dataDamaged");
+  const ofStores = damages.filter(({ of }) => stores.includes(of));
+  return greatest(
+    ofStores.length === 0 && isByDamage ? damages : ofStores,
+    ({ fromUs, untilUs }) => (untilUs ?? Infinity) - fromUs,
+  );
 }
 
 /** The stages and the course of the recovery describe the longest outage of a run, so another one gets only its cause. */

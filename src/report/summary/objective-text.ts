@@ -24,6 +24,10 @@ export interface ObjectiveVerdicts {
   readonly failureCount: number;
   /** Whether the Services that miss the worst verdict are known to stay down until the repair. */
   readonly needsRepair: boolean;
+  /** The stores whose data is damaged in the runs of the worst verdict. */
+  readonly damaged: readonly string[];
+  /** Whether the scenario has no other failure. */
+  readonly isOnlyFailure: boolean;
   /** Whether a runbook performed steps under the failure of the worst verdict. */
   readonly hadRunbook: boolean;
   /** Whether the objective is met because the failures did no harm. */
@@ -43,24 +47,15 @@ export function measuredText(verdicts: ObjectiveVerdicts): string {
   if (worst.runs === 0) return untestedText(verdicts);
   const subject = group.some(({ of }) => of !== worst.of) ? ` for ${nameText(worst.of)}` : "";
   const others = othersText(verdicts);
-  return `${valueText(worst, verdicts.needsRepair)}${subject}${whereText(verdicts)}${runsText(verdicts)}${others && `; also ${others}`}`;
+  return `${valueText(worst, lastingText(verdicts))}${subject}${whereText(verdicts)}${runsText(verdicts)}${others && `; also ${others}`}`;
 }
 
 /** The cells of the table of objectives. */
-export function objectiveCells({
-  worst,
-  unit,
-  terms,
-  needsRepair,
-  isUnharmed,
-  awaitsRunbook,
-}: ObjectiveVerdicts): {
-  label: string;
-  reached: string;
-} {
+export function objectiveCells(verdicts: ObjectiveVerdicts): { label: string; reached: string } {
+  const { worst, unit, terms, isUnharmed, awaitsRunbook } = verdicts;
   const { metric, of, under } = worst.objective;
   const title = metricTitle({ metric, of, label: SHORT_LABELS[metric] });
-  const value = awaitsRunbook ? "unknown" : valueText(worst, needsRepair);
+  const value = awaitsRunbook ? "unknown" : valueText(worst, lastingText(verdicts));
   return {
     label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms, true)}` : ""}`,
     reached: isUnharmed ? "not affected" : worst.runs === 0 ? "–" : value,
@@ -83,9 +78,10 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     return `The ${title} is not decided${whenText(worst)}: the run ended while a runbook could still restore or promote it.`;
   if (worst.runs === 0)
     return `The objective on the ${title} ${met || worst.sharedWith ? "was" : "is missed:"} ${untestedText(verdicts)}.`;
+  const damage = damageText(verdicts);
   if (!met && worst.value === null && DATA_METRICS.includes(objective.metric))
-    return `${nameText(worst.of)} loses all its data${whereText(verdicts)}; the ${short ?? objective.metric} objective is ${preciseValueText(objective.atMost ?? 0, unit)}.`;
-  const measured = `The ${title} is ${valueText(worst)}${whereText(verdicts)}`;
+    return `${nameText(worst.of)} loses all its data${damage && " to the damage"}${whereText(verdicts)}; the ${short ?? objective.metric} objective is ${preciseValueText(objective.atMost ?? 0, unit)}.`;
+  const measured = `The ${title} is ${valueText(worst)}${damage}${whereText(verdicts)}`;
   const limit = preciseValueText(objective.atLeast ?? objective.atMost ?? 0, unit);
   if (met) {
     const relation = objective.atLeast === undefined ? "within" : "which meets";
@@ -93,9 +89,9 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
   }
   const { runsFraction: _, ...bound } = objective;
   if (objective.metric === "rpo" && objective.atMost === 0 && !verdicts.hasPolicies)
-    return `${nameText(worst.of)} loses ${closeAmountText(worst.worst?.value ?? 0, unit)} of writes${whereText(verdicts)}; the RPO objective allows no loss.`;
+    return `${nameText(worst.of)} loses ${closeAmountText(worst.worst?.value ?? 0, unit)} of writes${damage}${whereText(verdicts)}; the RPO objective allows no loss.`;
   if (objective.metric === "rto" && verdicts.needsRepair)
-    return `${nameText(worst.of)} does not recover${whereText(verdicts, " under any failure") || (verdicts.hadRunbook ? "" : " until the repair")}${verdicts.hadRunbook ? ", not even with the runbook" : ""}; the RTO objective is ${limit}.`;
+    return `${nameText(worst.of)} does not recover${damage}${whereText(verdicts, " under any failure") || (verdicts.hadRunbook || verdicts.damaged.length > 0 ? "" : " until the repair")}${verdicts.hadRunbook ? ", not even with the runbook" : ""}; the RTO objective is ${limit}.`;
   const others = verdicts.hasPolicies ? othersText(verdicts, false) : "";
   return `${measured}; the objective is ${boundText(bound, unit)}.${others && ` It is also missed ${others}.`}`;
 }
@@ -118,15 +114,27 @@ function untestedText({ worst: { met, untested, sharedWith }, terms }: Objective
   return met ? "not tested, because no failure affected it" : "no run produced this metric";
 }
 
+/** Stands in for the length of an outage that does not end by itself. A repair does not undo damage. */
+function lastingText({ needsRepair, damaged }: ObjectiveVerdicts): string | undefined {
+  return needsRepair ? (damaged.length > 0 ? "no recovery" : "until repair") : undefined;
+}
+
+/** The only failure of a scenario is usually not named, but a result for damaged data must not pass for that of a lost zone. */
+function damageText({ damaged, isOnlyFailure, worst }: ObjectiveVerdicts): string {
+  if (!isOnlyFailure || damaged.length === 0) return "";
+  const data = damaged.includes(worst.of) ? "its data" : `the data of ${listText(damaged.map(nameText), 2)}`;
+  return ` when ${data} is damaged`;
+}
+
 /** The value that decides the objective, and which runs it stands for if they differ. */
-function valueText({ objective, value, worst, unit }: ObjectiveMeasurement, needsRepair = false): string {
+function valueText({ objective, value, worst, unit }: ObjectiveMeasurement, lasting?: string): string {
   const bound = objective.atLeast ?? objective.atMost ?? 0;
   const text = (amount: number): string =>
     (closeAmountText(amount, unit) === closeAmountText(bound, unit) ? preciseValueText : closeAmountText)(
       amount,
       unit,
     );
-  if (needsRepair && objective.metric === "rto" && worst !== null) return "until repair";
+  if (lasting && objective.metric === "rto" && worst !== null) return lasting;
   if (value === null) {
     if (DATA_METRICS.includes(objective.metric)) return "all data";
     if (worst === null) return "unknown (a run ended first)";

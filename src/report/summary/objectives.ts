@@ -132,6 +132,8 @@ function resultOf(
     unit,
     terms,
     needsRepair,
+    damaged: outcomeOf(worst)?.stores.flatMap(({ store, damage }) => (damage ? store : [])) ?? [],
+    isOnlyFailure: input.trialFacts?.failures?.length === 1,
     hadRunbook: (outcomeOf(worst)?.timeline?.steps.length ?? 0) > 0,
     isUnharmed,
     awaitsRunbook: open.length > 0,

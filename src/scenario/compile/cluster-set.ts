@@ -16,6 +16,7 @@ import { singleStoresOf } from "../applications/single-stores.js";
 import { storeRisks } from "../applications/store-risks.js";
 import { unreplicatedStores } from "../applications/unreplicated.js";
 import { checkScenario } from "../checks.js";
+import { withShownCopies } from "../evidence/backups.js";
 import { withHiddenDependencies } from "../evidence/dependencies.js";
 import { withIngressControllers } from "../evidence/ingress.js";
 import { compileExternal } from "../external/compile.js";
@@ -220,7 +221,7 @@ function compileShared(
     ...(load && { load }),
     ...compileDisks(spec, { topology, controlPlane }, loaded, jobs, context),
   };
-  const model = withFailures(withoutFailures, spec, scope, context);
+  const model = withShownCopies(withFailures(withoutFailures, spec, scope, context), spec, loaded, context);
   checkReads(model, spec, context);
   return withHomeClusters(withHiddenDependencies(model, spec, services), spec, context);
 }

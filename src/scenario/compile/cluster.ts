@@ -14,6 +14,7 @@ import { declaredMetricsOf } from "../declared-metrics.js";
 import { CONTROLLER_MANAGER_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
 import { controlPlaneOf } from "../detected-control-plane.js";
 import { withApiAddressTimer } from "../evidence/api-address.js";
+import { withShownCopies } from "../evidence/backups.js";
 import { withHiddenDependencies } from "../evidence/dependencies.js";
 import { withKubeadmEndpoint, withKubeadmTimers } from "../evidence/kubeadm.js";
 import { compileExternal } from "../external/compile.js";
@@ -289,7 +290,7 @@ export function compileCluster(
     ...compileDisks(spec, { topology, controlPlane }, loaded, jobs, context),
     ...(autoscaling === undefined ? {} : { autoscaling }),
   };
-  const model = withFailures(withoutFailures, spec, cluster, context);
+  const model = withShownCopies(withFailures(withoutFailures, spec, cluster, context), spec, loaded, context);
   if (entry === undefined) checkReads(model, spec, context);
   const whole = isOneOfSeveral ? model : withHiddenDependencies(model, spec, services);
   return { model: withStandbyGaps(whole), written, jobs, operated: cluster };

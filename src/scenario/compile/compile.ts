@@ -46,6 +46,7 @@ import {
 } from "./checks.js";
 import { compileCluster, namedMetrics } from "./cluster.js";
 import { compileClusterSet } from "./cluster-set.js";
+import { damagedStores } from "./data-damage.js";
 import { withExactPlacement } from "./exact-placement.js";
 import { replicationsFor } from "./failures.js";
 import { compileInputDoubts } from "./input-doubts.js";
@@ -237,6 +238,7 @@ function compileOnce(
     settingLines,
     calibration,
     facts,
+    readsCopies: damagedStores(spec).length > 0,
     describes: (object, kind) =>
       isKubeadmConfig(object, kind) ||
       isEntryPointObject(object, kind, entryPoints) ||

@@ -40,6 +40,7 @@ import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import type { Calibration } from "../busy/calibration.js";
+import { isBackupResource } from "../evidence/cloudnativepg-copies.js";
 import type { Facts } from "../evidence/facts.js";
 import { isEvidence, type RawManifest } from "../evidence/manifests.js";
 import { pathBeside, relativePath, shownPath } from "../paths.js";
@@ -86,6 +87,8 @@ export interface ObjectContext {
   readonly calibration?: Calibration;
   /** Without it, only what the scenario states is simulated. */
   readonly facts?: Facts | undefined;
+  /** Set if a failure damages data, so that the resources of backups and delayed replicas are read. */
+  readonly readsCopies?: boolean;
   /** Whether the scenario itself describes an object that has no reader. */
   readonly describes?: (object: Field, kind: string) => boolean;
 }
@@ -253,6 +256,10 @@ export function inlineDocuments(inline: readonly unknown[], { document, at }: Pl
  */
 const INLINE = "\u0000objects";
 
+export function withoutInlineMarker(file: string): string {
+  return file.split(INLINE)[0] ?? "";
+}
+
 /** Reads manifests and inline objects in one pass, so that an object that is defined in both is detected. */
 function readTogether(
   documents: readonly YamlDocument[],
@@ -266,6 +273,7 @@ function readTogether(
     withoutCalls = false,
     settingLines,
     describes,
+    readsCopies = false,
   }: ObjectContext,
 ): KubernetesObject[] {
   const localProblems = new Problems();
@@ -277,14 +285,13 @@ function readTogether(
       return { file: `${file}${INLINE}${index}`, ...position };
     },
   }));
-  const unmarked = (file: string): string => file.split(INLINE)[0] ?? "";
   const keep = (manifest: RawManifest): void => {
     if (isEvidence(manifest)) rawManifests.push(manifest);
     if (manifest.kind !== "Pod" && manifest.kind !== "Node") manifests.push(manifest);
   };
   const claims = (object: Field, kind: string): boolean => {
     keep({ kind, field: object });
-    const policy = policyIn(object, kind, unmarked);
+    const policy = policyIn(object, kind, withoutInlineMarker);
     if (policy !== undefined) deschedulerPolicies.push(policy);
     return policy !== undefined || describes?.(object, kind) === true;
   };
@@ -292,12 +299,14 @@ function readTogether(
     scaleToZero,
     withoutCalls,
     configuration,
+    readsCopies,
+    isReadLater: (object) => readsCopies && isBackupResource(object),
     claims,
     onObject: (object, field) => {
       keep({ kind: object.kind, field });
       if (settingLines !== undefined)
         addSettingLines(settingLines, object, field, (file) =>
-          shownPath({ ...place.document, file: scenarioFile }, unmarked(file)),
+          shownPath({ ...place.document, file: scenarioFile }, withoutInlineMarker(file)),
         );
     },
   });

@@ -1,27 +1,45 @@
 /** Records where a scenario says how each store replicates, so that a diagnosis can point there. */
-import { type Setting, type SettingLines, settingLinesOf, storeKey } from "../../base/metrics/settings.js";
+
+import {
+  copyKey,
+  type Setting,
+  type SettingLines,
+  settingLinesOf,
+  storeKey,
+} from "../../base/metrics/settings.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { locationOf } from "../assumptions.js";
 import { shownPath } from "../paths.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import type { Place } from "../shape.js";
+import { damagedStores } from "./data-damage.js";
 
 /** `place` is the position of `spec`. */
-export function storeLines(
-  { applications, data = [] }: ScenarioSpec,
-  place: Place,
-): Record<string, SettingLines> {
+export function storeLines(spec: ScenarioSpec, place: Place): Record<string, SettingLines> {
+  const { applications, data = [] } = spec;
+  const damaged = damagedStores(spec);
   const { file } = place.document;
   const table = new Map<string, Parameters<typeof settingLinesOf>[1]>();
   const add = (of: string, path: YamlPath, settings: readonly Setting[]): void => {
-    const key = storeKey(fullReference(of));
+    const key = storeKey(of);
     const lines = settings.map((setting) => [setting, locationOf(place, [...path, setting])] as const);
     table.set(key, [...(table.get(key) ?? []), ...lines]);
   };
   for (const [index, { of }] of (applications?.rules ?? []).entries())
-    for (const one of [of].flat()) add(one, ["applications", "rules", index], ["replication", "primaryIn"]);
-  for (const [index, { of }] of data.entries()) add(of, ["data", index], ["copies", "acrossClusters"]);
+    for (const one of [of].flat())
+      add(fullReference(one), ["applications", "rules", index], ["replication", "primaryIn"]);
+  for (const [index, { of: written, backup = [], delayedReplica }] of data.entries()) {
+    const of = fullReference(written);
+    add(of, ["data", index], ["copies", "acrossClusters"]);
+    if (!damaged.includes(of)) continue;
+    for (const nth of [backup].flat().keys()) {
+      const path = ["data", index, "backup", ...(Array.isArray(backup) ? [nth] : [])];
+      add(copyKey(of, { kind: "backup", backup: nth }), path, ["every", "restore", "retention", "protected"]);
+    }
+    if (delayedReplica !== undefined)
+      add(copyKey(of, { kind: "delayedReplica" }), ["data", index, "delayedReplica"], ["delay", "restore"]);
+  }
   return Object.fromEntries(
     [...table].map(([key, lines]) => [
       key,

@@ -95,8 +95,8 @@ export function copiesShownFor(
   };
 }
 
-export function isBarmanObjectStore(object: Field): boolean {
-  return isOfKind(object, PLUGIN_GROUP, "ObjectStore");
+export function isBackupResource(object: Field): boolean {
+  return isOfKind(object, GROUP, "ScheduledBackup") || isOfKind(object, PLUGIN_GROUP, "ObjectStore");
 }
 
 /** Returns `barmanObjectStore`, `volumeSnapshot`, or the name of a plugin. */

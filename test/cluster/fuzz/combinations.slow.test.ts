@@ -29,7 +29,7 @@ interface Case {
 
 /** A combination takes between 0.1 s and 12 s. These are cheap, and with the regressions they have every feature. */
 const CHEAP_CASES: readonly Case[] = [
-  ...[6, 9, 10, 12, 14, 23, 30, 40, 44, 52, 76, 79, 90, 93, 136, 180].map((seed) => ({ seed })),
+  ...[6, 9, 10, 12, 14, 23, 30, 40, 44, 52, 76, 79, 90, 93, 136, 180, 191].map((seed) => ({ seed })),
   // Each seed with externalRunbook takes at least 6 s as it is.
   { seed: 42, without: ["busy", "mesh", "nodeAutoscaler", "descheduler", "loadBalancer"] },
 ];

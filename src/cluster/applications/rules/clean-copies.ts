@@ -52,7 +52,12 @@ export function newestFirst(a: CleanCopy, b: CleanCopy): number {
 
 /** Returns how much of the last writes a backup lacks at worst, if the store is lost rather than damaged. */
 export function backupGapUs({ everyUs, pointInTime }: BackupModel): Micros {
-  return pointInTime?.archiveEveryUs ?? everyUs;
+  return pointInTime === undefined || pointInTime.isOnlyForDamage ? everyUs : pointInTime.archiveEveryUs;
+}
+
+/** Returns how much of that gap the archived log closes if the data is damaged. */
+export function gapClosedForDamageUs({ everyUs, pointInTime }: BackupModel): Micros {
+  return pointInTime?.isOnlyForDamage ? everyUs - pointInTime.archiveEveryUs : 0;
 }
 
 /** Describes the restore of the backup with this index, if it lacks `ageUs` of the writes. */
@@ -75,7 +80,8 @@ function copyOfBackup(
   const copy = restoreOf(backup, index, Math.max(usualAgeUs, behindUs?.[index] ?? usualAgeUs));
   const { source } = copy;
   if (destroysBackups && !isProtected) return { source, cause: "backupDestroyed" };
-  if (copy.ageUs + waitedUs > retentionUs) return { source, cause: "backupExpired" };
+  const limit = { statedUs: retentionUs, neededUs: copy.ageUs + waitedUs };
+  if (limit.neededUs > retentionUs) return { source, cause: "backupExpired", limit };
   return isReachable?.(backup.centres) === false ? { source, cause: "backupUnreachable" } : copy;
 }
 
@@ -87,7 +93,8 @@ function copyOfReplica(
 ): CleanCopy | UnusableCopy {
   const source: CopySource = { kind: "delayedReplica" };
   if (destroysBackups) return { source, cause: "backupDestroyed" };
-  if (delayUs <= unnoticedUs + waitedUs) return { source, cause: "delayPassed" };
+  const limit = { statedUs: delayUs, neededUs: unnoticedUs + waitedUs };
+  if (delayUs <= limit.neededUs) return { source, cause: "delayPassed", limit };
   if (isReachable?.(centres) === false) return { source, cause: "backupUnreachable" };
   return { source, ageUs: unnoticedUs, restoreUs, replayUs: 0 };
 }

@@ -226,7 +226,12 @@ export interface BackupModel {
   /** Whether it is immutable or offline. If the scenario does not say, it is simulated as protected. */
   readonly isProtected?: boolean;
   /** Set if the log is archived with it. `replayUs` is the time to replay the log of one whole interval. */
-  readonly pointInTime?: { readonly archiveEveryUs: Micros; readonly replayUs: Micros };
+  readonly pointInTime?: {
+    readonly archiveEveryUs: Micros;
+    readonly replayUs: Micros;
+    /** Set if only the manifests show it. The restore of a lost store then does without it, as the scenario says. */
+    readonly isOnlyForDamage?: true;
+  };
 }
 
 /** A replica that applies the log late. It is no member of the application, and serves only to restore damaged data. */

@@ -48,7 +48,8 @@ export const CLOUDNATIVEPG_CLUSTER: Operator = {
     const isHibernated = metadata.in("annotations", "cnpg.io/hibernation").value === "on";
     const instances = isHibernated ? 0 : spec.at("instances").integerOr(1, { ...COUNT, min: 1 });
     const selector = { "cnpg.io/cluster": name, "cnpg.io/podRole": "instance" };
-    if (spec.in("replica", "enabled").value === true)
+    const isSimulatedCopy = context.readsCopies && spec.in("replica", "minApplyDelay").present;
+    if (spec.in("replica", "enabled").value === true && !isSimulatedCopy)
       context.warn(spec.at("replica"), "a replica cluster", "it is treated as a cluster that accepts writes");
     const pods = statefulSet({
       name,

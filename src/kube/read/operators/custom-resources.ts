@@ -27,7 +27,7 @@ export interface ReadObject {
 }
 
 /** What the expansion needs from the manifest reader. */
-export interface ObjectStore {
+export interface ObjectStore extends Pick<ExpansionContext, "readsCopies"> {
   all(): Iterable<ReadObject>;
   find(kind: string, namespace: string, name: string): ReadObject | undefined;
   /** Reads a manifest, which replaces any object of the same name. Returns false if it is invalid. */
@@ -144,6 +144,7 @@ export class CustomResources {
     patches: (() => void)[],
   ): ExpansionContext {
     return {
+      readsCopies: store.readsCopies,
       all: (kind, scope) => [
         ...this.#all(kind).filter((field) => scope === "cluster" || namespaceOf(field) === namespace),
         ...neighbours.flatMap(({ object, field }) => (object.kind === kind ? [field] : [])),

@@ -1,13 +1,15 @@
 /** The loss of acknowledged writes, if the scenario measures it. */
 
+import { isNoCleanCopy } from "../../../base/metrics/damage-facts.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import type { RunValue } from "../../../base/metrics/replication.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { inClustersText, nameText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
-import { clustersWithLoss, hasLostData } from "../../../outages/data-losses.js";
+import { clustersWithLoss, damageRowOf, hasLostData } from "../../../outages/data-losses.js";
 import { lossOf, storeThatLost } from "../../../remedies/list/losses.js";
 import { textOf } from "../../../remedies/list/remedy.js";
+import { cleanCopySentences } from "../../damage-text.js";
 import type { PolicyResults } from "../spread.js";
 import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
 
@@ -57,8 +59,11 @@ export function dataFacts(sources: FactSources): Fact[] {
 export function lossCause({ input, results }: FactSources, owner: string): Pick<Fact, "cause" | "highlight"> {
   const of = storeThatLost(owner, input, (one) => results.spread({ metric: "rpo", of: one })?.worst?.value);
   const { censored = false, replication = 0 } = results.spread({ metric: "rpo", of })?.worst ?? {};
-  const [sentence, remedies] = lossOf(of, censored, results.run(replication) ?? {}, input);
+  const run = results.run(replication) ?? {};
+  const [usual, remedies] = lossOf(of, censored, run, input);
   const remedy = textOf(remedies);
+  const damage = damageRowOf(run, of);
+  const sentence = damage ? cleanCopySentences(damage, input.settingLines).join(" ") : usual;
   const highlight = { title: "Why writes were lost", rows: [], sentences: [sentence, `Fix: ${remedy}`] };
   return { highlight, cause: { sentence, remedy } };
 }
@@ -79,10 +84,17 @@ function lossClauses(results: PolicyResults, of: string): string[] {
   );
   const action =
     rows.length > 0 && rows.every(({ cause }) => cause === "sinceBackup") ? "restore" : "failover";
-  const recovery =
-    parseSubject(of).kind === "etcd" ? `Recovering etcd${where} from a copy` : `A ${action} of ${name}`;
+  // The damage can be that of the storage below it.
+  const isDamaged =
+    rows.length > 0
+      ? rows.some(({ cause }) => cause === "sinceCleanCopy" || isNoCleanCopy(cause))
+      : results.runs.some((run) => run.conditions?.some(({ condition }) => condition === "dataDamaged"));
+  const ofStore = isDamaged ? `A restore of ${name} from before the damage` : `A ${action} of ${name}`;
+  const recovery = parseSubject(of).kind === "etcd" ? `Recovering etcd${where} from a copy` : ofStore;
   return [
-    ...(destroyed.length > 0 ? [`No copy of ${name} was left${results.inRuns(destroyed)}`] : []),
+    ...(destroyed.length > 0
+      ? [`No ${isDamaged ? "clean " : ""}copy of ${name} was left${results.inRuns(destroyed)}`]
+      : []),
     ...(behind.length > 0
       ? [`${recovery} loses ${lossText(behind, writes, isUpperBound)}${results.inRuns(behind)}${bound}`]
       : []),

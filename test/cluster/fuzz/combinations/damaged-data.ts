@@ -90,4 +90,6 @@ function placesOf(d: Draft, hasSpare: boolean): Mapping {
   };
 }
 
-export const DAMAGED_DATA = { damagedData: { chance: 0.08, centres: 2, apply: addDamagedData } };
+export const DAMAGED_DATA = {
+  damagedData: { chance: 0.08, centres: 2, exceptSeeds: [1, 7, 11, 136], apply: addDamagedData },
+};

@@ -8,6 +8,7 @@ import { ANNOUNCING_NODES } from "./announcing-nodes.js";
 import { APPLICATION_FEATURES } from "./applications.js";
 import { addBrokenPods } from "./broken-pods.js";
 import { COMMIT_FEATURES } from "./commits.js";
+import { DAMAGED_DATA } from "./damaged-data.js";
 import { DATA_RUNBOOKS } from "./data-runbooks.js";
 import { DISKS_AND_CLASSES } from "./disks-and-classes.js";
 import { Draft, type DraftWorkload, type Mapping, WEB } from "./draft.js";
@@ -31,6 +32,8 @@ export interface Feature {
   readonly excludes?: readonly string[];
   /** The smallest number of centres with which the feature is possible. */
   readonly centres?: number;
+  /** The seeds that tests had stored before the feature was added. They get it only if it is forced. */
+  readonly exceptSeeds?: readonly number[];
   apply(draft: Draft): void;
 }
 
@@ -859,6 +862,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   ...EXTERNAL_FEATURES,
   busy: { chance: 0.1, apply: (d) => d.add("workload.load", { busy: d.pick(["20%", "60%", "90%"]) }) },
   rejectedPods: { chance: 0.06, apply: addRejectedPods },
+  ...DAMAGED_DATA,
 };
 
 export interface Combination {
@@ -876,7 +880,9 @@ export function combinationOf(
   const draft = new Draft(seed);
   const features: string[] = [];
   const has = (name: string): boolean => features.includes(name);
-  for (const [name, { chance, needs = [], excludes = [], centres = 1, apply }] of Object.entries(FEATURES)) {
+  for (const [name, feature] of Object.entries(FEATURES)) {
+    const { needs = [], excludes = [], centres = 1, exceptSeeds = [], apply } = feature;
+    const chance = exceptSeeds.includes(seed) ? 0 : feature.chance;
     draft.useStream(name);
     const isPossible = draft.centres.length >= centres && needs.every(has) && !excludes.some(has);
     if (!(draft.chance(chance) || forced.includes(name)) || !isPossible || without.includes(name)) continue;

@@ -1,0 +1,195 @@
+/**
+ * Completes the copies of a store whose data a failure damages, with what its manifests show (cloudnativepg-copies.ts).
+ *
+ * The manifests show neither the place of a copy nor the time to restore it, so the scenario must list it. A backup that it lists
+ * is taken to be a scheduled one if their intervals agree. It then gets the retention and the archived log that it does not state.
+ * These count only for damaged data, so that no other failure changes its result.
+ *
+ * For example, the scenario has a backup every 24h, and the manifests a nightly one with a `retentionPolicy` of 7d. A damage that
+ * goes unnoticed for 10d then loses all data. A stated `retention: 30d` is simulated instead, but gives a WARN.
+ */
+
+import { selects } from "../../base/failures/failure-selectors.js";
+import { copyKey, storeKey } from "../../base/metrics/settings.js";
+import { formatDuration, type Micros } from "../../base/units/time.js";
+import { nameText } from "../../base/words.js";
+import type { ApplicationModel, BackupModel } from "../../cluster/applications/rules/model.js";
+import { storeOf } from "../../cluster/applications/rules/places.js";
+import { damagesOf } from "../../cluster/model/failures.js";
+import type { Model } from "../../cluster/model/model.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { addAssumption, KEY } from "../assumptions.js";
+import { type ObjectContext, type WrittenObjects, withoutInlineMarker } from "../compile/objects.js";
+import { selectorsOf } from "../objectives.js";
+import { shownPath } from "../paths.js";
+import { fullReference } from "../scalars.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+import { addProblem, type Place, placeBelow } from "../shape.js";
+import { copiesShownFor, type ShownBackup, type ShownCopies } from "./cloudnativepg-copies.js";
+import type { Timer } from "./timers.js";
+
+interface StoreContext extends Pick<ObjectContext, "problems" | "settingLines"> {
+  readonly of: string;
+  /** The store's item in `spec.data`, or the list if it has none. */
+  readonly place: Place;
+  readonly hasBackupList: boolean;
+  /** Whether an objective or a requirement applies to its damage. Otherwise a contradiction must not change the label. */
+  readonly isCovered: boolean;
+}
+
+export function withShownCopies(
+  model: Model,
+  spec: ScenarioSpec,
+  { objects, configuration }: Pick<WrittenObjects, "objects" | "configuration">,
+  context: ObjectContext,
+): Model {
+  const { applications: stores } = model;
+  if (stores === undefined || model.failures.every(({ damage }) => damage === undefined)) return model;
+  const { data = [] } = spec;
+  const applications = stores.map((store): ApplicationModel => {
+    const { name: of, recovery } = store;
+    const failures = model.failures.filter((failure) => damagesOf(of, [failure]).length > 0);
+    const workload = failures.length > 0 && objects.find((object) => subjectOf(object) === of);
+    const shown = workload && copiesShownFor(workload, configuration);
+    if (!shown) return store;
+    const index = data.findLastIndex((item) => storeOf(fullReference(item.of), stores) === store);
+    const storeContext = {
+      ...context,
+      of,
+      place: placeBelow(context.place, "data", ...(index < 0 ? [] : [index])),
+      hasBackupList: Array.isArray(data[index]?.backup),
+      isCovered: failures.some(({ name }) => isAskedAbout(name, spec)),
+    };
+    checkCopies(store, shown, storeContext);
+    const stated = recovery?.backups;
+    if (stated === undefined) return store;
+    const matches = matchesOf(stated, shown.backups);
+    const backups = stated.map((backup, nth) => completed(backup, nth, matches[nth], storeContext));
+    return { ...store, recovery: { ...recovery, backups } };
+  });
+  return { ...model, applications };
+}
+
+function isAskedAbout(name: string, { objectives = [] }: ScenarioSpec): boolean {
+  return (
+    objectives.length === 0 ||
+    objectives.some(
+      (objective) =>
+        selectorsOf(objective)?.some((selector) => selects(selector, { name, classes: [] })) ?? true,
+    )
+  );
+}
+
+/**
+ * Returns the scheduled backup for each stated one. Of several, only one with the same interval is taken for it. The only stated
+ * backup is also taken for a rarer scheduled one, but not for a more frequent one: it may be a weekly copy on tape.
+ */
+function matchesOf(
+  stated: readonly BackupModel[],
+  shown: readonly ShownBackup[],
+): (ShownBackup | undefined)[] {
+  const left = [...shown];
+  const matches = stated.map(({ everyUs }) => {
+    const index = left.findIndex(({ every }) => every.us === everyUs);
+    return index < 0 ? undefined : left.splice(index, 1)[0];
+  });
+  const [only] = stated;
+  if (only === undefined || stated.length > 1 || matches[0] !== undefined) return matches;
+  return [shown.find(({ every }) => every.us > only.everyUs)];
+}
+
+/** Asks for the copies that the scenario does not list, and reports those that it lists but that do not work as stated. */
+function checkCopies({ recovery = {} }: ApplicationModel, shown: ShownCopies, context: StoreContext): void {
+  const { backups = [], delayedReplica } = recovery;
+  const { of, place, problems } = context;
+  const ask = (field: string, key: string, { us, source }: Timer): void => {
+    const copy = `${field}: { ${key}: ${formatDuration(us)}, in: CENTRE, restore: DURATION }`;
+    const missing = `${copy} for ${nameText(of)}, because ${source} shows neither where that copy is nor how long a restore takes`;
+    // Without any copy, all data would be lost, which the manifests contradict.
+    const problem =
+      backups.length === 0 && delayedReplica === undefined
+        ? { message: `expected ${missing}` }
+        : ({ message: `a copy is not simulated; add ${missing}`, warning: "unlistedCopy" } as const);
+    addProblem(place, [], problem, problems);
+  };
+  const matches = matchesOf(backups, shown.backups);
+  for (const backup of shown.backups) if (!matches.includes(backup)) ask("backup", "every", backup.every);
+  const [idle] = shown.idleSchedules;
+  if (idle !== undefined && shown.backups.length === 0 && backups.length > 0)
+    reportContradiction(place, "backup", `the backup is simulated, but ${idle}`, context);
+  if (shown.delay === undefined) return;
+  if (delayedReplica === undefined) ask("delayedReplica", "delay", shown.delay);
+  else compare(placeBelow(place, "delayedReplica"), "delay", delayedReplica.delayUs, shown.delay, context);
+}
+
+function completed(
+  backup: BackupModel,
+  index: number,
+  shown: ShownBackup | undefined,
+  context: StoreContext,
+): BackupModel {
+  if (shown === undefined) return backup;
+  const { of, problems, settingLines } = context;
+  const place = placeBelow(context.place, "backup", ...(context.hasBackupList ? [index] : []));
+  const { every, retention, archiveEvery } = shown;
+  let result = backup;
+  compare(place, "every", backup.everyUs, every, context);
+  if (retention !== undefined && backup.retentionUs !== undefined)
+    compare(place, "retention", backup.retentionUs, retention, context);
+  else if (retention !== undefined) {
+    const text = `the backups of ${nameText(of)} are kept for ${formatDuration(retention.us)}, from ${retention.source}`;
+    addAssumption(place, ["retention"], text, problems, KEY);
+    const key = storeKey(copyKey(of, { kind: "backup", backup: index }));
+    const lines = settingLines?.[key];
+    const { file, line } = retention.field.position();
+    if (settingLines !== undefined && lines !== undefined) {
+      const files = { ...lines.files, retention: shownPath(place.document, withoutInlineMarker(file)) };
+      Object.assign(settingLines, { [key]: { ...lines, files, lines: { ...lines.lines, retention: line } } });
+    }
+    result = { ...result, retentionUs: retention.us };
+  }
+  if (backup.pointInTime === undefined && archiveEvery !== undefined) {
+    const text = `${nameText(of)} archives its log every ${formatDuration(archiveEvery.us)}, from ${archiveEvery.source}, and the time to restore it includes the replay`;
+    addAssumption(place, ["pointInTime"], text, problems, KEY);
+    const archiveEveryUs = Math.min(archiveEvery.us, backup.everyUs);
+    result = { ...result, pointInTime: { archiveEveryUs, replayUs: 0, isOnlyForDamage: true } };
+  } else if (backup.pointInTime !== undefined && archiveEvery !== undefined)
+    compare(
+      placeBelow(place, "pointInTime"),
+      "archiveEvery",
+      backup.pointInTime.archiveEveryUs,
+      archiveEvery,
+      context,
+    );
+  else if (backup.pointInTime !== undefined)
+    reportContradiction(
+      place,
+      "pointInTime",
+      "pointInTime is simulated, but the Cluster archives no log",
+      context,
+    );
+  return result;
+}
+
+/** A shorter interval is better, and so is a longer retention or delay. */
+function compare(
+  place: Place,
+  key: "every" | "archiveEvery" | "retention" | "delay",
+  statedUs: Micros,
+  shown: Timer,
+  context: StoreContext,
+): void {
+  if (statedUs === shown.us) return;
+  const message = `${key} is simulated as ${formatDuration(statedUs)}, but ${shown.source} makes it ${formatDuration(shown.us)}`;
+  const isBetter = key === "retention" || key === "delay" ? statedUs > shown.us : statedUs < shown.us;
+  reportContradiction(place, key, message, { ...context, isCovered: context.isCovered && isBetter });
+}
+
+function reportContradiction(
+  place: Place,
+  key: string,
+  message: string,
+  { isCovered, problems }: StoreContext,
+): void {
+  addProblem(place, [key], { message, warning: isCovered ? "optimisticSetting" : "overridden" }, problems);
+}

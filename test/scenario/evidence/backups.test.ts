@@ -1,0 +1,126 @@
+import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
+import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
+import { company } from "../../outages/company.js";
+import {
+  BY_PLUGIN,
+  barman,
+  cluster,
+  delayed,
+  objectStore,
+  plugin,
+  scheduled,
+  streams,
+} from "./cloudnativepg.js";
+import { object } from "./objects.js";
+
+const DB = "statefulset/default/db";
+const CLASS = {
+  ...object("storage.k8s.io/v1", "StorageClass", "disks", {
+    provisioner: "ebs.csi.aws.com",
+    volumeBindingMode: "WaitForFirstConsumer",
+  }),
+  metadata: { name: "disks", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+};
+const NIGHTLY = scheduled("0 0 2 * * *");
+const SHOWN = [cluster(barman("7d")), NIGHTLY];
+const BACKUP = { every: "24h", in: "c", restore: "1m" };
+const LOG = { archiveEvery: "5m", replay: "0s" };
+const damage = (fields: object = {}) => ({
+  name: "drop",
+  kind: "dataDamage",
+  scope: { data: DB },
+  at: "2m",
+  ...fields,
+});
+
+function compiled(objects: readonly object[], item: object, spec: object = {}) {
+  const data = [{ of: DB, writes: "10/s", ...item }];
+  const usual = { horizon: "3m", controlPlane: { managed: true }, data, failures: [damage()] };
+  return company(1, [CLASS, ...objects], { ...usual, ...spec });
+}
+
+const backupsOf = ({ model }: ReturnType<typeof compiled>) => model.applications?.[0]?.recovery?.backups;
+const warningsOf = ({ unmodelled = [] }: ReturnType<typeof compiled>) =>
+  unmodelled.map(({ message }) => message);
+
+function rpoOf({ model, policies }: ReturnType<typeof compiled>) {
+  const { metrics } = simulate(model, present(policies[0], "a policy"), 0);
+  const { value, censored } = present(
+    metrics.find(({ metric, of }) => metric === "rpo" && of === DB),
+    "an RPO",
+  );
+  return censored ? "all" : value;
+}
+
+describe("a backup that CloudNativePG schedules", () => {
+  it.each([
+    [{ unnoticedFor: "20m" }, 1200],
+    [{ unnoticedFor: "1m", destroysBackups: true }, 300],
+    [{ unnoticedFor: "10d" }, "all"],
+  ])("loses what it would with its retention and log in the scenario, under %j (law 12)", (fields, rpo) => {
+    const failures = [damage(fields)];
+    const backups = [BACKUP, { ...BACKUP, retention: "7d", pointInTime: LOG }];
+    expect(backups.map((backup) => rpoOf(compiled(SHOWN, { backup }, { failures })))).toEqual([rpo, rpo]);
+  });
+
+  it("is simulated as the scenario states it under other failures", () => {
+    const loss = { kind: "power", scope: { site: "city" }, at: "2m" };
+    expect(backupsOf(compiled(SHOWN, { backup: BACKUP }, { failures: [loss] }))).toEqual([
+      { everyUs: DAY, centres: [2], restoreUs: MINUTE },
+    ]);
+    const inA = cluster({
+      ...barman("7d"),
+      affinity: { nodeSelector: { "topology.kubernetes.io/zone": "a" } },
+    });
+    const failures = [{ ...loss, scope: { centre: "a" } }, damage({ at: "1h" })];
+    expect(rpoOf(compiled([inA, NIGHTLY], { backup: BACKUP }, { failures }))).toBe(DAY / 1e6);
+  });
+
+  it("completes only the stated backup with its interval", () => {
+    const weekly = { ...BACKUP, every: "7d" };
+    const retentionsOf = (backup: object) =>
+      backupsOf(compiled(SHOWN, { backup }))?.map(({ retentionUs }) => retentionUs);
+    expect(retentionsOf([weekly, BACKUP])).toEqual([undefined, 7 * DAY]);
+    expect(retentionsOf(weekly)).toEqual([undefined]);
+  });
+
+  it("is asked for if the scenario has no copy", () => {
+    expect(() => compiled(SHOWN, {})).toThrow("backup: { every: 1d, in: CENTRE, restore: DURATION }");
+  });
+
+  it.each([
+    [SHOWN, { every: "1h" }, "makes it 1d"],
+    [SHOWN, { retention: "30d" }, "makes it 7d"],
+    [SHOWN, { pointInTime: { ...LOG, archiveEvery: "1m" } }, "makes it 5m"],
+    [[cluster(barman()), scheduled("@daily", { suspend: true })], {}, "is suspended"],
+    [
+      [cluster(plugin({ isWALArchiver: false })), scheduled("@daily", BY_PLUGIN)],
+      { pointInTime: LOG },
+      "archives no log",
+    ],
+  ])("qualifies the verdict if the scenario states a better one, and asks about the damage (%#)", (objects, fields, text) => {
+    const item = { backup: { ...BACKUP, ...fields } };
+    expect(warningsOf(compiled(objects, item))).toEqual([expect.stringContaining(text)]);
+    const objectives = [{ metric: "rpo", of: DB, atMost: "1h", under: "anyNode" }];
+    expect(warningsOf(compiled(objects, item, { objectives }))).toEqual([]);
+  });
+
+  it("leaves no warning about the plugin's ObjectStore or a delayed replica cluster", () => {
+    const objects = [
+      cluster(plugin()),
+      objectStore("2w"),
+      scheduled("@daily", BY_PLUGIN),
+      delayed("8h", streams("db-rw")),
+    ];
+    const withDelay = (delay: string) =>
+      compiled(objects, {
+        backup: { ...BACKUP, retention: "7d" },
+        delayedReplica: { in: "b", delay, restore: "1m" },
+      });
+    expect(warningsOf(withDelay("8h"))).toEqual([]);
+    expect(warningsOf(withDelay("9h"))).toEqual([expect.stringContaining("makes it 8h")]);
+    expect(withDelay("9h").model.applications?.[0]?.recovery?.delayedReplica?.delayUs).toBe(9 * HOUR);
+  });
+});
