@@ -145,7 +145,7 @@ const WHOLE_RUN_METRICS = {
     subjects: ["data", "etcdObjects"],
     label: "Data loss (RPO)",
     description:
-      "How far the most up-to-date surviving copy was behind the acknowledged writes when the primary was lost. With several losses, the longest counts. The time for which a second primary accepted writes is added. If neither a copy nor a backup survived, the value is only a lower bound. It is reported for each item of `spec.data`, for each application with a primary, and for `etcd/objects` after etcd was restored from a backup or from one member.",
+      "How far the most up-to-date surviving copy was behind the acknowledged writes when the primary was lost. With several losses, the longest counts. For damaged data, it is the time from the newest clean copy to the notice. The time for which a second primary accepted writes is added. If neither a copy nor a backup survived, the value is only a lower bound. It is reported for each item of `spec.data`, for each application with a primary, and for `etcd/objects` after etcd was restored from a backup or from one member.",
     better: "lower",
     onlyAfterFailure: true,
   },

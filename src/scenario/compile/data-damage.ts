@@ -37,7 +37,7 @@ export function noteCopyAfterDamage(store: ApplicationModel, at: Place, problems
   const name = qualifiedName(store.name);
   if (hasOneCopy(store) || !canBeRestored(recovery)) return;
   if (restoresAllMembers(store)) {
-    const reason = isPlaced ? ", because it has no size in spec.data" : "";
+    const reason = isPlaced && !store.sharedVolume ? ", because it has no size in spec.data" : "";
     addAssumption(
       at,
       [],

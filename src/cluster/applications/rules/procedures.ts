@@ -76,11 +76,12 @@ export function restoreNeedsQuorum(model: ApplicationModel): boolean {
 
 /**
  * Whether a restore of damaged data loads the copy into all members at once, so that none copies it from another. That holds if
- * no single member can serve or has all the data. A store outside the cluster is restored as a whole, unless it has a size.
+ * no single member can serve or has all the data. A store outside the cluster is restored as a whole, unless it has a size
+ * and its members have volumes of their own.
  */
 export function restoresAllMembers(model: ApplicationModel): boolean {
   const { serves, sharded, partitions, members, isPlaced, recovery } = model;
-  if (isPlaced) return recovery?.sizeBytes === undefined;
+  if (isPlaced) return recovery?.sizeBytes === undefined || model.sharedVolume !== undefined;
   const isSpread =
     sharded === true || partitions !== undefined || members.some(({ role }) => role === "controller");
   return serves === "quorum" || isSpread || restoreNeedsQuorum(model);
