@@ -2,11 +2,16 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { NO_CLEAN_COPY } from "../../src/base/metrics/damage-facts.js";
+import type { CompactRun } from "../../src/base/metrics/replication.js";
 import { MINUTE } from "../../src/base/units/time.js";
+import type { StoreTraits } from "../../src/outages/store-traits.js";
 import { changedQuestion } from "../../src/remedies/fixes/question.js";
+import { FIXES } from "../../src/remedies/fixes/table.js";
 import { damageLossRemedies, damageOutageRemedies } from "../../src/remedies/list/damage.js";
+import { lossOf } from "../../src/remedies/list/losses.js";
 import { type FixName, listed, textOf } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
+import { partly } from "../hand-made.js";
 import {
   COPY_SPEED,
   DAILY,
@@ -168,6 +173,18 @@ describe("a fix for damaged data", () => {
       "data.0.backup": { every: "1h", in: "c", retention: "7d", protected: true },
       "actors.0.do": [RESTORE],
     });
+  });
+
+  it("still names a new backup after its interval was shortened", async () => {
+    const design = { steps: [], objects: redis(""), rpo: "1h" };
+    const { scenario: text, ...asked } = damaged(design);
+    const { candidates, wanted } = await candidatesIn(workspace, text, { fix: "backupAndRestore", ...asked });
+    const { run } = damaged({ ...design, backups: [{ ...DAILY, every: "1h" }] });
+    const both = candidates[0]?.candidate.with(
+      { ...wanted, fix: "backupInterval", run: partly<CompactRun>(present(run, "the case has a run")) },
+      present(FIXES.backupInterval.alternatives[0], "the fix has an alternative"),
+    );
+    expect(both?.shown()[0]?.summary).toMatch(/every 1h in c.*1h -> 30m/);
   });
 
   it("adds only the runbook for a delayed replica that is clean", async () => {
@@ -333,6 +350,16 @@ it("no remedy for damaged data is a replica, a zone or a failover", () => {
     "protectedBackup",
   ]);
   expect([...new Set(remedies.map(textOf))]).toMatchSnapshot();
+});
+
+it("a workload on damaged storage gets the remedies of that storage", () => {
+  const of = "storageclass/data";
+  const run = partly<CompactRun>({ conditions: [{ of, facts: { damage: factsOf({ steps: [] }) } }] });
+  const [, remedies] = lossOf(DB, false, run, partly<StoreTraits>({ storage: [{ of, workloads: [DB] }] }));
+  expect(listed(remedies)).toMatchObject([
+    { fix: "backupAndRestore", subject: of },
+    { fix: "damageLimits", subject: of },
+  ]);
 });
 
 describe("after the loss of a site, a list of backups", () => {

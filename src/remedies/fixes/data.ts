@@ -144,7 +144,7 @@ function backupInterval(skipped: number): Proposal {
     return {
       of: name,
       summary: `${[field, ...below].join(".")} ${durationText(oldUs)} -> ${interval}`,
-      topic: field,
+      topic: `interval of ${field}`,
       ...settingChange(files, store, { source, key, us, action }),
       caveats: [`More ${backup.pointInTime ? "segments of the log" : "backups"} take more storage and I/O.`],
       ...(damaged &&

@@ -58,8 +58,11 @@ export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: 
   const { conditions = [], causes = [] } = run;
   const name = nameText(of);
   const rows = conditions.filter((one) => one.of === of);
-  const damage = worstDamage(of, conditions);
-  if (damage !== undefined) return damagedData(of, damage);
+  const storageClasses = (stores.storage ?? []).filter(({ workloads }) => workloads.includes(of));
+  for (const store of [of, ...storageClasses.map((storageClass) => storageClass.of)]) {
+    const damage = worstDamage(store, conditions);
+    if (damage !== undefined) return damagedData(store, damage);
+  }
   const { storage, hasOneCopy } = stores.dataStorages?.find((one) => one.of === of) ?? {};
   const isRestored = rows.some(({ cause }) => cause === "sinceBackup");
   const backup = isRestored ? fix("backupInterval") : [];

@@ -51,9 +51,11 @@ export function damageIn({ files, model, run, failures, subject }: Situation): D
   const causing = failures
     .filter(({ targets }) => targets.some((target) => target.kind === "store" && target.of === name))
     .map((failure) => classifyInScenario(failure, model));
-  const services = (run.causes ?? []).flatMap(({ of, object }) =>
-    storeOf(object, [store]) ? [of, ...(run.backends?.[of] ?? [])] : [],
+  // The objectives on a storage class are usually those on the workloads that have their volumes in it.
+  const causes = (run.causes ?? []).filter(
+    (cause) => storeOf(cause.object, [store]) !== undefined || cause.facts?.storage?.of === name,
   );
+  const services = causes.flatMap(({ of }) => [of, ...(run.backends?.[of] ?? [])]);
   const boundUs = (metric: string, subjects: readonly string[]): Micros => {
     const bounds = (files.compiled?.objectives ?? [])
       .filter((objective) => objective.metric === metric)
@@ -68,7 +70,7 @@ export function damageIn({ files, model, run, failures, subject }: Situation): D
     store,
     facts,
     waitedUs: facts.chosenAfterUs ?? durationUs(ALERT_TIME) + durationUs(TIMES.decide),
-    rpoUs: boundUs("rpo", [store.name]),
+    rpoUs: boundUs("rpo", [store.name, ...causes.map(({ object }) => object)]),
     rtoUs: boundUs("rto", services),
   };
 }
