@@ -43,7 +43,7 @@ export interface ShownSetting extends Timer {
 export interface ShownBackup {
   /** The longest time between two backups. */
   readonly every: ShownSetting;
-  readonly retention?: ShownSetting;
+  readonly retention?: Required<ShownSetting>;
   /** Set if the log is archived, so that the backup can be restored to a point in time. */
   readonly archiveEvery?: ShownSetting;
 }
@@ -149,8 +149,8 @@ function retentionOf(
   method: string,
   cluster: Field,
   configuration: PodConfiguration,
-): ShownSetting | undefined {
-  const policyIn = (resource: Field, ...path: string[]): ShownSetting | undefined => {
+): Required<ShownSetting> | undefined {
+  const policyIn = (resource: Field, ...path: string[]): Required<ShownSetting> | undefined => {
     const us = amountUs(textIn(resource, "spec", ...path, "retentionPolicy"), RETENTION_UNITS);
     return us
       ? {
