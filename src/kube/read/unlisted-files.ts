@@ -14,8 +14,13 @@ const OF_CLUSTER =
   /^\s*(?:- )?"?kind"?:\s*["']?(?:Node|NodeList|ClusterConfig|InstanceGroup|KubeSchedulerConfiguration)\b/m;
 
 /** Expands the paths, but skips the manifests in a folder that its kustomization does not deploy. */
-export function deployedFiles(paths: readonly string[], from: FileSource, problems: Problems): string[] {
-  const files = expandPaths(paths, from, problems);
+export function deployedFiles(
+  paths: readonly string[],
+  from: FileSource,
+  problems: Problems,
+  advise = howToRender,
+): string[] {
+  const files = expandPaths(paths, from, problems, advise);
   const { unlisted, unread } = listingOf(paths, files, from);
   const reason = `${UNLISTED}; pass it as a path to read it too`;
   for (const file of unlisted)

@@ -15,6 +15,7 @@ import type { ReadOptions } from "../../kube/read/read-options.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
 import { deployedFiles } from "../../kube/read/unlisted-files.js";
+import type { AdviseOnSource } from "../../kube/read/unrendered-sources.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 
 export interface FoundManifests extends Snapshot {
@@ -60,7 +61,9 @@ export const IGNORED_FOLDERS = /(?:^|\/)(?:node_modules|vendor|results|testdata)
 export function findManifests(
   inputs: readonly string[],
   from: FileSource,
-  options: ReadOptions = { sizeLimits: SIMULATION_LIMITS },
+  { advise, ...options }: ReadOptions & { readonly advise?: AdviseOnSource | undefined } = {
+    sizeLimits: SIMULATION_LIMITS,
+  },
   rendered: readonly YamlDocument[] = [],
 ): FoundManifests {
   const notes = new Problems();
@@ -68,7 +71,7 @@ export function findManifests(
   const rejected = new Map<string, readonly Problem[]>();
   const syntaxWarnings: Problem[] = [];
   const conflicting: string[] = [];
-  const expanded = deployedFiles(inputs, from, notes);
+  const expanded = deployedFiles(inputs, from, notes, advise);
   const paths = expanded.filter((file) => ignoredFolderOf(file, inputs) === undefined);
   const isOneFile = paths.length === 1 && rendered.length === 0;
   const found = (snapshot: ReturnType<typeof readWithGroups>, problems: Problems): FoundManifests => ({

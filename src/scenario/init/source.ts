@@ -8,6 +8,7 @@ import { NodeGroupReader } from "../../kube/read/node-groups.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
 import { type TextFile, withTexts } from "../../kube/read/texts.js";
+import type { AdviseOnSource } from "../../kube/read/unrendered-sources.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
 import { isMetalLbObject } from "../evidence/timers.js";
@@ -56,6 +57,8 @@ export interface InitRequest {
   readonly paths: readonly string[];
   /** With these, an empty list of paths means no further manifests. */
   readonly referenced?: ReferencedSources;
+  /** What to do about a chart or a kustomization among the paths. Default: render it by hand. */
+  readonly advise?: AdviseOnSource;
   /** The name of the scenario. */
   readonly name: string;
   /** The folder that the scenario will be written to. */
@@ -98,7 +101,7 @@ export function readSource(
 }
 
 function readManifests(
-  { paths, referenced, name, out, strict }: InitRequest,
+  { paths, referenced, advise, name, out, strict }: InitRequest,
   from: FileSource,
   warn: (line: string) => void,
 ): Source | InputErrors {
@@ -106,7 +109,7 @@ function readManifests(
   const { entries = [], documents: rendered = [], assumptions: ofSources = [] } = referenced ?? {};
   // Reading standard input as text lets it be read more than once.
   const isPiped = paths.includes("-") && from.readFile("-") !== undefined;
-  const reading = { sizeLimits: SIMULATION_LIMITS, isReadLater: isMetalLbObject };
+  const reading = { sizeLimits: SIMULATION_LIMITS, isReadLater: isMetalLbObject, advise };
   const found = findManifests(searchPaths, from, reading, rendered);
   if (found.renderedErrors.length > 0) return { errors: found.renderedErrors };
   if (isPiped && !found.files.includes("-")) return { errors: found.errors };

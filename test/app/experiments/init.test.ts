@@ -139,6 +139,7 @@ describe("Without the programs", () => {
     const { manifests, warnings } = initIn({ "k8s/web.yaml": WEB, ...files }, ["."]);
     expect(await manifests()).toMatch(/^\["..\/k8s(?:\/web.yaml)?"\]$/);
     expect(warnings[0]).toContain("plain manifests");
+    expect(warnings[1]).toMatch(/ to init .* installed$/);
   });
 });
 

@@ -7,6 +7,7 @@ import type { ImportedScenario } from "../../../experiments/import/write-scenari
 import { BadInput } from "../../../experiments/input/bad-input.js";
 import { refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.js";
 import type { ExperimentOptions } from "../../../experiments/runner/experiment.js";
+import type { AdviseOnSource } from "../../../kube/read/unrendered-sources.js";
 import { generateScenario } from "../../../scenario/init/generate.js";
 import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
 import { parseSites } from "../../../scenario/init/study/sites.js";
@@ -39,6 +40,10 @@ export interface InitializedScenario extends ImportedScenario {
   readonly assumptions: readonly Assumption[];
 }
 
+/** A chart or a kustomization is left unrendered only beside plain manifests, or for lack of a program. */
+const advise: AdviseOnSource = (kind) =>
+  `pass its folder to init as a path of its own, with ${kind === "chart" ? "helm" : "kustomize or kubectl"} installed`;
+
 /**
  * Generates a scenario for the manifests, charts and overlays in `paths` and writes it to `options.out`. It throws instead of
  * overwriting an existing file. `nodes` in the result counts generated nodes, so it is 0 if the input has its
@@ -69,7 +74,7 @@ export async function initScenario(
     environment,
     warn,
   });
-  const generated = generateScenario({ ...input, name, out, strict, sites }, from, {
+  const generated = generateScenario({ ...input, advise, name, out, strict, sites }, from, {
     warn,
     onSource: ({ files }) => {
       refuse(files.map(({ path }) => path));
