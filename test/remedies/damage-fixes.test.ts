@@ -259,6 +259,20 @@ describe("CloudNativePG's resources", () => {
     expect(await proposed(fix, { ...design, objects, service: "db-rw" })).toEqual({ ...NOTHING, fields });
   });
 
+  it("keep their retention if the backup of the scenario is another, rarer one", async () => {
+    const design = { backups: [{ ...DAILY, every: "7d" }], objects, service: "db-rw" };
+    expect(await proposed("longerRetention", design)).toEqual(
+      inScenario({ "data.0.backup.retention": "14d" }),
+    );
+  });
+
+  it("get the retention alone if the scenario does not state it", async () => {
+    const backups = [{ ...LOGGED, retention: undefined }];
+    const design = { backups, simulated: [LOGGED], unnoticedFor: "10d", objects, service: "db-rw" };
+    const fields = { "Cluster db backup.retentionPolicy": "14d" };
+    expect(await proposed("longerRetention", design)).toEqual({ ...NOTHING, fields });
+  });
+
   it("get a schedule that starts with the seconds", async () => {
     const snapshots = [
       ...cloudNativePg({ backup: { volumeSnapshot: {} } }),

@@ -122,13 +122,18 @@ function backupInterval(skipped: number): Proposal {
     const damaged = damageIn(situation);
     const store = damaged?.store ?? storeOf(subject, storeRulesOf(model));
     const index = store && restoredBackup(situation, store, damaged);
-    const backup = index === undefined ? undefined : store?.recovery?.backups?.[index];
-    if (store === undefined || index === undefined || backup === undefined) return undefined;
+    const restored = index === undefined ? undefined : store?.recovery?.backups?.[index];
+    if (store === undefined || index === undefined || restored === undefined) return undefined;
+    const { pointInTime, ...withoutLog } = restored;
+    const backup: BackupModel = pointInTime?.isOnlyForDamage && !damaged ? withoutLog : restored;
     const source = { kind: "backup", backup: index } as const;
     const key = backup.pointInTime ? "archiveEvery" : "every";
     const below = backup.pointInTime ? ["pointInTime", key] : [key];
     const path = pathOfCopy(files, store, source);
-    const [oldUs = backupGapUs(backup), nowUs = oldUs] = [files.original, files].map((version) => {
+    const [oldUs = backup.pointInTime?.archiveEveryUs ?? backup.everyUs, nowUs = oldUs] = [
+      files.original,
+      files,
+    ].map((version) => {
       const stated = path && version.field([...path, ...below]);
       return typeof stated === "string" ? durationUs(stated) : undefined;
     });

@@ -84,7 +84,7 @@ function isAskedAbout(name: string, { objectives = [] }: ScenarioSpec): boolean 
  * Returns the scheduled backup for each stated one. Of several, only one with the same interval is taken for it. The only stated
  * backup is also taken for a rarer scheduled one, but not for a more frequent one: it may be a weekly copy on tape.
  */
-function matchesOf(
+export function matchesOf(
   stated: readonly BackupModel[],
   shown: readonly ShownBackup[],
 ): (ShownBackup | undefined)[] {

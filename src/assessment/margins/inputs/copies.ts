@@ -126,33 +126,38 @@ function backupInputs(model: Model, of: string, backup: BackupModel, index: numb
   const inputs: MarginInputRow[] = [
     { ...time("restore", "restore", restoreUs, (us) => ({ restoreUs: us })), ...lengthensOutage },
   ];
-  if (pointInTime === undefined) {
+  // A log that only the manifests show counts only for damaged data, and the time of its replay is part of the restore.
+  const isLogStated = pointInTime !== undefined && !pointInTime.isOnlyForDamage;
+  if (!isLogStated)
     inputs.push({
       ...time("backupInterval", "every", everyUs, (us) => ({ everyUs: us })),
       ...stepFor(everyUs),
-      tookPart: (outage) => wasTaken(outage) && outage.losses.has(of),
+      tookPart: (outage) => (pointInTime ? isAfterLoss(outage) : wasTaken(outage)) && outage.losses.has(of),
     });
-  } else {
-    const { archiveEveryUs, replayUs } = pointInTime;
+  if (isLogStated)
+    inputs.push({
+      ...time("replay", "pointInTime.replay", pointInTime.replayUs, (replayUs) => ({
+        pointInTime: { ...pointInTime, replayUs },
+      })),
+      ...lengthensOutage,
+    });
+  if (pointInTime !== undefined) {
     // A primary archives the rest of its log, unless that is lost or destroyed.
     const losesLog = (outage: MarginOutage): boolean =>
-      isAfterLoss(outage) || undone(outage).some(({ destroysBackups }) => destroysBackups);
-    inputs.push(
-      {
-        ...time("replay", "pointInTime.replay", replayUs, (us) => ({
-          pointInTime: { archiveEveryUs, replayUs: us },
-        })),
-        ...lengthensOutage,
-      },
-      {
-        ...time("archiveInterval", "pointInTime.archiveEvery", archiveEveryUs, (us) => ({
-          pointInTime: { archiveEveryUs: us, replayUs },
-        })),
-        tookPart: (outage) => losesLog(outage) && outage.losses.has(of),
-        estimate: ({ seconds }, spareSeconds) => seconds + spareSeconds,
-        max: everyUs / SECOND,
-      },
-    );
+      (isLogStated && isAfterLoss(outage)) || undone(outage).some(({ destroysBackups }) => destroysBackups);
+    inputs.push({
+      ...time(
+        "archiveInterval",
+        "pointInTime.archiveEvery",
+        pointInTime.archiveEveryUs,
+        (archiveEveryUs) => ({
+          pointInTime: { ...pointInTime, archiveEveryUs },
+        }),
+      ),
+      tookPart: (outage) => losesLog(outage) && outage.losses.has(of),
+      estimate: ({ seconds }, spareSeconds) => seconds + spareSeconds,
+      max: everyUs / SECOND,
+    });
   }
   if (retentionUs === undefined) return inputs;
   const withRetention = (changed: Model, us: Micros): Model =>

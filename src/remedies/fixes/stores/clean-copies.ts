@@ -180,12 +180,12 @@ function newReplica(
 }
 
 /**
- * The time to apply the log of the whole delay, and to promote the replica. The slowest replay of a backup gives the speed.
+ * The time to apply the log of the whole delay, and to promote the replica. The slowest stated replay of a backup gives the speed.
  * Without one, all that is known is that a replica applies the log as fast as it is written.
  */
 function rollForwardUs(delayUs: Micros, backups: readonly BackupModel[]): Micros {
   const ratios = backups.flatMap(({ everyUs, pointInTime }) =>
-    pointInTime ? pointInTime.replayUs / everyUs : [],
+    pointInTime && pointInTime.replayUs > 0 ? pointInTime.replayUs / everyUs : [],
   );
   const replayUs = delayUs * (ratios.length > 0 ? Math.max(...ratios) : 1);
   return Math.ceil(replayUs / MINUTE) * MINUTE + durationUs(TIMES.promote);

@@ -10,6 +10,7 @@ import { DAY, formatDuration, HOUR, MINUTE, type Micros, SECOND } from "../../..
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import { matchesOf } from "../../../scenario/evidence/backups.js";
 import { copiesShownFor, type ShownSetting } from "../../../scenario/evidence/cloudnativepg-copies.js";
 import { fullReference } from "../../../scenario/scalars.js";
 import { type Edit, keyOfManifest } from "../../manifests/edits.js";
@@ -89,7 +90,6 @@ function resourceEdits(files: EditedFiles, store: ApplicationModel, setting: Cop
   return written ? setMembers(written, path.slice(0, -1), { [String(path.at(-1))]: text(setting.us) }) : [];
 }
 
-/** A backup of the scenario is that of the resources with the same interval, or the only one of both. */
 function shownSetting(
   files: EditedFiles,
   { name, recovery }: ApplicationModel,
@@ -99,9 +99,7 @@ function shownSetting(
   const workload = manifests.target(name)?.workload;
   const copies = workload && copiesShownFor(workload, manifests.configuration);
   if (copies === undefined || source.kind === "delayedReplica" || key === "delay") return copies?.delay;
-  const isOnlyBackup = copies.backups.length === 1 && recovery?.backups?.length === 1;
-  const everyUs = recovery?.backups?.[source.backup]?.everyUs;
-  return copies.backups.find(({ every }) => isOnlyBackup || every.us === everyUs)?.[key];
+  return matchesOf(recovery?.backups ?? [], copies.backups)[source.backup]?.[key];
 }
 
 /** The first field of a ScheduledBackup's schedule has the seconds. Each interval of a fix divides an hour or a day. */
