@@ -8,6 +8,7 @@ import type { YamlPath } from "../../../kube/read/yaml-document.js";
 import { scalarSpans } from "../../../kube/read/yaml-spans.js";
 import { textDiff } from "../../../remedies/patch/unified-diff.js";
 import { MARK } from "../../../scenario/init/study/placeholder.js";
+import { sourceEntries } from "../../../scenario/rendered-sources.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
 import { pathAsWritten } from "../../../scenario/spellings.js";
 import type { Entered, Folder, ValueEntries } from "../messages.js";
@@ -26,6 +27,9 @@ import { writtenValue } from "./units.js";
 export function fieldsOfFolder(folder: Folder): ValueField[] {
   const file = new ScenarioText(folder);
   const spec = file.spec();
+  // The form validates each entry at once, which leaves no time to render a source.
+  if (sourceEntries(present(file.parsed().scenario, "the scenario is valid").scenario.spec).length > 0)
+    return [];
   return valueFields(spec, (spec.applications?.rules && file.compiled().model?.applications) ?? []);
 }
 
