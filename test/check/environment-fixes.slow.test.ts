@@ -4,13 +4,13 @@ import { type CheckManifestsOptions, checkManifests } from "../../src/app/experi
 import type { TrialResults } from "../../src/check/trials/types.js";
 import { fileSource } from "../../src/kube/read/files.js";
 import { isOnPath } from "../real-api-server.js";
-import { ZONE } from "./fixes/applications.js";
 import {
   type Files,
   repository,
   shareProgramRuns,
   skipGarbageCollection,
-} from "./repository/render/support.js";
+} from "../repository/render/support.js";
+import { ZONE } from "./fixes/applications.js";
 
 /** Its only weakness is that it has no preStop hook. */
 const application = (replicas: string): string => `apiVersion: apps/v1

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
 import { application } from "../../check/fixes/applications.js";
-import { type Files, repository } from "../../check/repository/render/support.js";
+import { type Files, repository } from "../../repository/render/support.js";
 
 const NODE_POOL = `apiVersion: karpenter.sh/v1
 kind: NodePool

@@ -5,9 +5,9 @@ import { NO_CONFIG } from "../../../src/check/config.js";
 import { openEnvironments } from "../../../src/check/open-environments.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { isOnPath } from "../../real-api-server.js";
+import { repository, skipGarbageCollection } from "../../repository/render/support.js";
 import { assess } from "../harness.js";
 import { app, chart, type Files, object, opened } from "./in-memory.js";
-import { repository, skipGarbageCollection } from "./render/support.js";
 
 const OWN = { kind: "GitRepository", name: "flux-system" };
 const REMOTE = "https://git.example/other/proxy//deploy?ref=v1";

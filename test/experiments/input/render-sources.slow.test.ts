@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import { assessFiles } from "../../../src/app/experiments/assess.js";
 import { writeYaml } from "../../../src/kube/read/yaml.js";
 import { app, chart, type Files } from "../../check/repository/in-memory.js";
-import { repository } from "../../check/repository/render/support.js";
 import { isOnPath } from "../../real-api-server.js";
+import { repository } from "../../repository/render/support.js";
 
 const hook = (name: string): string => `---
 apiVersion: v1

@@ -17,7 +17,7 @@ import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { explainSnapshot } from "../../../src/snapshot/queries/explain-snapshot.js";
 import { withRenderedScenario } from "../../../src/snapshot/queries/open-snapshot.js";
 import { app, chart, type Files, object } from "../../check/repository/in-memory.js";
-import { repository } from "../../check/repository/render/support.js";
+import { repository } from "../../repository/render/support.js";
 
 const HELM = `#!/bin/sh
 { echo "$@"; cat values-* 2>/dev/null | tr '\\n' ' '; } | tr -d '\\n' >> "$0.runs"; echo >> "$0.runs"

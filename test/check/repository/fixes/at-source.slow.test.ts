@@ -8,9 +8,14 @@ import {
 } from "../../../../src/app/experiments/check.js";
 import { fileSource } from "../../../../src/kube/read/files.js";
 import { isOnPath } from "../../../real-api-server.js";
+import {
+  type Files,
+  repository,
+  shareProgramRuns,
+  skipGarbageCollection,
+} from "../../../repository/render/support.js";
 import { ZONE } from "../../fixes/applications.js";
 import { sharedResults } from "../../harness.js";
-import { type Files, repository, shareProgramRuns, skipGarbageCollection } from "../render/support.js";
 
 const HOOK = "lifecycle: {preStop: {sleep: {seconds: 15}}}";
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { loadManifests } from "../../../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../../../src/kube/read/problems.js";
-import { plainRenderer } from "../../../../src/repository/render/plain.js";
-import { memorySource } from "../../../kube/helpers.js";
-import { edited, messages } from "../../../scenario/support.js";
+import { loadManifests } from "../../../src/kube/read/manifests.js";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import { plainRenderer } from "../../../src/repository/render/plain.js";
+import { memorySource } from "../../kube/helpers.js";
+import { edited, messages } from "../../scenario/support.js";
 import { chart, deployment, summary } from "./support.js";
 
 const BASE = {

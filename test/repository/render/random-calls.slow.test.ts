@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { valueAt } from "../../../../src/base/units/plain-data.js";
-import { isOnPath } from "../../../real-api-server.js";
+import { valueAt } from "../../../src/base/units/plain-data.js";
+import { isOnPath } from "../../real-api-server.js";
 import { chart, chartFiles, rendererIn, repository } from "./support.js";
 
 const TEMPLATE = `apiVersion: v1
