@@ -7,7 +7,7 @@ import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
 import { type CauseRow, EFFECTS, failedIn } from "../base/metrics/causes.js";
 import { amountText } from "../base/metrics/metric-text.js";
 import type { Replication } from "../base/metrics/replication.js";
-import { type ObjectLines, placeOfSetting, storeKey } from "../base/metrics/settings.js";
+import { clusterObjectKey, type ObjectLines, placeOfSetting, storeKey } from "../base/metrics/settings.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
@@ -212,7 +212,7 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     alsoAffected: sentencesOf(alsoAffected),
     when: whenText(periods),
     setting: diagnosis.field?.setting ?? "",
-    location: locationText(diagnosis.field, lines),
+    location: locationText(diagnosis.field, lines, main.cluster),
     remedy: matters ? sentencesOf(withMoreCores(remediesFor(main, diagnosis), diagnosis)) : "",
   };
 }
@@ -277,10 +277,11 @@ function reasonText({ chain, cause }: Diagnosis): string {
 }
 
 /** Returns the text of the field's place, or "" if it is in no manifest. */
-export function locationText(field: BlamedField | undefined, lines: ObjectLines): string {
+export function locationText(field: BlamedField | undefined, lines: ObjectLines, cluster?: string): string {
   if (field === undefined) return "";
   const { setting } = field;
-  const object = lines[placeOfSetting(setting) ? field.object : storeKey(field.object)];
+  const inCluster = cluster === undefined ? undefined : lines[clusterObjectKey(cluster, field.object)];
+  const object = placeOfSetting(setting) ? (inCluster ?? lines[field.object]) : lines[storeKey(field.object)];
   const line = object?.lines[setting];
   if (object === undefined || line === undefined) return "";
   return sourcePlaceText({

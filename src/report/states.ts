@@ -87,7 +87,7 @@ export function explainStates(
         roots: chain.map(({ kind }) => kind),
         object: field?.object ?? "",
         setting: field?.setting ?? "",
-        location: locationText(field, lines),
+        location: locationText(field, lines, row.cluster),
         failures,
         alsoWithoutFailures: withoutFailures !== undefined || (isCaused ? false : null),
         ...(endWithoutFailuresUs(diagnosis) !== null && { endsWithoutFailures: true }),

@@ -24,12 +24,9 @@ export async function tracedSettingLines(
   const settings = runs ? blamedSettings(runs, horizonUs) : (Object.keys(SETTINGS) as Setting[]);
   const traced = new Map<string, SettingLines>();
   for (const setting of settings)
-    for (const [{ subject }, { file, line, value }] of await placesOf(
-      fieldsOfSetting(table, setting),
-      opened,
-    )) {
-      const { lines, files, values } = traced.get(subject) ?? {};
-      traced.set(subject, {
+    for (const [{ key }, { file, line, value }] of await placesOf(fieldsOfSetting(table, setting), opened)) {
+      const { lines, files, values } = traced.get(key) ?? {};
+      traced.set(key, {
         file,
         lines: { ...lines, [setting]: line },
         files: { ...files, [setting]: file },

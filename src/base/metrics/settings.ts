@@ -138,5 +138,10 @@ export function copyKey(store: string, source: CopySource): string {
   return `${store}/${"backup" in source ? source.backup : source.kind}`;
 }
 
+/** The key of an object in one of several clusters that have different manifests or values. */
+export function clusterObjectKey(cluster: string, subject: string): string {
+  return `cluster:${cluster}:${subject}`;
+}
+
 /** By the subject of each object, such as `deployment/shop/web`. */
 export type ObjectLines = Readonly<Record<string, SettingLines>>;

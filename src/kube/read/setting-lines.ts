@@ -1,6 +1,7 @@
 /** Finds the settings that a diagnosis can blame in the user's manifests. */
 
 import {
+  clusterObjectKey,
   type ObjectLines,
   placeOfSetting,
   SETTINGS,
@@ -66,6 +67,7 @@ export function addSettingLines(
   object: KubernetesObject,
   field: Field,
   shownName: (file: string) => string,
+  cluster?: string,
 ): void {
   if (!BLAMED_KINDS.has(object.kind)) return;
   const get = (): SettingLines => {
@@ -75,11 +77,13 @@ export function addSettingLines(
     });
     return settingLinesOf(field.file, lines, shownName);
   };
-  Object.defineProperty(table, subjectOf(object), { get, enumerable: true, configurable: true });
-  objectsByTable.set(
-    table,
-    (objectsByTable.get(table) ?? new Map()).set(subjectOf(object), { kind: object.kind, field }),
-  );
+  const subject = subjectOf(object);
+  const objects = objectsByTable.get(table) ?? new Map();
+  objectsByTable.set(table, objects);
+  for (const key of cluster === undefined ? [subject] : [subject, clusterObjectKey(cluster, subject)]) {
+    Object.defineProperty(table, key, { get, enumerable: true, configurable: true });
+    objects.set(key, { kind: object.kind, field });
+  }
 }
 
 /** A table is plain data that a shard stores, so the manifests behind it are kept beside it. */
@@ -87,9 +91,9 @@ const objectsByTable = new WeakMap<ObjectLines, Map<string, { kind: string; fiel
 
 /** Returns the field of the user's documents that has a setting, or would have it, for each object in `table`. */
 export function fieldsOfSetting(table: ObjectLines, setting: Setting) {
-  return [...(objectsByTable.get(table) ?? [])].flatMap(([subject, { kind, field }]) => {
+  return [...(objectsByTable.get(table) ?? [])].flatMap(([key, { kind, field }]) => {
     const path = pathInObject(kind, field, setting);
-    return path ? [{ subject, ...field.origin(path) }] : [];
+    return path ? [{ key, ...field.origin(path) }] : [];
   });
 }
 

@@ -70,6 +70,7 @@ export function compileClusterSet(
   const results = clusterSpecs(spec, owners, document).map((cluster, index) => {
     const own = {
       ...context,
+      ...(spec.clusters?.some(hasOwnObjects) && { settingsOfCluster: cluster.input.name }),
       place: cluster.place,
       problems: names.length === 1 ? problems : new Problems(),
     };

@@ -84,6 +84,8 @@ export interface ObjectContext {
   readonly editManifests?: ((documents: readonly YamlDocument[]) => YamlDocument[]) | undefined;
   /** If set, it is filled with the lines of the objects in the manifests. */
   readonly settingLines?: ObjectLines;
+  /** The cluster whose objects are read, if the clusters have different manifests. */
+  readonly settingsOfCluster?: string;
   readonly calibration?: Calibration;
   /** Without it, only what the scenario states is simulated. */
   readonly facts?: Facts | undefined;
@@ -272,6 +274,7 @@ function readTogether(
     scaleToZero = false,
     withoutCalls = false,
     settingLines,
+    settingsOfCluster,
     describes,
     readsCopies = false,
   }: ObjectContext,
@@ -305,8 +308,12 @@ function readTogether(
     onObject: (object, field) => {
       keep({ kind: object.kind, field });
       if (settingLines !== undefined)
-        addSettingLines(settingLines, object, field, (file) =>
-          shownPath({ ...place.document, file: scenarioFile }, withoutInlineMarker(file)),
+        addSettingLines(
+          settingLines,
+          object,
+          field,
+          (file) => shownPath({ ...place.document, file: scenarioFile }, withoutInlineMarker(file)),
+          settingsOfCluster,
         );
     },
   });

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { tracedSettingLines } from "../../../src/app/experiments/traced-settings.js";
 import { validateFiles } from "../../../src/app/experiments/validate.js";
 import { clustersOf } from "../../../src/cluster/model/clusters.js";
 import type { Model } from "../../../src/cluster/model/model.js";
@@ -9,10 +10,12 @@ import { compileWith } from "../../../src/experiments/input/derived-scenario.js"
 import { userFiles, withUnwritten } from "../../../src/experiments/input/files.js";
 import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.js";
 import { openStudyFile } from "../../../src/experiments/input/open-study.js";
+import { inputsHash, inputsOfScenario } from "../../../src/experiments/input/provenance.js";
 import { scenarioText } from "../../../src/experiments/input/scenario-file.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { writeYaml } from "../../../src/kube/read/yaml.js";
+import { locationText } from "../../../src/report/causes.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { explainSnapshot } from "../../../src/snapshot/queries/explain-snapshot.js";
 import { withRenderedScenario } from "../../../src/snapshot/queries/open-snapshot.js";
@@ -110,6 +113,51 @@ describe.skipIf(process.platform === "win32")("a chart in a scenario", () => {
     });
     const models = clustersOf((await compiled(file)).compiled.model).map(({ model }) => model);
     expect(models.map(replicasIn)).toEqual([["shop/web 4"], ["shop/web 2"]]);
+  });
+
+  it("has the lines of each cluster's own values", async () => {
+    const clusters = ["a", "b"].map((name) => ({
+      name,
+      centres: [name],
+      workload: { manifests: [{ ...CHART, values: [`../${name}.yaml`] }] },
+    }));
+    const { file } = written({
+      "a.yaml": "replicas: 2\n",
+      "b.yaml": "\nreplicas: 3\n",
+      "study/scenario.yaml": scenario([], { clusters, workload: undefined }),
+    });
+    const opened = await openScenario(file, {}, "first");
+    const { settingLines = {} } = await compileAndValidate(opened);
+    const lines = await tracedSettingLines(settingLines, opened, undefined, 0);
+    const field = { object: "deployment/shop/web", setting: "spec.replicas" } as const;
+    expect(["a", "b"].map((cluster) => locationText(field, lines, cluster))).toEqual([
+      "../a.yaml:1, value replicas",
+      "../b.yaml:2, value replicas",
+    ]);
+  });
+
+  it("has a hash of what Helm prints, without a random Secret", async () => {
+    const hashWith = async (extra: string) => {
+      const helm = `${HELM}printf -- '---\\n# Source: web/templates/app.yaml\\n%s\\n' "${extra}"\n`;
+      const { file } = written({ "../bin/helm": helm, "study/scenario.yaml": scenario([CHART]) });
+      return inputsHash(inputsOfScenario(await openScenario(file, {}, "first"), { policies: [] }, {}));
+    };
+    const secret = "{apiVersion: v1, kind: Secret, metadata: {name: web}, stringData: {key: k$$}}";
+    const hash = await hashWith(secret);
+    expect(await hashWith(secret)).toBe(hash);
+    expect(await hashWith("{apiVersion: v1, kind: Service, metadata: {name: web}}")).not.toBe(hash);
+  });
+
+  it.each([
+    [{ replicas: 2, tls: true }, "chart: ../web"],
+    [{ replicas: 2, auth: { password: "hunter2" } }, "kind: Deployment"],
+    [{ replicas: 2, pins: [123456] }, "kind: Deployment"],
+  ])("with the values %j is written as %s, and without a credential", async (set, form) => {
+    const { root, file } = written({ "study/scenario.yaml": scenario([{ ...CHART, set }]) });
+    const text = scenarioText(await openScenario(file, {}, "first"), join(root, "results"), undefined);
+    expect(text).toContain(form);
+    expect(text).toContain("replicas: 2");
+    expect(text).not.toMatch(/hunter2|123456/);
   });
 
   it("is rendered once for each distinct value and version of a study", async () => {
