@@ -257,9 +257,9 @@ export async function openScenarioExperiment(
 
 /** Nearly every chart gets a warning, which must not make the report depend on the current folder. */
 function fromScenario(warning: Problem, { parsed }: OpenedScenario): Problem {
-  return warning.file.startsWith("-")
-    ? warning
-    : { ...warning, file: relativePath(parsed.file, warning.file) };
+  if (warning.file.startsWith("-")) return warning;
+  // The ignored kinds are reported at the common start of their paths, which changes with that folder.
+  return { ...warning, file: relativePath(parsed.file, warning.ignoredKinds ? parsed.file : warning.file) };
 }
 
 /** Only the answer about the load and the timeline of a runbook say that the remaining nodes are enough. */
