@@ -97,6 +97,7 @@ export class Actors {
 
   failureBegan(failure: number): void {
     this.#causes.failureBegan(failure, this.#core.sim.now);
+    this.#tools.monitoring.failureBegan(failure);
   }
 
   failureEnded(failure: number): void {

@@ -7,6 +7,7 @@
 import { present, unreachable } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import { centreWithApi } from "../api-servers/api-access.js";
+import { storeOf, storeRulesOf } from "../applications/rules/places.js";
 import type { ClusterCore } from "../core.js";
 import { nodesOf, resolveTargets } from "../failures/failure-targets.js";
 import type { Load } from "../load/load.js";
@@ -40,8 +41,23 @@ export class Monitoring {
 
   /** Must be called whenever a centre's power or links change. */
   refresh(): void {
-    for (const [state, sinceUs] of this.#sinceUs)
+    for (const [state, sinceUs] of this.#sinceUs) {
+      if (state.kind === "dataDamaged") continue;
       this.#sinceUs.set(state, this.#lasts(state) ? (sinceUs ?? this.#core.sim.now) : undefined);
+    }
+  }
+
+  /** Damage does not clear by itself, so each notice stands until the next one. */
+  failureBegan(failure: number): void {
+    const { model, sim } = this.#core;
+    const { damage, targets = [] } = model.failures[failure] ?? {};
+    if (damage === undefined) return;
+    for (const state of this.#sinceUs.keys()) {
+      if (state.kind !== "dataDamaged") continue;
+      const { name } = present(storeOf(state.of, storeRulesOf(model)), "a trigger names a store");
+      if (targets.some((target) => target.kind === "store" && target.of === name))
+        this.#sinceUs.set(state, sim.now);
+    }
   }
 
   /** Returns undefined if there is no such outage now. */
@@ -73,7 +89,7 @@ export class Monitoring {
     }
   }
 
-  #lasts(state: OutageState): boolean {
+  #lasts(state: Exclude<OutageState, { kind: "dataDamaged" }>): boolean {
     if (state.kind === "unreachable") {
       const { centres, from, unless } = state;
       const answering = centres.filter((one) => this.#traffic.answersAt(one));

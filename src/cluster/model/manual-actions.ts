@@ -121,6 +121,7 @@ export type OutageState =
       readonly from?: readonly number[];
       readonly unless?: readonly number[];
     }
+  | { readonly kind: "dataDamaged"; readonly of: string }
   | ({ readonly kind: "serviceDown"; readonly below?: number } & ServiceName);
 
 /** The states that an operator can react to, as shown by the API or by monitoring of etcd. */

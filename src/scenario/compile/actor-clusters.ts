@@ -19,7 +19,7 @@ export function needsCluster(step: StepInput): boolean {
 }
 
 export function watchesCluster({ when }: ActorInput): boolean {
-  return when !== undefined && (when.serviceDown ?? when.unreachable) === undefined;
+  return when !== undefined && (when.serviceDown ?? when.unreachable ?? when.dataDamaged) === undefined;
 }
 
 export function clusterOfStep(step: StepInput, actor: ActorInput): string | undefined {

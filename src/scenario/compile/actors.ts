@@ -197,7 +197,7 @@ function checkDuration(step: StepInput, place: Place, problems: Problems): void 
 
 type Condition = Exclude<
   keyof NonNullable<ActorInput["when"]>,
-  "rolloutFailed" | "serviceDown" | "unreachable"
+  "rolloutFailed" | "serviceDown" | "unreachable" | "dataDamaged"
 >;
 
 const TRIGGER_KINDS: Readonly<Record<Condition, TriggerKind>> = {
@@ -228,6 +228,14 @@ function triggerOf(
       ...(below !== undefined && { below: fractionOf(below) }),
     } as const;
     return { kind: "outage", state, forUs: durationUs(length) };
+  }
+  if (when?.dataDamaged !== undefined) {
+    const { of, for: length = "0s" } = when.dataDamaged;
+    return {
+      kind: "outage",
+      state: { kind: "dataDamaged", of: fullReference(of) },
+      forUs: durationUs(length),
+    };
   }
   if (when?.unreachable !== undefined) {
     const { location, from, unless, for: length } = when.unreachable;

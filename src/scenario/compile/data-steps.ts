@@ -80,6 +80,12 @@ export function withDataSteps(
       }),
     ),
   );
+  for (const [index, { when }] of actors.entries()) {
+    const value = when?.dataDamaged?.of;
+    if (value === undefined || !loaded.complete || ownerOf(value, applications) !== undefined) continue;
+    const unknown = { what: "a store", value, known: applications.map(({ name }) => name) };
+    addUnknown(place, ["actors", index, "when", "dataDamaged", "of"], unknown, problems);
+  }
   for (const { kind, input, at, isTimed, owner } of steps) {
     if (owner === undefined) {
       const known = applications.flatMap(({ name, isPlaced, members }) =>

@@ -299,6 +299,15 @@ const condition = exactlyOne({
       "Triggers when every centre of a location has been without power, cut off, or in one of several clusters that has no node up. It requires `after`. If the outage has ended by then, no step runs.",
     )
     .optional(),
+  dataDamaged: z
+    .strictObject({
+      of: workload.describe("The store, as `of` in `spec.data`."),
+      for: optional(duration, "The time from the notice until the people on call know of it.", "0s"),
+    })
+    .describe(
+      "Triggers when damage to the data of this store is noticed (a failure `dataDamage`), even if few requests need it. It requires `after`.",
+    )
+    .optional(),
   nodeNotReadyFor: positiveDuration
     .describe("Triggers when a node has been NotReady for this duration.")
     .optional(),
@@ -350,7 +359,7 @@ export const actor = withExactlyOneOf(
     when: optional(condition, "The condition that triggers the actor. The actor checks it every 10 s."),
     after: optional(
       distribution,
-      "The reaction time, from the trigger to the first step. The triggers `serviceDown` and `unreachable` require it, and so does any `when` with a step on data.",
+      "The reaction time, from the trigger to the first step. The triggers `serviceDown`, `unreachable` and `dataDamaged` require it, and so does any `when` with a step on data.",
       "0s",
     ),
     do: z
