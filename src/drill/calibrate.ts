@@ -19,12 +19,14 @@ import type { Exercise } from "../outages/exercises.js";
 import { fullReference } from "../scenario/scalars.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
 import { replicationLag } from "./calibrate-lag.js";
+import { backupInterval, restoreTime } from "./calibrate-restore.js";
 import { type ComparedStage, clusterToleranceUs } from "./compare.js";
 import { mayHaveWaited } from "./dependencies.js";
 import type { Incident } from "./evidence/incident.js";
 import type { Evidence } from "./evidence/read.js";
 import { type Expectation, spreadOf } from "./expected.js";
 import { exactUs, type Moment, type PodHistory, type PodLoss } from "./pod-histories.js";
+import { isRestoreDrill } from "./restore-stages.js";
 
 export interface Calibration {
   /** The field below `spec`. An object selects the item of a list that has its key and value. */
@@ -59,7 +61,8 @@ export function calibrationsOf(sources: CalibrationSources): Calibration[] {
     ...attachTime(sources),
     ...rows.flatMap((row) => [
       ...failoverTime(row, sources),
-      ...replicationLag(row, sources),
+      ...(isRestoreDrill(sources.exercise) ? backupInterval : replicationLag)(row, sources),
+      ...restoreTime(row, sources),
       ...manualTime(row, sources),
     ]),
   ]
@@ -285,7 +288,7 @@ const WAITING_STEPS: readonly string[] = ["waitUntil", "drain", "upgrade"];
 
 function manualTime(row: ComparedStage, { spec, model, exercise }: CalibrationSources): Calibration[] {
   const { stage, observed, from, measuredUs, expected, result } = row;
-  if (observed === undefined || measuredUs === undefined) return [];
+  if (observed === undefined || measuredUs === undefined || stage.restores) return [];
   const differenceUs = measuredUs - (expected?.medianUs ?? measuredUs);
   const { kind, of: name, index = 0, systemUs } = stage;
   const input = { label: `time ${stage.text}`, source: observed.source };

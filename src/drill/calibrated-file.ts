@@ -32,19 +32,16 @@ export function calibratedText(
       keys.push(typeof step === "object" ? itemIndex(valueAt(spec, keys), step) : step);
       if (valueAt(spec, keys) !== undefined) continue;
       if (typeof step === "object") spec = withValue(spec, keys, step);
-      // Steps and copies have no names, so their list replaces the inherited one.
+      // Steps, copies and backups have no names, so their list replaces the inherited one.
       if (step === "do")
         spec = withValue(
           spec,
           keys,
           inherited.actors?.find(({ name }) => name === valueAt(path, [1, "name"]))?.do,
         );
-      if (step === "copies")
-        spec = withValue(
-          spec,
-          keys,
-          inherited.data?.find(({ of }) => of === valueAt(path, [1, "of"]))?.copies,
-        );
+      const item = inherited.data?.find(({ of }) => of === valueAt(path, [1, "of"]));
+      if (step === "copies" || (step === "backup" && Array.isArray(item?.backup)))
+        spec = withValue(spec, keys, item?.[step]);
     }
     spec = withValue(spec, keys, formatDuration(valueUs));
     const comment = `was ${formatDuration(Math.round(beforeUs))}; from ${source}`;

@@ -175,7 +175,9 @@ export function differences(rows: readonly ComparedStage[]): ComparedStage[] {
       : result === "longer" || result === "shorter",
   );
   // These count from the beginning, so they repeat the delays of a runbook.
-  const hasManual = differing.some(({ stage }) => ["trigger", "decision", "step"].includes(stage.kind));
+  const hasManual = differing.some(({ stage }) =>
+    ["trigger", "decision", "backup", "step"].includes(stage.kind),
+  );
   const repeats = ({ stage }: ComparedStage): number =>
     Number(hasManual && (isAmount(stage) || stage.kind === "detection"));
   return differing.sort((a, b) => repeats(a) - repeats(b) || sizeOf(b) - sizeOf(a));

@@ -23,6 +23,7 @@ import {
   podHistories,
   podLosses,
 } from "./pod-histories.js";
+import { harmsOfDamage, isRestoreDrill, withRestoreStages } from "./restore-stages.js";
 import { BEGIN, earlierIds, faultText, isHarm, isPodStage, type Stage, stageId } from "./stages.js";
 
 export interface Expectation {
@@ -72,13 +73,17 @@ export function expectationOf(
       const manual = manualStages(run, model, exercise);
       // A run reports every eviction, so a new pod does not replace one that has none.
       const losses = podLosses(pods, nodes).filter((one) => one.evicted || one.successor === one.lost);
-      const stages = [
-        ...manual,
-        ...failoverStages(run, model, exercise, nodes),
-        ...drainStages(run, exercise),
-        ...harmStages(run, manual, exercise, facts),
-        ...reachedStages(clusterStages(nodes, losses)),
-      ];
+      const harms = harmStages(run, manual, exercise, facts);
+      // A separate system shows nothing of what production's cluster would do.
+      const stages = isRestoreDrill(exercise)
+        ? [...withRestoreStages(manual, run, model, exercise), ...harmsOfDamage(harms, exercise)]
+        : [
+            ...manual,
+            ...failoverStages(run, model, exercise, nodes),
+            ...drainStages(run, exercise),
+            ...harms,
+            ...reachedStages(clusterStages(nodes, losses)),
+          ];
       return { pods: pods.filter((pod) => !isNew(pod)), stages };
     });
   const stages = new Map<string, Stage>();

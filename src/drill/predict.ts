@@ -4,6 +4,7 @@ import { isMissed, type ObjectiveMeasurement } from "../assessment/judgement/jud
 import { scenarioResultsOf } from "../assessment/scenario-results.js";
 import { present } from "../base/assert.js";
 import { selects } from "../base/failures/failure-selectors.js";
+import { BadInput } from "../experiments/input/bad-input.js";
 import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { type ExperimentOptions, runExperiment } from "../experiments/runner/experiment.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";
@@ -12,6 +13,7 @@ import type { PoolOptions } from "../experiments/runner/pool.js";
 import { classified, type Exercise, modelFor } from "../outages/exercises.js";
 import { type Expectation, expectationOf, expectedEndUs } from "./expected.js";
 import { measuredVerdicts } from "./objectives.js";
+import { isRestoreDrill } from "./restore-stages.js";
 import { counterpartId, isAmount, type Stage } from "./stages.js";
 import type { Prediction } from "./types.js";
 import { withPlannedUndo } from "./undo.js";
@@ -27,6 +29,10 @@ export async function predict(
   exercise: Exercise,
   { replications, progressOf, ...pool }: PredictOptions,
 ): Promise<Prediction> {
+  if (exercise.later && [exercise, ...exercise.later].some(isRestoreDrill))
+    throw new BadInput([
+      "--failure: expected damaged data alone, because its drill is a restore to a separate system",
+    ]);
   const model = modelFor(compiled.model, exercise);
   const scenario = { ...compiled, model, replications, options: { ...compiled.options, events: true } };
   const result = await runExperiment(scenario, {

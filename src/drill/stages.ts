@@ -2,6 +2,7 @@
  * A drill is a tree of stages. Each stage ends with something that a person or the cluster can observe, and counts from
  * the end of an earlier one. Simulated runs, sheets and a cluster's events are all reduced to this form.
  */
+import type { CopySource } from "../base/metrics/damage-facts.js";
 import { MINUTE, type Micros } from "../base/units/time.js";
 import type { Exercise } from "../outages/exercises.js";
 
@@ -20,6 +21,7 @@ export type StageKind =
   | "nodesBack"
   | "trigger"
   | "decision"
+  | "backup"
   | "step"
   | "failure"
   | "repair"
@@ -61,6 +63,13 @@ export interface Stage {
   readonly isUntested?: true;
   /** Set on the repair of a failure that lasts for ever in the runs. The sheet chooses its time. */
   readonly isPlanned?: true;
+  /** For a stage that restores damaged data: the copy, and the time of it that the stage measures. */
+  readonly restores?: {
+    readonly store: string;
+    readonly source: CopySource;
+    readonly field: "restore" | "replay";
+    readonly statedUs: Micros;
+  };
   /** What the simulated stage waited for. */
   readonly detail?: string;
 }

@@ -7,6 +7,7 @@ import { MINUTE, type Micros } from "../base/units/time.js";
 import type { Exercise } from "../outages/exercises.js";
 import { type ComparedStage, toleranceUs } from "./compare.js";
 import { type Expectation, estimateOf, latestBeginUs } from "./expected.js";
+import { isRestoreDrill } from "./restore-stages.js";
 import { BEGIN, earlierIds, faultText, isAmount, type Observation, type Stage, stageId } from "./stages.js";
 
 export interface Undo {
@@ -44,7 +45,7 @@ export function withPlannedUndo(expectation: Expectation, exercise: Exercise): E
   const planned = [exercise, ...(exercise.later ?? [])].flatMap((one): [string, Stage][] => {
     const of = one === exercise ? "" : one.name;
     const id = stageId("repair", of);
-    if (one.failure === undefined || expectation.stages.has(id)) return [];
+    if (one.failure === undefined || isRestoreDrill(one) || expectation.stages.has(id)) return [];
     const text = `until ${faultText(one.failure.name, exercise)} is undone`;
     return [[id, { id, kind: "repair", of, text, after: BEGIN, atUs, isPlanned: true }]];
   });

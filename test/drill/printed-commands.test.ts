@@ -29,7 +29,7 @@ const STEPS = keysOf<ActorStep["kind"]>({
   rebuildReplica: 0, switchover: 0, rolloutRestart: 0,
 });
 // biome-ignore format: a list of names
-const STAGES = keysOf<Exclude<StageKind, "step" | "failure">>({
+const STAGES = keysOf<Exclude<StageKind, "step" | "backup" | "failure">>({
   failover: 0, dnsRecord: 0, dnsCaches: 0, entryFailover: 0, eviction: 0, scheduling: 0, start: 0, ready: 0, detection: 0,
   nodesBack: 0, trigger: 0, decision: 0, repair: 0, drained: 0, writes: 0, recovery: 0, outage: 0, dataLoss: 0,
 });
@@ -54,6 +54,7 @@ function failureSheets(): Sheet[] {
         targets: [target],
         slow: { latency: 2, loss: 0.1 },
         clock: { rate: 2 },
+        ...(kind === "dataDamage" && { damage: { unnoticedUs: 0 } }),
       });
       return sheet([], { exercise: { ...OUTAGE, failure } });
     }),

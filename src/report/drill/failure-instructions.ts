@@ -18,6 +18,7 @@ import { type Exercise, nodeNames } from "../../outages/exercises.js";
 import { targetTexts } from "../incidents.js";
 import { command, type Filter, NODES_LISTED_MAX } from "./commands.js";
 import { LINKS } from "./links.js";
+import { pretendedDamage, REMOVE_SYSTEM, separateTarget } from "./separate-system.js";
 
 export interface FailureInstructions {
   readonly target: string;
@@ -47,7 +48,7 @@ const KEEP_DOWN = `Keep it from restarting; for a static pod, move its manifest 
 const RESTART = "Let it start again; for a static pod, move its manifest back.";
 const REPLACE = "A terminated instance cannot return. Let its node group replace it, or add a node.";
 
-const TABLE: Readonly<Record<FailureKindName, (fault: Fault) => Texts>> = {
+const TABLE: Readonly<Record<Exclude<FailureKindName, "dataDamage">, (fault: Fault) => Texts>> = {
   power: () => POWER,
   shutdown: () => [`Shut the nodes down normally. See ${LINKS.shutdown}`, "Power the nodes on."],
   isolate: ({ filter }) =>
@@ -121,10 +122,6 @@ const TABLE: Readonly<Record<FailureKindName, (fault: Fault) => Texts>> = {
     `Deny the node autoscaler, the CSI controllers and the load balancer controller access to the provider's API. For AWS, see ${LINKS.faultInjection}`,
     "Restore their access.",
   ],
-  dataDamage: () => [
-    "Damage nothing. Announce the damage, and restore the data to a separate system.",
-    "Delete the separate system.",
-  ],
 };
 
 /** `one` is the drill's exercise, or one of its later failures. */
@@ -135,6 +132,8 @@ export function failureInstructions(one: Exercise, prediction: Prediction): Fail
     const target = listText(one.nodes, NODES_LISTED_MAX) || "planned work without a failure";
     return { target, cause: `Follow the steps of "${name}".`, undo: "" };
   }
+  if (failure.kind === "dataDamage")
+    return { target: separateTarget(failure), cause: pretendedDamage(failure), undo: REMOVE_SYSTEM };
   const nodes = nodeNames(model, failure.targets);
   const position = (exercise.later?.indexOf(one) ?? -1) + 1;
   const repair = present(

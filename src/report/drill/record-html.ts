@@ -5,6 +5,7 @@ import { listText, nameText } from "../../base/words.js";
 import { instantText } from "../../drill/evidence/read.js";
 import { exceeds, type Total } from "../../drill/objectives.js";
 import type { Records } from "../../drill/records.js";
+import { isRestoreDrill } from "../../drill/restore-stages.js";
 import { localInstantOf } from "../../drill/sheet-times.js";
 import { isClusterStage } from "../../drill/stages.js";
 import type { DrillComparison } from "../../drill/types.js";
@@ -70,6 +71,9 @@ export function recordHtml(
       : []),
   ];
   const title = `Record of ${records.sheet ? "a drill" : "a drill or incident"}: ${exercise.name}`;
+  const scope = isRestoreDrill(exercise)
+    ? "This record covers one restore to a separate system. It says nothing about other failures, or about the time to move production to the restored data."
+    : "This record covers one failure on one occasion. It says nothing about other failures, or about corrupted data.";
   const blanks = BLANKS.map(
     ([name, columns, count]) =>
       `<div class="blank"><h2>${name}</h2>\n${tableHtml(
@@ -81,7 +85,7 @@ export function recordHtml(
 <main>
 <h1>${escaped(title)}</h1>
 <p><b>${escaped([STATUS_LABELS[verdict.status], verdict.headline].filter(Boolean).join(": "))}</b> ${escaped(verdict.detail)}</p>
-<p>This record covers one failure on one occasion. It says nothing about other failures, or about corrupted data.</p>
+<p>${scope}</p>
 ${tableHtml([], facts)}<h2>Results</h2>
 ${tableHtml(
   ["Quantity", "Expected", "Measured", "Required", "Result"],

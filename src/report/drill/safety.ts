@@ -4,10 +4,12 @@ import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import { objectivesOf } from "../../drill/objectives.js";
+import { isRestoreDrill } from "../../drill/restore-stages.js";
 import { counterpartId, isHarm, type Stage, stageId } from "../../drill/stages.js";
 import type { Prediction } from "../../drill/types.js";
 import { overdueUs, patienceUs } from "../../drill/undo.js";
 import { failureInstructions } from "./failure-instructions.js";
+import { separateSafety } from "./separate-system.js";
 import { type StepInstructions, stepInstructions } from "./step-instructions.js";
 
 export interface Safety {
@@ -40,6 +42,7 @@ export function safetyOf(
   endOf: (id: string) => Micros,
   prediction: Prediction,
 ): Safety {
+  if (isRestoreDrill(prediction.exercise)) return separateSafety(stages, harmSentences(stages, prediction));
   const steps = stages.flatMap((stage, index): Step | [] => {
     const own = stepInstructions(stage, prediction);
     return own ? { ...own, row: index + 2, stage } : [];

@@ -35,13 +35,16 @@ const FILLING_IN =
 export function sheetHtml(sheet: Sheet, comparison: string, version: string): string {
   const { scenario, failure, runs, rank, verdict, target, cause, undoSteps, harm, prepare, abort, rows } =
     sheet;
-  const afterwards = [
-    marked(
-      `Events expire after an hour by default, so save them at once: ${command("saveEvents")} and ${command("saveObjects")}.`,
-    ),
-    `Copy the times into ${SHEET_FILE}, and run <code>${escaped(comparison)}</code>.`,
-    "To compare every pod, add the two saved files with --cluster-events and --after, and the beginning with --began.",
-  ];
+  const compare = `Copy the times into ${SHEET_FILE}, and run <code>${escaped(comparison)}</code>.`;
+  const afterwards = sheet.isSeparate
+    ? [compare]
+    : [
+        marked(
+          `Events expire after an hour by default, so save them at once: ${command("saveEvents")} and ${command("saveObjects")}.`,
+        ),
+        compare,
+        "To compare every pod, add the two saved files with --cluster-events and --after, and the beginning with --began.",
+      ];
   const source =
     runs === 1
       ? "one run"
@@ -59,7 +62,7 @@ export function sheetHtml(sheet: Sheet, comparison: string, version: string): st
 <h1>Drill: ${escaped(failure)}</h1>
 <p>The model of ${escaped(scenario)} says: ${escaped(verdict.headline)}</p>
 ${listHtml("Expected harm", harm.map(marked))}${listHtml("Before you begin", prepare.map(marked))}\
-${listHtml("How to cause it", [`Target: ${target}.`, cause].map(marked))}${listHtml("When to abort", abort.map(marked))}\
+${listHtml(sheet.isSeparate ? "How to begin" : "How to cause it", [`Target: ${target}.`, cause].map(marked))}${listHtml("When to abort", abort.map(marked))}\
 ${listHtml("How to undo it", undoSteps.map(marked), "ol")}<h2>Stages</h2>
 <p>${escaped(FILLING_IN)}</p>
 <table>

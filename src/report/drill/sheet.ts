@@ -3,6 +3,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { estimateOf } from "../../drill/expected.js";
 import { printedTimes } from "../../drill/printed-times.js";
+import { isRestoreDrill } from "../../drill/restore-stages.js";
 import { type Section, sheetStages } from "../../drill/sheet-stages.js";
 import { BEGIN, isAmount } from "../../drill/stages.js";
 import type { Prediction } from "../../drill/types.js";
@@ -35,6 +36,8 @@ export interface Sheet extends FailureInstructions, Safety {
   readonly runs: number;
   /** The run whose times are expected, counted from 0 for the slowest. */
   readonly rank: number;
+  /** Set if the drill takes place on a separate system, of which the cluster records nothing. */
+  readonly isSeparate?: true;
   /** That of the model, under this failure. */
   readonly verdict: Headline;
   readonly rows: readonly SheetRow[];
@@ -51,7 +54,7 @@ export function sheetOf(prediction: Prediction): Sheet {
     row: 1,
     id: `${BEGIN}/${exercise.name}`,
     section: "Recovery",
-    stage: `the ${exercise.isDrain ? "drain" : exercise.failure ? "failure" : "drill"} begins (clock time)`,
+    stage: `the ${exercise.isDrain ? "drain" : exercise.failure && !isRestoreDrill(exercise) ? "failure" : "drill"} begins (clock time)`,
     since: "",
     expected: "",
     range: "",
@@ -80,6 +83,7 @@ export function sheetOf(prediction: Prediction): Sheet {
     failure: exercise.name,
     runs: expectation.runs.length,
     rank: expectation.rank ?? 0,
+    ...(isRestoreDrill(exercise) && { isSeparate: true }),
     verdict: modelVerdict(prediction),
     target: instructions.target,
     cause: instructions.cause,

@@ -1,15 +1,18 @@
 /** What to do or to watch in each stage. */
 import { unreachable } from "../../base/assert.js";
 import { durationText } from "../../base/units/duration-text.js";
+import { isRestoreDrill } from "../../drill/restore-stages.js";
 import { BEGIN, type Stage } from "../../drill/stages.js";
 import type { Prediction } from "../../drill/types.js";
 import { command } from "./commands.js";
 import { failureInstructions } from "./failure-instructions.js";
+import { separateInstruction } from "./separate-system.js";
 import { stepInstructions } from "./step-instructions.js";
 
 export function stageInstruction(stage: Stage, prediction: Prediction): string {
   const { kind, of, after } = stage;
   const { model, exercise } = prediction;
+  if (isRestoreDrill(exercise) || kind === "backup") return separateInstruction(stage, prediction);
   const actor = model.actors.find(({ name }) => name === of);
   switch (kind) {
     case "detection":

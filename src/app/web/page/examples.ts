@@ -32,6 +32,7 @@ const TITLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "mirrored-storage": "A mirrored array and its witness",
     "postgres-layouts": "PostgreSQL across centres",
     "managed-database": "A managed database",
+    "damaged-data": "A wrong DELETE, and ransomware",
     "recovery-strategies": "Four disaster recovery strategies",
   },
   "etcd and the control plane": {
