@@ -202,7 +202,7 @@ function follows(replica: Field, cluster: Field): boolean {
 }
 
 /** The delay applies only while the cluster is a replica (`IsReplica` in api/v1/cluster_funcs.go). */
-function delayOf(cluster: Field): ShownSetting | undefined {
+export function delayOf(cluster: Field): ShownSetting | undefined {
   const replica = cluster.in("spec", "replica");
   const isReplica =
     replica.at("enabled").value ??

@@ -16,7 +16,7 @@ export interface Guess {
     | `${"applications" | "autoscaling" | "controlPlane" | "network" | "topology"}.${string}`
     | `${"actors" | "data" | "failures" | "objectives" | "workload.load" | "workload.traffic"}[${string}`;
   /** The value of `field` that the user must replace. */
-  readonly placeholder?: string | number | Readonly<Record<string, unknown>>;
+  readonly placeholder?: string | number | boolean | Readonly<Record<string, unknown>>;
 }
 
 /** How a value is written. */

@@ -128,7 +128,7 @@ const assumption = z.strictObject({
     "The field below `spec` that holds the assumed value, such as `workload.traffic[0]`. The summary gives its line.",
   ),
   placeholder: optional(
-    z.union([z.string(), z.number(), z.record(z.string(), z.unknown())]),
+    z.union([z.string(), z.number(), z.boolean(), z.record(z.string(), z.unknown())]),
     "A value to replace. The entry counts only while `field` has it, and the verdict says so. In `field`, `[]` is any item of a list, and `[WORD]` any with that name, `of` or key.",
   ),
   decidesResult: optional(flag, "If `true`, the summary states it beside the verdict.", false),

@@ -138,6 +138,20 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     expect(specOf(again).actors).toEqual(specOf(sync).actors);
   });
 
+  it("writes whether a backup is protected, and the objectives for damaged data", () => {
+    const { folder } = entered(
+      { ...sync, path: "damaged-data.yaml" },
+      {
+        "Store patroni: Protected": "true",
+        "Store patroni: Retention": "35",
+        "For wrong-delete or ransomware: RPO": "90",
+      },
+    );
+    const { spec } = parse(new ScenarioText(folder).text);
+    expect(spec.data[0].backup).toMatchObject({ protected: true, retention: "35d" });
+    expect(spec.objectives.slice(1)).toMatchObject([{ atMost: "6h" }, { atMost: "90m" }]);
+  });
+
   it("keeps the other scenarios valid, and gives each a field for its own placeholders", () => {
     const others = async.files.slice(2).map(({ path }) => ({ ...async, path }));
     expect(others.flatMap((one) => new ScenarioText(one).compiled().errors)).toEqual([]);

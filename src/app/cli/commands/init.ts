@@ -1,7 +1,9 @@
 /** `seatrial init`: creates a first scenario from a chart, an overlay, manifests, a snapshot or a table of services. */
 
+import { basename } from "node:path";
 import type { Command } from "commander";
 import { counted } from "../../../base/text-table.js";
+import { DAMAGED_DATA } from "../../../scenario/init/study/damaged-data.js";
 import { type InitOptions, initScenario } from "../../experiments/init/init.js";
 import { EXIT } from "../exit.js";
 import { addWorkerOptions, collect, strictOption } from "../options.js";
@@ -102,6 +104,11 @@ async function init(files: readonly string[], options: Options, terminal: Termin
     "Placeholders to replace:",
     assumptions.filter(({ isPlaceholder }) => isPlaceholder).sort((a, b) => (a.line ?? 0) - (b.line ?? 0)),
   );
+  const damaged = paths.find((path) => basename(path) === `${DAMAGED_DATA.name}.yaml`);
+  if (options.sites && damaged !== undefined) {
+    terminal.out(`${basename(damaged)} has objectives and placeholders of its own. It asks:`);
+    terminal.out(`  ${DAMAGED_DATA.question}`);
+  }
   const counts = [
     ...(nodes === 0
       ? []

@@ -35,7 +35,7 @@ export function valueFields(spec: ScenarioSpec, stores: readonly ApplicationMode
     const { group, label, unit, help, fields, isIn } = row;
     const found = fields
       .flatMap((field) => matchingPaths(spec, field).filter((path) => isSpelledAs(field, path)))
-      .filter((path) => ["string", "number"].includes(typeof valueAt(spec, path)))
+      .filter((path) => ["string", "number", "boolean"].includes(typeof valueAt(spec, path)))
       .filter((path) => valueAt(spec, path) !== INHERIT)
       .filter((path) => isIn?.(mappingAt(valueAt(spec, path.slice(0, -1)))) ?? true)
       .filter((path) => row !== PLACEHOLDERS.mode || mayChooseMode(spec, path, stores));

@@ -16,8 +16,8 @@ export function shownText(written: string, unit: Placeholder["unit"]): string {
 }
 
 /** A number may be followed by the field's unit, or by another one such as in `2 TB`. The schema checks the result. */
-export function writtenValue(typed: string, unit: Placeholder["unit"]): string | number {
-  if (typeof unit !== "string") return typed;
+export function writtenValue(typed: string, unit: Placeholder["unit"]): string | number | boolean {
+  if (typeof unit !== "string") return typed === "true" || typed === "false" ? typed === "true" : typed;
   const text = typed
     .trim()
     // A comma before three digits may separate thousands.

@@ -13,13 +13,15 @@ import type { DesignRunbook } from "../../designs/runbooks.js";
 import { INHERIT } from "../../extends/inherited-times.js";
 import { durationUs } from "../../scalars.js";
 import type { ScenarioFields } from "../../schema/scenario.js";
+import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
 import { SCENARIO_FILE } from "../starter.js";
 import { scenarioText } from "../text.js";
 import { actorOf } from "./actors.js";
 import { clusterAlternatives } from "./cluster-alternatives.js";
+import { damagedData } from "./damaged-data.js";
 import { spreadMembers } from "./infrastructure.js";
-import { itemPaths, marked, onOneLine } from "./placeholder.js";
+import { itemPaths, marked, onOneLine, REPLACE_LIST } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import { centresOf, type Site } from "./sites.js";
 import type { Store } from "./stores.js";
@@ -27,6 +29,7 @@ import type { Store } from "./stores.js";
 export interface Study {
   readonly spec: ScenarioFields;
   readonly model: Model;
+  readonly facts: ClusterFacts;
   readonly sites: readonly Site[];
   readonly stores: readonly Store[];
   readonly runbooks: readonly DesignRunbook[];
@@ -50,7 +53,6 @@ export interface Question {
   readonly files: readonly TextFile[];
 }
 
-const REPLACE_LIST = { $patch: "replace" };
 /** A link of 1ms then takes 100ms, and each write waits for two of these. */
 const SLOWDOWN = 100;
 const TIMEOUT = "3s";
@@ -63,6 +65,7 @@ export function furtherQuestions(study: Study): Question[] {
   return [
     question("A slow centre:", "run", slowCentre(study)),
     question("The way back after a disaster:", "run", wayBack(study)),
+    question("A wrong DELETE, or ransomware:", "run", damagedData(study, failureTimeOf(study.spec))),
     question("One cluster, or several:", compare, clusterAlternatives(study)),
     question("Where etcd's members go:", compare, etcdAlternatives(study), "--each-failure"),
   ].filter(({ files }) => files.length > 0);

@@ -5,6 +5,7 @@ export const PLACEHOLDER_GROUPS = ["Objectives", "Sites", "Data", "People"] as c
 
 /** The unit of a plain number, and the suffix that it then gets in the file. Without one, it stays a number. */
 export const UNITS = {
+  days: "d",
   minutes: "m",
   seconds: "s",
   ms: "ms",
@@ -33,32 +34,54 @@ export interface Placeholder {
 
 type Field = NonNullable<Guess["field"]>;
 
+/** The name of the failure that every study of damaged data has. */
+export const RANSOMWARE = "ransomware";
+
 const POOL = "topology.sites[].centres[].nodePools[]";
 
 export const PLACEHOLDERS = {
   rto: {
-    ...objective("rto", false),
+    ...objective("rto", "ordinary"),
     label: "RTO",
     unit: "minutes",
     help: "how long requests may fail",
   },
   rpo: {
-    ...objective("rpo", false),
+    ...objective("rpo", "ordinary"),
     label: "RPO",
     unit: "seconds",
     help: "the writes that may be lost",
   },
   disasterRto: {
-    ...objective("rto", true),
+    ...objective("rto", "disaster"),
     label: "RTO",
     unit: "minutes",
     help: "how long requests may fail in a disaster",
   },
   disasterRpo: {
-    ...objective("rpo", true),
+    ...objective("rpo", "disaster"),
     label: "RPO",
     unit: "seconds",
     help: "the writes that a disaster may lose",
+  },
+  damageRto: {
+    ...objective("rto", "damage"),
+    label: "RTO",
+    unit: "minutes",
+    help: "how long requests may fail once damaged data is noticed",
+  },
+  damageRpo: {
+    ...objective("rpo", "damage"),
+    label: "RPO",
+    unit: "minutes",
+    help: "the writes that damaged data may cost, counted back from the notice",
+  },
+  notice: {
+    group: "Objectives",
+    label: "Time until the notice",
+    unit: "minutes",
+    help: "how long damaged data goes unnoticed",
+    fields: ["failures[].unnoticedFor"],
   },
   timeout: {
     group: "Objectives",
@@ -201,6 +224,34 @@ export const PLACEHOLDERS = {
     help: "the time to restore a backup",
     fields: ["data[].backup.restore"],
   },
+  replay: {
+    group: "Data",
+    label: "Time to replay",
+    unit: "minutes",
+    help: "the time to replay the archived log from one backup to the next",
+    fields: ["data[].backup.pointInTime.replay"],
+  },
+  rollForward: {
+    group: "Data",
+    label: "Time to roll forward",
+    unit: "minutes",
+    help: "the time to roll the delayed replica forward, and make it serve",
+    fields: ["data[].delayedReplica.restore"],
+  },
+  retention: {
+    group: "Data",
+    label: "Retention",
+    unit: "days",
+    help: "how long a backup is kept",
+    fields: ["data[].backup.retention"],
+  },
+  protection: {
+    group: "Data",
+    label: "Protected",
+    unit: ["false", "true"],
+    help: "whether the backups are immutable or offline, so that ransomware cannot destroy them",
+    fields: ["data[].backup.protected"],
+  },
   decide: {
     group: "People",
     label: "Time to decide",
@@ -238,9 +289,16 @@ export const PLACEHOLDERS = {
   },
 } as const satisfies Readonly<Record<string, Placeholder>>;
 
-/** In a study, a disaster is whatever the objectives for the loss of a node leave out. */
-function objective(metric: string, isDisaster: boolean) {
-  const isIn: NonNullable<Placeholder["isIn"]> = (one) =>
-    one.metric === metric && one.under !== undefined && [one.under].flat().includes("anyNode") !== isDisaster;
+type Severity = "ordinary" | "disaster" | "damage";
+
+function objective(metric: string, severity: Severity) {
+  const isIn: NonNullable<Placeholder["isIn"]> = (item) =>
+    item.metric === metric && item.under !== undefined && severityOf([item.under].flat()) === severity;
   return { group: "Objectives", fields: ["objectives[].atMost"], isIn } as const;
+}
+
+/** In a study, a disaster is whatever the objectives for the loss of a node and for damaged data leave out. */
+function severityOf(under: readonly unknown[]): Severity {
+  if (under.includes("anyNode")) return "ordinary";
+  return under.includes(RANSOMWARE) ? "damage" : "disaster";
 }

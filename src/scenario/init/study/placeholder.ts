@@ -5,6 +5,9 @@ import type { Placeholder } from "./placeholder-table.js";
 /** It begins the comment of a line with a placeholder. */
 export const MARK = "REPLACE: ";
 
+/** As the first item, it makes a list replace the inherited one. */
+export const REPLACE_LIST = { $patch: "replace" };
+
 interface Mark {
   /** The assumption, for as long as the field has the value. */
   readonly text: string;

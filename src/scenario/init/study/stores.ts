@@ -33,7 +33,7 @@ export interface Store {
 }
 
 export const LAG = "2s";
-const WRITES = "100/s";
+export const WRITES = "100/s";
 export const COPY = { size: "10GB", copyRate: "1Gbit/s" };
 export const BACKUP = { every: "1h", restore: "30m" };
 
@@ -196,7 +196,6 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
       ...(location && { backup: { ...BACKUP, in: location } }),
     };
   });
-  const withSize = itemPaths("data", data, ({ size }) => size);
   const caches = stores.filter(({ isCache }) => isCache).map(({ of }) => nameText(of));
   return combined([
     {
@@ -207,6 +206,13 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
         ...(data.length === 0 ? [] : [`each store gets writes at ${WRITES}`]),
       ].map((text) => ({ text, field: "data" })),
     },
+    copyMarks(itemPaths("data", data, ({ size }) => size)),
+    backupMarks(itemPaths("data", data, ({ backup }) => backup)),
+  ]);
+}
+
+export function copyMarks(withSize: readonly string[]): Contribution {
+  return combined([
     marked(withSize, PLACEHOLDERS.copyRate, {
       text: `data is copied at ${COPY.copyRate}`,
       value: COPY.copyRate,
@@ -216,7 +222,6 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
       text: `${COPY.size} of data in each member`,
       value: COPY.size,
     }),
-    backupMarks(itemPaths("data", data, ({ backup }) => backup)),
   ]);
 }
 

@@ -124,7 +124,7 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
   ]);
   const whole = modelOf(study.spec);
   if (whole === undefined) return invalid(study.spec);
-  const questions = furtherQuestions({ spec: study.spec, model: whole, sites, stores, runbooks });
+  const questions = furtherQuestions({ spec: study.spec, model: whole, facts, sites, stores, runbooks });
   const isPlain = ({ placeholder }: Guess): number => Number(placeholder === undefined);
   return {
     ...study,
