@@ -11,7 +11,7 @@ const RULES: readonly Mapping[] = [
 ];
 
 /** Every request to this Service needs the store. */
-export const VAULT_SERVICE = "shop/vault";
+const VAULT_SERVICE = "shop/vault";
 
 /** Returns the store's name. `hasSpare` gives it one more replica or a standby, and changes nothing else. */
 export function addDamagedData(d: Draft, hasSpare = false): string {
