@@ -76,13 +76,13 @@ function failuresSentence(failures: readonly FailureOutcome[], terms: TopologyTe
   return `Not covered by an objective: ${parts.join(", ")}.`;
 }
 
-/** The second sentence of a verdict, for one of `Judgement.uncovered`. */
-export function uncoveredSentence(reason: Reason): string {
+/** The second sentence of a verdict, for one of `Judgement.uncovered`. No repair ends the outage after a damage. */
+export function uncoveredSentence(reason: Reason, isDamage = false): string {
   const { of, failure, candidate } = reason;
   const harm =
     reason.kind === "dataLoss"
       ? `loses ${reason.isTotal ? "all its " : ""}data`
-      : "does not recover until the repair";
+      : `does not recover${isDamage ? "" : " until the repair"}`;
   return `No objective covers "${failure}", under which ${nameText(of)} ${harm}${candidate ? ` (with ${candidate})` : ""}.`;
 }
 

@@ -143,6 +143,9 @@ const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
 const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ["engine/random.ts"],
   "d3-array": [
+    "outages/data-losses.ts",
+    "report/summary/explanation.ts",
+    "scenario/evidence/cloudnativepg-copies.ts",
     "assessment/fixes/needs.ts",
     "assessment/challenge",
     "placement/sampling",

@@ -195,7 +195,8 @@ function uncoveredStatements(
   const firstUnder = (failures: typeof listed): Reason | undefined =>
     harms.find(({ failure }) => failures.some(({ name }) => name === failure));
   const reason = firstUnder(listed.filter(({ losesOnlySite }) => !losesOnlySite)) ?? firstUnder(listed);
-  return reason ? [{ text: uncoveredSentence(reason) }] : [];
+  const isDamage = listed.some(({ name, kind }) => name === reason?.failure && kind === "dataDamage");
+  return reason ? [{ text: uncoveredSentence(reason, isDamage) }] : [];
 }
 
 function rtoOf(reason: Reason, table: RecoveryTable | null | undefined): number {

@@ -86,7 +86,7 @@ describe("CloudNativePG's resources", () => {
   it.each([
     [scheduled(NIGHTLY, { suspend: true }), "is suspended"],
     [scheduled("61 0 2 * * *"), "no valid schedule"],
-    [scheduled(NIGHTLY, { method: "volumeSnapshot" }), "does not configure the method"],
+    [scheduled(NIGHTLY, { method: "volumeSnapshot" }), "does not configure"],
   ])("say why a schedule takes no backup (%#)", (schedule, why) => {
     expect(shown(cluster(barman()), schedule)).toMatchObject({
       backups: [],

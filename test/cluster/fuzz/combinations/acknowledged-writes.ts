@@ -107,7 +107,11 @@ class AcknowledgedWrites {
     const intact = isLockedOut ? this.#held.keys() : started;
     const last = running.find((name) => name === this.#lastPrimary?.name && this.#held.has(name));
     const keptUs = Math.max(...(last ? [last] : [...intact, BACKUP]).map((name) => lengthOf(this.#of(name))));
-    if (metric("writesLost")?.censored) return { gone: 0, atMost: Infinity, counted: 0 };
+    // A damage takes writes from before the run, which no member here has. clean-copies.test.ts and law 17 cover that loss.
+    const isDamaged = conditions.some(
+      ({ of, condition }) => of === model.name && condition === "dataDamaged",
+    );
+    if (isDamaged || metric("writesLost")?.censored) return { gone: 0, atMost: Infinity, counted: 0 };
     const counted = (metric("writesLost")?.value ?? 0) - (metric("writesStranded")?.value ?? 0);
     const gone = (this.#acknowledgedUs - keptUs) / SECOND;
     return {

@@ -48,6 +48,8 @@ const WORDS: Readonly<Record<string, number>> = { "its only": 1, both: 2 };
 
 /** Messages of Kubernetes, which the recordings check; advice; constants; and the ends of lists. */
 const NOT_COUNTED = [
+  // The number names one of several backups.
+  /[Bb]ackup \d+/g,
   /0\/\d+ nodes are available: .*?(?=\. [A-Z]|\.?$|\), so)/g,
   /\d+ node\(s\)|\d+ Insufficient \S+|\d+ Too many pods/g,
   /(at least|at most|minimum size of|maximum size of|max\w+:|min\w+:) \d+/g,
