@@ -4,7 +4,7 @@
  * passes its confirmation (savings/confirmation.ts).
  */
 
-import { assert, present } from "../base/assert.js";
+import { present } from "../base/assert.js";
 import { FIXED_FILE, PATCH_FILE } from "../experiments/results/fix-file-names.js";
 import type { Change } from "../remedies/fixes/fix.js";
 import { preemptedBy } from "../remedies/fixes/priority.js";
@@ -12,6 +12,7 @@ import type { FieldEdit, Solution } from "../remedies/improvements/types.js";
 import { type ExcessCause, excessCauseOf } from "../remedies/list/savings.js";
 import { type FixPatch, fixPatch, patchFields } from "../remedies/patch/fix-files.js";
 import { mayWrite, type Question } from "../remedies/safety.js";
+import { sourcePatchOf } from "../repository/fixes/scenario-writer.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { supplyPools } from "./months/procurement.js";
 import { countsBy, leftOfToday, minimumOf } from "./months/supply.js";
@@ -111,7 +112,7 @@ export async function withSecondPlan(
       savesEnough(unsafe, best?.saving ?? sized) &&
       planChangesOf(unsafe).filter(({ questions }) => !mayWrite(questions, "patch"));
     const first = withExcess({ ...(leftOut && { leftOut }), ...(!best && blocks && { blocks }) });
-    return best && !isAborted(context.execution) ? withFiles(first, best, context) : first;
+    return best && !isAborted(context.execution) ? await withFiles(first, best, context) : first;
   } catch (error) {
     if (error instanceof PlanStopped && isAborted(context.execution)) return withExcess({});
     throw error;
@@ -130,14 +131,14 @@ function planChangesOf({ changes, setup }: Saving): PlanChange[] {
     const cause = excessCauseOf(fix);
     return changes
       .changesOf(move)
-      .map(({ of, summary, caveats, questions = [], manualSteps = [], edits }) => ({
+      .map(({ of, summary, caveats, questions = [], manualSteps = [], whyByHand, edits }) => ({
         of:
           cause === "tenants" || cause === "scoring" ? present(of, "the fix names what it changes") : subject,
         cause,
         summary,
         caveats,
         questions,
-        manualSteps,
+        manualSteps: whyByHand === undefined ? manualSteps : [`By hand: ${whyByHand}`, ...manualSteps],
         edits: changes.files.fieldEdits(edits),
         ...(cause === "size" && { preempts: preemptedBy(subject, setup.model) }),
       }));
@@ -150,14 +151,22 @@ function dividedPoolsOf({ setup: { pools, task }, planner, timeline, counts }: S
   return { pools, patchCounts: today.fits(task.now) ? "enough" : "tooLow" };
 }
 
-function withFiles(
+/** The changes were confirmed only together. If a chart has no value for one of them, none is patched. */
+async function patchOfSaving({ changes }: Saving): Promise<FixPatch> {
+  const { files } = changes;
+  if (!changes.hasWorkByHand()) return fixPatch(files, await sourcePatchOf(changes));
+  const reason = "a chart or an overlay cannot make all the changes";
+  const described = files.fieldEdits().map((edit) => ({ ...edit, reason }));
+  return { patch: "", lacksContext: false, restatesLoad: false, described };
+}
+
+async function withFiles(
   first: MultiPoolPlan,
   { saving, totals, planned }: ConfirmedSaving,
   { folder }: ChallengeContext,
-): MultiPoolPlan {
-  assert(!saving.changes.hasWorkByHand(), "a patch can make every change that saves nodes");
+): Promise<MultiPoolPlan> {
   const isWritten = folder.mayWrite([FIXED_FILE, PATCH_FILE]);
-  const patch = isWritten && !folder.hasConverted ? fixPatch(saving.changes.files) : undefined;
+  const patch = isWritten && !folder.hasConverted ? await patchOfSaving(saving) : undefined;
   const changes = planChangesOf(saving);
   const withChanges: SecondPlan = {
     changes,

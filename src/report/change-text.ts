@@ -30,13 +30,17 @@ export function changeNotes(change: SolutionChange, depth: NoteDepth): string[] 
   ];
 }
 
-/** Says what work by hand assumes, and what the simulation has measured without it and with it. */
-export function simulatedSentences({ isWorkByHand, assumes, without }: SolutionChange): string[] {
-  if (!isWorkByHand) return [];
+/** Says why no value can make work by hand, what it assumes, and what the simulation has measured without it and with it. */
+export function simulatedSentences(change: SolutionChange): string[] {
+  const { isWorkByHand, whyByHand } = change;
+  return isWorkByHand ? [...(whyByHand === undefined ? [] : [whyByHand]), measuredSentence(change)] : [];
+}
+
+function measuredSentence({ assumes, without }: SolutionChange): string {
   const simulated = assumes === undefined ? "Simulated" : `Simulated, assuming that ${assumes}`;
-  if (without === undefined) return [`${simulated}. The other changes need it.`];
+  if (without === undefined) return `${simulated}. The other changes need it.`;
   const { gain, label } = without;
-  return [gain ? `${simulated}: ${levelsText(gain)}.` : `${simulated}. Without it, the result is ${label}.`];
+  return gain ? `${simulated}: ${levelsText(gain)}.` : `${simulated}. Without it, the result is ${label}.`;
 }
 
 export function unblocksText(operation: Operation): string {

@@ -44,7 +44,7 @@ export function openCheckout(
     isGit: gitRoot !== undefined,
     from: confined(from, disk, linksOut),
     linksOut,
-    sourceFiles: (paths, blocked, edited) => new SourceFiles(disk, paths, blocked, edited),
+    sourceFiles: (...settings) => new SourceFiles(disk, ...settings),
     names: [...remotesOf(resolve(cwd, root)), slashed(resolve(cwd, root))].map(repositoryName),
   };
 }

@@ -1,6 +1,7 @@
 /** A repository whose files are not on a disk, as in the web page. No program can render it. */
 
 import type { FileSource } from "../kube/read/file-source.js";
+import type { EditOptions } from "../remedies/manifests/in-place.js";
 import type { Blocked } from "./expand.js";
 import type { SourceFiles } from "./fixes/source-files.js";
 import { MissingProgram } from "./render/failure.js";
@@ -19,7 +20,12 @@ export interface Checkout {
   readonly names: readonly string[];
   readonly render: Render;
   /** The files in `paths` that a fix may edit. Without it, findings and fixes stay at the rendered objects. */
-  sourceFiles?(paths: readonly string[], blocked: readonly Blocked[], edited: EditedTexts): SourceFiles;
+  sourceFiles?(
+    paths: readonly string[],
+    blocked: readonly Blocked[],
+    edited: EditedTexts,
+    options?: EditOptions,
+  ): SourceFiles;
   /** Removes the temporary files. */
   close(): void;
 }

@@ -76,13 +76,19 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
     : [];
   const trees = [...listed, ...found];
   const { blocked, read, isUsed } = usageOf(trees, root);
-  const renderEdited = async (edited: EditedTexts): Promise<Map<string, Release>> => {
+  const renderEdited = async (
+    edited: EditedTexts,
+    changed = (source: Source) => source,
+  ): Promise<Map<string, Release>> => {
     const lists = trees.map(async ({ releases }) => {
       const [first] = releases;
       const isAffected = releases.some((release) =>
         [...edited.keys()].some((file) => release.files.has(file)),
       );
-      return first && isAffected ? (await treeOf(first.id, first.source, edited)).releases : releases;
+      const source = first && changed(first.source);
+      return source && (isAffected || source !== first.source)
+        ? (await treeOf(first.id, source, edited)).releases
+        : releases;
     });
     return new Map((await Promise.all(lists)).flat().map((release) => [release.id, release]));
   };

@@ -156,6 +156,12 @@ export interface Environment {
 export interface Repository {
   readonly environments: readonly Environment[];
   readonly render: Render;
-  /** Renders everything with the edited files, following the deployers again. Returns the releases by their `id`. */
-  renderEdited(edited: EditedTexts): Promise<ReadonlyMap<string, Release>>;
+  /**
+   * Renders everything with the edited files, following the deployers again. Returns the releases by their `id`.
+   * `changed` replaces a source at the top, as when the `set` of a scenario is edited.
+   */
+  renderEdited(
+    edited: EditedTexts,
+    changed?: (source: Source) => Source,
+  ): Promise<ReadonlyMap<string, Release>>;
 }

@@ -3,6 +3,7 @@ import { afterAll, expect, it } from "vitest";
 import { FIXES } from "../../src/remedies/fixes/table.js";
 import { Workspace } from "../app/cli/harness.js";
 import { FIX_CASES, FIX_NAMES } from "./fix-cases.js";
+import { deployment, scenario as inTwoZones } from "./patch/project.js";
 import { candidatesIn } from "./situations.js";
 import { DB, scenario, spilo } from "./store-designs.js";
 
@@ -11,6 +12,13 @@ afterAll(() => workspace.remove());
 
 const NEVER_TRIED = "weakerReplication";
 
+/** It needs a file beside its scenario, but no program. */
+function renderedCase() {
+  workspace.write("web.yaml", deployment("web"));
+  const manifests = "  workload:\n    manifests: [{ manifests: [web.yaml] }]\n";
+  return { scenario: inTwoZones(manifests), subject: "deployment/default/web" };
+}
+
 it.each(
   FIX_NAMES.filter((fix) => fix !== NEVER_TRIED),
 )("every proposal of %s passes the guard, and its files compile", async (fix) => {
@@ -18,7 +26,8 @@ it.each(
   const unreached = new Set(
     FIXES[fix].alternatives.flatMap((one, index) => one.map((_, position) => place(index, position))),
   );
-  for (const [title, { scenario: text, ...asked }] of Object.entries(FIX_CASES[fix])) {
+  const cases = { ...FIX_CASES[fix], ...(fix === "spread" && { "a rendered workload": renderedCase() }) };
+  for (const [title, { scenario: text, ...asked }] of Object.entries(cases)) {
     const { candidates, obstacles } = await candidatesIn(workspace, text, { fix, ...asked });
     expect.soft(candidates, `${title}: ${obstacles}`).not.toEqual([]);
     for (const { candidate, index, proposed } of candidates) {

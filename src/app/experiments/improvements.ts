@@ -21,6 +21,7 @@ import { ChangeSet } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import { type FixFiles, fixFiles } from "../../remedies/patch/fix-files.js";
+import { sourcePatchOf } from "../../repository/fixes/scenario-writer.js";
 import { otherChanges, rejectedChanges } from "./other-changes.js";
 import { solutionOf, unsafeAlternativeOf, withSolvedRisks } from "./solution.js";
 
@@ -59,7 +60,9 @@ export async function tryFixes(
     error === undefined ? [] : `"${textsOf(candidate).join(" + ")}" could not be simulated: ${error}`,
   );
   const blocking = search.untried.filter(({ flawKey }) => unsolved.some(({ key }) => key === flawKey));
-  const files = solution && fixFiles(solution.candidate.files, workByHand?.patched.files);
+  const patched = workByHand?.patched ?? solution?.candidate;
+  const files =
+    solution && patched && fixFiles(solution.candidate.files, patched.files, await sourcePatchOf(patched));
   const rejected = rejectedChanges(search.trials, unsolved, solution?.candidate);
   const isExplained = leftOut !== undefined || rejected.length > 0;
   const improvements: Improvements = {

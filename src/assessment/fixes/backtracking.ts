@@ -106,7 +106,12 @@ export class Backtracking<Evidence extends FixEvidence> {
     treatedFlaws.push(flaw, ...related);
     const scopes = scopesToRetest([flaw, ...related], trial.scope);
 
-    for (const { need, candidate } of this.#chooser.candidatesFor(trial.candidate, flaw, related, onlyFix)) {
+    for await (const { need, candidate } of this.#chooser.candidatesFor(
+      trial.candidate,
+      flaw,
+      related,
+      onlyFix,
+    )) {
       const next = await log.test(candidate, scopes, flawsToRemove);
       const effect = this.#effectOf(need, flaw, next);
       if (effect === "onlySmallerTargetLeft") this.#keepIfBestPartialGain(next);

@@ -13,8 +13,8 @@
  * 4. A fix has alternatives, from the mildest to the strongest (remedies/fixes/table.ts).
  *
  * Three things outrank all these rules:
- * - Work by hand, which no patch can make, is tried only if no other changes remove the flaw (removal.ts). The passes that allow
- *   it know that it is needed, so they begin with it. Once the candidate has some, further work by hand comes after the others.
+ * - Work by hand, which no patch can make, is tried only if no other changes remove the flaw (removal.ts). That includes a
+ *   change for which a chart has no value. The passes that allow it know that it is needed, so they begin with it. Once the candidate has some, further work by hand comes after the others.
  * - The strict pass goes through this order before the lenient pass does (removal.ts). A later change therefore wins over an
  *   earlier one whose side effects only the lenient pass tolerates or repairs.
  * - The caller may restrict the choice to one fix (`onlyFix`). If a change blocks a rollout in the strict pass, the next must
@@ -34,6 +34,7 @@ import { ChangeSet, type OnObstacle } from "../../remedies/fixes/change-set.js";
 import type { Alternative, DiagnosedNeed } from "../../remedies/fixes/fix.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.js";
+import { asRendered } from "../../repository/fixes/scenario-writer.js";
 import type { Flaw } from "./flaws.js";
 import type { FixSearchState } from "./search-state.js";
 
@@ -79,14 +80,14 @@ export class FixChooser {
    * Yields `base` with one further change for `flaw`, the most preferred first. The caller must test each candidate before
    * it takes the next, because the choice depends on whether that has blocked an operation.
    */
-  *candidatesFor(
+  async *candidatesFor(
     base: ChangeSet,
     flaw: Flaw,
     related: readonly Flaw[],
     onlyFix?: FixName,
-  ): Generator<NextCandidate> {
+  ): AsyncGenerator<NextCandidate> {
     const search = this.#search;
-    for (const change of this.#inOrder(base, this.#changesFor(base, flaw, related, onlyFix))) {
+    for await (const change of this.#inOrder(base, this.#changesFor(base, flaw, related, onlyFix))) {
       if (change.isUnsafe && !search.allowsUnsafe) {
         search.keysWithUnsafeFix.add(this.#target.key);
         return;
@@ -110,11 +111,11 @@ export class FixChooser {
   }
 
   /** Applies rule 1, and decides whether work by hand comes before or after the other changes. */
-  *#inOrder(base: ChangeSet, changes: Iterable<PossibleChange>): Generator<PossibleChange> {
+  async *#inOrder(base: ChangeSet, changes: AsyncIterable<PossibleChange>): AsyncGenerator<PossibleChange> {
     const start = this.#needsWorkByHand;
     const beginsByHand = start !== undefined && !base.hasWorkByHand(start);
     const later: PossibleChange[] = [];
-    for (const change of changes) {
+    for await (const change of changes) {
       if (change.isWorkByHand && start === undefined) this.#search.keysWithWorkByHand.add(this.#target.key);
       else if (!change.isUnsafe && change.isWorkByHand === beginsByHand) yield change;
       else later.push(change);
@@ -123,12 +124,12 @@ export class FixChooser {
     yield* later.filter(({ isUnsafe }) => isUnsafe);
   }
 
-  *#changesFor(
+  async *#changesFor(
     base: ChangeSet,
     flaw: Flaw,
     related: readonly Flaw[],
     onlyFix: FixName | undefined,
-  ): Generator<PossibleChange> {
+  ): AsyncGenerator<PossibleChange> {
     const { workloadsLackingNodes, untried } = this.#search;
     for (const { fix, subject } of [flaw, ...related].flatMap(({ needs }) => needs())) {
       if (fix === "nodes") workloadsLackingNodes.add(subject);
@@ -158,12 +159,12 @@ export function rankedNeeds(flaw: Flaw, workloadsLackingNodesCount = 0): Diagnos
 }
 
 /** Rule 4. It leaves out an alternative that does not apply, or that `base` has already. */
-function* possibleChanges(
+async function* possibleChanges(
   base: ChangeSet,
   needs: readonly DiagnosedNeed[],
   relatedNeeds: readonly (readonly DiagnosedNeed[])[],
   onObstacle: OnObstacle,
-): Generator<PossibleChange> {
+): AsyncGenerator<PossibleChange> {
   for (const need of needs) {
     for (const [index, alternative] of FIXES[need.fix].alternatives.entries()) {
       const toOneObject = base.with(need, alternative, onObstacle);
@@ -178,9 +179,29 @@ function* possibleChanges(
       const otherObjects = needsOfOtherObjects(need, [...needs, ...related]);
       const toAllObjects = withEach(toOneObject, otherObjects, alternative, mayKeep);
       const name = `${need.fix} ${index} ${need.subject}`;
-      yield { need, name, isUnsafe, isWorkByHand, toAllObjects, toOneObject };
+      const rendered = await renderedExtents(base, { toAllObjects, toOneObject });
+      yield { need, name, isUnsafe, isWorkByHand: rendered.toOneObject.hasWorkByHand(base), ...rendered };
     }
   }
+}
+
+type Extents = Pick<PossibleChange, "toAllObjects" | "toOneObject">;
+
+/** Returns both candidates as their charts and overlays render them. Either both are work by hand, or neither. */
+async function renderedExtents(base: ChangeSet, proposed: Extents): Promise<Extents> {
+  const toOneObject = await asRendered(proposed.toOneObject);
+  const toAllObjects =
+    proposed.toAllObjects === proposed.toOneObject ? toOneObject : await asRendered(proposed.toAllObjects);
+  if (toOneObject.hasWorkByHand(base) === toAllObjects.hasWorkByHand(base))
+    return { toAllObjects, toOneObject };
+  // A value that several workloads share can change only all of them.
+  if (toOneObject.hasWorkByHand(base)) return { toAllObjects, toOneObject: toAllObjects };
+  const byHand = toAllObjects.moves.filter(
+    (move) =>
+      !base.moves.includes(move) && toAllObjects.changesOf(move).some(({ isWorkByHand }) => isWorkByHand),
+  );
+  const rest = await asRendered(byHand.reduce((changes, move) => changes.without(move), toAllObjects));
+  return { toAllObjects: rest.hasWorkByHand(base) ? toOneObject : rest, toOneObject };
 }
 
 /** Returns a need for each advice whose fixes give neither a change nor an obstacle, with or without the earlier changes. */

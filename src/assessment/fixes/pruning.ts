@@ -23,6 +23,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import type { ChangeSet, Move } from "../../remedies/fixes/change-set.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS } from "../../remedies/list/remedy.js";
+import { asRendered } from "../../repository/fixes/scenario-writer.js";
 import type { FixSearchState } from "./search-state.js";
 import type { FixTrial, FixTrialScope, FlawFilter } from "./trials.js";
 
@@ -84,7 +85,7 @@ async function withoutIfUnneeded(
   batch: MoveBatch,
   { scopesFor, refutingFlaws }: PruningTest,
 ): Promise<ChangeSet | undefined> {
-  const smaller = batch.reduce((changes, move) => changes.without(move), candidate);
+  const smaller = await asRendered(batch.reduce((changes, move) => changes.without(move), candidate));
   const hasSameFiles = smaller.key === candidate.key;
   if (hasSameFiles) return smaller;
   // The later changes are made again on the files without the batch, where the manifests can speak against them.

@@ -14,6 +14,7 @@ import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
 import type { ChangeSet, ShownChange } from "../../remedies/fixes/change-set.js";
 import type { Effect } from "../../remedies/improvements/types.js";
+import { asRendered } from "../../repository/fixes/scenario-writer.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
 import { REASONS } from "../judgement/reasons.js";
 import { fails } from "../label.js";
@@ -64,7 +65,7 @@ async function harmlessPatch(patchable: ChangeSet, log: TrialLog<ScenarioEvidenc
   const harmsIn = ({ evidence }: FixTrial): Flaw[] =>
     evidence.flaws.filter((flaw) => isHarm(flaw, flawsBefore));
   for (const leftOut of [undefined, ...latestFirst]) {
-    const candidate = leftOut ? patchable.without(leftOut) : patchable;
+    const candidate = await asRendered(leftOut ? patchable.without(leftOut) : patchable);
     if (candidate.hasWorkByHand() || !candidate.isPatchable(patchable)) continue;
     if (harmsIn(await log.test(candidate, [ALL_OWN_RUNS], harmsIn)).length === 0) return candidate;
   }
@@ -98,7 +99,7 @@ async function measured(
   solution: ChangeSet,
   log: TrialLog<ScenarioEvidence>,
 ): Promise<MeasuredChange> {
-  const others = change.moves.reduce((changes, move) => changes.without(move), solution);
+  const others = await asRendered(change.moves.reduce((changes, move) => changes.without(move), solution));
   const without = await decidingTrial(others, log);
   if (without.evidence.results === undefined) return { change };
   const { evidence } = await log.test(solution, [FULL_ASSESSMENT], () => []);

@@ -18,6 +18,7 @@ import { FIXES } from "../../remedies/fixes/table.js";
 import { type ExcessCause, SAVING_FIXES } from "../../remedies/list/savings.js";
 import { holdsData } from "../../remedies/manifests/replication.js";
 import { withEditedManifests } from "../../remedies/patch/fixed-scenario.js";
+import { asRendered } from "../../repository/fixes/scenario-writer.js";
 import { type Blocker, blockersOf } from "../blockers.js";
 import { poolsFrom } from "../months/schedule.js";
 import { isOwned } from "../months/supply.js";
@@ -110,7 +111,7 @@ export class SavingTrials {
   }
 
   async #savingOf(candidate: ChangeSet): Promise<Saving | undefined> {
-    const changes = withDaemonsProtected(candidate, this.#task.first);
+    const changes = await asRendered(withDaemonsProtected(candidate, this.#task.first));
     if (this.#planned.has(candidate.key)) {
       const known = this.#planned.get(candidate.key);
       return known && { ...known, changes };

@@ -7,12 +7,11 @@ import { decodeText } from "../../base/units/text.js";
 import { Problems } from "../../kube/read/problems.js";
 import { reducedManifest } from "../../kube/read/reduce/reduce.js";
 import { readManifestYaml } from "../../kube/read/yaml-reader.js";
+import { WORD, wordsOf } from "../../remedies/manifests/credentials.js";
 import { WrittenObjects } from "../../remedies/manifests/edits.js";
 import type { EditedFile } from "../../remedies/manifests/in-place.js";
 import { rangeText } from "../../remedies/patch/unified-diff.js";
 
-/** Anything between white space, quotes and the punctuation of YAML. */
-const WORD = /[^\s"'{}[\],:]+/g;
 /** The dash of a list item, the line between two documents, and the start of a literal block. */
 const MARKERS = ["-", "---", "|"];
 
@@ -45,12 +44,6 @@ function diffLines({ path, original, bytes, isNew, shown = [] }: EditedFile): st
 function simulatedWords(text: string): string[] {
   const objects = new WrittenObjects(readManifestYaml(text, "", new Problems())).all();
   return objects.flatMap(({ manifest }) => wordsOf(reducedManifest(manifest)));
-}
-
-function wordsOf(value: unknown): string[] {
-  if (Array.isArray(value)) return value.flatMap(wordsOf);
-  if (typeof value === "object" && value !== null) return Object.entries(value).flatMap(wordsOf);
-  return String(value).match(WORD) ?? [];
 }
 
 /** A comment is kept only after allowed words, because a `#` can also be part of a quoted credential. */

@@ -61,17 +61,22 @@ export function isPiped(path: string): boolean {
   return path === STDIN || PIPE.test(path);
 }
 
-/** Returns a file's path from the working folder or a `directory` above it, without links, and its bytes. It is undefined if no relative path leads there. */
-export function fileOnDisk(
-  { folder }: FileSource,
-  file: string,
-  directory = "",
-): { readonly path: string; readonly bytes: Uint8Array } | undefined {
+/** Returns a file's path from the working folder or a `directory` above it, without links. It is undefined if no relative path leads there. */
+export function pathOnDisk({ folder }: FileSource, file: string, directory = ""): string | undefined {
   if (folder === undefined || isPiped(file)) return undefined;
   const real = realPathOf(resolve(folder, file));
   const path = withSlashes(relative(resolve(realPathOf(resolve(folder)), directory), real));
-  if (isAbsolute(path)) return undefined;
-  const bytes = unlessSystemError(() => readFileSync(real));
+  return isAbsolute(path) ? undefined : path;
+}
+
+/** Returns that path from the working folder, and the file's bytes. */
+export function fileOnDisk(
+  from: FileSource,
+  file: string,
+): { readonly path: string; readonly bytes: Uint8Array } | undefined {
+  const path = pathOnDisk(from, file);
+  if (path === undefined) return undefined;
+  const bytes = unlessSystemError(() => readFileSync(resolve(from.folder ?? "", file)));
   return bytes && { path, bytes };
 }
 

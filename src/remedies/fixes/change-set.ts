@@ -8,6 +8,7 @@ import { distinctQuestions, mayWrite, type Question, questionText } from "../saf
 import type { EditedFiles } from "./files.js";
 import type { Alternative, Change, DiagnosedNeed } from "./fix.js";
 import { changedQuestion } from "./question.js";
+import { type Revision, type Revisions, revisedChange, revisionKey } from "./revisions.js";
 import { FIXES } from "./table.js";
 
 /** One step of a search: an alternative of a fix, chosen for a need. Each of its proposals gives a {@link Change} of the files. */
@@ -36,6 +37,7 @@ export class ChangeSet {
   /** What the moves have done. */
   readonly #changes: readonly Change[];
   readonly #parent: ChangeSet | undefined;
+  #revisions: Revisions;
   #key: string | undefined;
 
   constructor(files: EditedFiles, last?: { parent: ChangeSet; move: Move; changes: readonly Change[] }) {
@@ -43,6 +45,7 @@ export class ChangeSet {
     this.moves = last ? [...last.parent.moves, last.move] : [];
     this.#changes = last ? [...last.parent.#changes, ...last.changes] : [];
     this.#parent = last?.parent;
+    this.#revisions = last ? last.parent.#revisions : new Map();
   }
 
   /** It is the same for the same edited files. */
@@ -84,6 +87,17 @@ export class ChangeSet {
     if (this.#parent === undefined || !this.moves.includes(move)) return this;
     const last = this.moves.at(-1);
     return last === undefined || last === move ? this.#parent : this.#parent.without(move).#after(last);
+  }
+
+  /** Makes the moves again, with what the sources have rendered for some of their changes. */
+  revised(revisions: ReadonlyMap<Change, Revision>): ChangeSet {
+    if (revisions.size === 0) return this;
+    const all = new Map(this.#revisions);
+    for (const [change, revision] of revisions)
+      all.set(revisionKey(change), { ...all.get(revisionKey(change)), ...revision });
+    const start = new ChangeSet(this.files.original);
+    start.#revisions = all;
+    return this.moves.reduce((changes, move) => changes.#after(move), start);
   }
 
   /** Returns what one of its moves has done. */
@@ -133,7 +147,11 @@ export class ChangeSet {
     let { files } = this;
     const changes: Change[] = [];
     for (const proposal of move.alternative) {
-      const change = proposal({ ...move.wanted, files });
+      const proposed = proposal({ ...move.wanted, files });
+      const change =
+        proposed && "edits" in proposed ? revisedChange(proposed, this.#revisions, files) : proposed;
+      // Only the first proposal is needed, so a later one that no value can make must not turn a patch into work by hand.
+      if (change && "whyByHand" in change && changes[0] && !changes[0].isWorkByHand) continue;
       if (change !== undefined && "edits" in change && change.edits.length > 0 && isWanted(change)) {
         const field = changedQuestion(files, change.edits);
         assert(field === undefined, `the fix ${move.wanted.fix} changes ${field}`);
@@ -161,8 +179,10 @@ function merged(made: readonly MadeChange[]): ShownChange {
     current.flatMap((change) => change.assumes ?? []),
     Infinity,
   );
+  const whyByHand = [...new Set(current.flatMap((change) => change.whyByHand ?? []))].join(" ");
   return {
     ...all[0],
+    ...(whyByHand !== "" && { whyByHand }),
     summary: current.map(({ summary }) => summary).join(", "),
     edits: all.flatMap(({ edits }) => edits),
     caveats: [...new Set(current.flatMap(({ caveats }) => caveats))],

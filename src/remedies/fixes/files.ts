@@ -23,6 +23,7 @@ import { shownPath } from "../../scenario/paths.js";
 import { validateScenario } from "../../scenario/scenario.js";
 import { scenarioSchema } from "../../scenario/schema/scenario.js";
 import type { FieldEdit } from "../improvements/types.js";
+import { editsForCopies, weakestCopies } from "../manifests/cluster-copies.js";
 import { shownValue } from "../manifests/credentials.js";
 import {
   applyEdits,
@@ -76,6 +77,13 @@ export class EditedFiles {
     return this.#edits;
   }
 
+  /** Returns the edits for the objects of one cluster or source, which can differ from their copies in `documents`. */
+  editsOf(documents: readonly YamlDocument[]): readonly Edit[] {
+    return hasSourcesByCluster(this.opened)
+      ? editsForCopies(this.#edits, this.#documents, documents)
+      : this.#edits;
+  }
+
   /** The documents of the manifest files and the inline objects, without the edits. */
   get documents(): readonly YamlDocument[] {
     return this.#documents;
@@ -100,11 +108,17 @@ export class EditedFiles {
       : ["controlPlane"];
   }
 
-  /** An edit names its object, but not its file. It would therefore also change a cluster's own manifests. */
+  /** An edit names its object, but not its file. It would therefore also change a cluster's own plain manifests. */
   get canEditManifests(): boolean {
-    return (
-      this.#documents.length > 0 && this.opened.parsed.scenario.spec.clusters?.some(hasOwnObjects) !== true
-    );
+    const { clusters = [] } = this.opened.parsed.scenario.spec;
+    return this.#documents.length > 0 && (!clusters.some(hasOwnObjects) || hasSourcesByCluster(this.opened));
+  }
+
+  /** Whether a chart or an overlay of the scenario has rendered the object. */
+  isRendered(key: string): boolean {
+    const document = new WrittenObjects(this.#documents).get(key)?.document;
+    const renderings = [...(this.opened.from.renderings?.byKey.values() ?? [])];
+    return document !== undefined && renderings.some(({ documents }) => documents.includes(document));
   }
 
   manifests(): Manifests {
@@ -148,7 +162,8 @@ export class EditedFiles {
       ...present(scenario, "a scenario without errors is valid"),
       written: opened.parsed.written,
     };
-    const editManifests = (documents: readonly YamlDocument[]) => applyEdits(documents, this.#edits);
+    const editManifests = (documents: readonly YamlDocument[]) =>
+      applyEdits(documents, this.editsOf(documents));
     return { ...opened, parsed, editManifests };
   }
 
@@ -205,7 +220,7 @@ export class EditedFiles {
   #locate(edit: Edit): Pick<FieldEdit, "file" | "line"> {
     const { document } = this.opened.parsed;
     const creation = this.#edits.find(({ op, object }) => op === "create" && object === edit.object);
-    const place = new WrittenObjects([document, ...this.#documents]).locate(creation ?? edit);
+    const place = edit.place ?? new WrittenObjects([document, ...this.#documents]).locate(creation ?? edit);
     const { file, line } = present(place, "an edited object has a position");
     return { file: shownPath(document, file), line };
   }
@@ -219,7 +234,27 @@ export class EditedFiles {
 function documentsOf(opened: Opened): YamlDocument[] {
   const { file, document, scenario } = opened.parsed;
   const context = { file, from: opened.from, place: { document, at: ["spec"] }, problems: new Problems() };
+  if (hasSourcesByCluster(opened))
+    return weakestCopies(
+      workloadsOf(opened).flatMap(({ manifests = [] }) => manifestDocuments(manifests, context)),
+    );
   return [...manifestDocuments(scenario.spec.workload?.manifests ?? [], context), ...inlineOf(opened)];
+}
+
+/** Whether a cluster has charts or overlays of its own, and no cluster has other manifests. */
+function hasSourcesByCluster(opened: Opened): boolean {
+  return (
+    opened.parsed.scenario.spec.clusters?.some(hasOwnObjects) === true &&
+    workloadsOf(opened).every(
+      ({ manifests = [], objects = [] }) =>
+        objects.length === 0 && manifests.every((entry) => typeof entry !== "string"),
+    )
+  );
+}
+
+function workloadsOf({ parsed: { scenario } }: Opened) {
+  const { clusters = [], workload } = scenario.spec;
+  return clusters.flatMap((cluster) => (hasOwnObjects(cluster) ? cluster.workload : workload) ?? []);
 }
 
 function inlineOf({ parsed: { document, scenario } }: Opened): YamlDocument[] {

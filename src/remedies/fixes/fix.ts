@@ -32,6 +32,10 @@ export interface Change {
    * They go into fixed.yaml, but never into a patch.
    */
   readonly isWorkByHand?: true;
+  /** Set if it is work by hand because no value or overlay can make it. It says what to change instead, in full sentences. */
+  readonly whyByHand?: string;
+  /** Set if a chart or an overlay was rendered with it (revisions.ts). A chart makes the `sideEffects` among its edits by itself. */
+  readonly revised?: { readonly key: string; readonly sideEffects: readonly Edit[] };
   /** Set if it is made only because the other changes would block this operation. */
   readonly unblocks?: Operation | undefined;
   /** A value that Seatrial had to choose, as a clause such as "forceNewCluster takes 10m". */

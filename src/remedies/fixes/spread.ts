@@ -8,7 +8,7 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { LABEL_HOSTNAME, LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 import { holdsData, votersOf } from "../manifests/replication.js";
 import { autoscalerOf, type FixTarget } from "../manifests/targets.js";
-import { keepApart, keepAway } from "../workloads/keep-apart.js";
+import { keepApart, keepAway, onePodEach } from "../workloads/keep-apart.js";
 import { minimumOf } from "../workloads/scaling.js";
 import { type Spread, selectorOfAll, votingWorkloadsOf } from "../workloads/spread-constraints.js";
 import { type Change, type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "./fix.js";
@@ -32,6 +32,7 @@ export const SPREAD: Fix = {
     [ownPods("preferred")],
     [ownPods("Honor")],
     [STRICTEST_SPREAD, skipTaintedZones],
+    [renderedAntiAffinity],
   ],
 };
 
@@ -60,6 +61,15 @@ function ownPods(spread: Spread): Proposal {
     if (pods < 2 || keys.length === 0 || !canSuffice(spread, situation, target)) return undefined;
     return ofWorkload(keepApart(keys, spread, original))(situation);
   };
+}
+
+/** The search reaches it before a spread constraint for which a chart has no value, because that is work by hand. */
+function renderedAntiAffinity(situation: Situation): ReturnType<Proposal> {
+  const target = situation.files.manifests().target(situation.subject);
+  if (target?.source === undefined || !situation.files.isRendered(target.source.key)) return undefined;
+  const [keys, pods] = [keysOf(situation), autoscalerOf(target)?.spec.maxReplicas ?? minimumOf(target) ?? 0];
+  if (pods < 2 || keys.some((key) => domainCount(situation, key) < pods)) return undefined;
+  return ofWorkload(onePodEach(keys))(situation);
 }
 
 function canSuffice(spread: Spread, situation: Situation, target: FixTarget): boolean {

@@ -19,6 +19,7 @@ export function describedChanges(changes: readonly Change[], files: EditedFiles)
       edits: fields,
       questions,
       manualSteps: lacksStep ? [scenarioOnlyStep("Make this change in the real system")] : manualSteps,
+      ...(change.whyByHand !== undefined && { whyByHand: change.whyByHand }),
       ...(unblocks && { unblocks }),
       ...(assumes !== undefined && { assumes }),
       ...(change.isWorkByHand && { isWorkByHand: true, ...(change.of !== undefined && { of: change.of }) }),

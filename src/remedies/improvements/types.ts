@@ -113,6 +113,8 @@ export interface SolutionChange {
   readonly assumes?: string;
   /** Set if no patch can make it, or if it is valid and harmless only together with such a change. fixed.yaml has it. */
   readonly isWorkByHand?: true;
+  /** Set if it is work by hand because no value or overlay can make it. It names the template, in full sentences. */
+  readonly whyByHand?: string;
   /** For work by hand: what is changed, such as `shop/db`, if it is one object. */
   readonly of?: string;
   /** For work by hand: the result of all the other changes. It is absent if they are invalid without this one. */

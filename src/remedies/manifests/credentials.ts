@@ -22,6 +22,8 @@ export interface PrivateLines {
   readonly ifChanged: ReadonlySet<number>;
 }
 
+/** Anything between white space, quotes and the punctuation of YAML. */
+export const WORD = /[^\s"'{}[\],:]+/g;
 const CREDENTIAL_NAME = /auth|credential|key|pass|pwd|secret|token/i;
 /** A comment with a credential's name or flag, a variable that is commented out, or a URL with a user. */
 const PRIVATE_COMMENT =
@@ -41,13 +43,7 @@ const PLAIN_PATH = /^(?:path|mountPath) \/[a-z/._-]*$/;
 /** `edited` has the texts that the remedies have written or replaced. */
 export function privateLines(file: string, edited: ReadonlySet<unknown>): PrivateLines {
   const text = file.replace(/^\uFEFF/, "");
-  const [asContext, ifChanged] = [new Set<number>(), new Set<number>()];
-  // The lines are not parsed, so a comment of a script or a configuration in a block scalar counts too.
-  for (const [index, line] of text.split("\n").entries()) {
-    if (PRIVATE_COMMENT.test(line)) ifChanged.add(index + 1);
-    if (hasCommentWithValue(line) || (asContext.has(index) && CONTINUED_COMMENT.test(line)))
-      asContext.add(index + 1);
-  }
+  const { asContext, ifChanged } = privateComments(text);
   for (const part of splitDocuments(text)) {
     const data = readManifestYaml(part.text, "", new Problems())[0]?.data;
     const reduced = new Map<Mapping, Mapping>();
@@ -61,6 +57,24 @@ export function privateLines(file: string, edited: ReadonlySet<unknown>): Privat
     }
   }
   return { asContext, ifChanged };
+}
+
+/** The lines are not parsed, so a comment of a script or a configuration in a block scalar counts too. */
+export function privateComments(text: string): Record<keyof PrivateLines, Set<number>> {
+  const [asContext, ifChanged] = [new Set<number>(), new Set<number>()];
+  for (const [index, line] of text.split("\n").entries()) {
+    if (PRIVATE_COMMENT.test(line)) ifChanged.add(index + 1);
+    if (hasCommentWithValue(line) || (asContext.has(index) && CONTINUED_COMMENT.test(line)))
+      asContext.add(index + 1);
+  }
+  return { asContext, ifChanged };
+}
+
+/** Returns the words of all keys and values. */
+export function wordsOf(value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap(wordsOf);
+  if (typeof value === "object" && value !== null) return Object.entries(value).flatMap(wordsOf);
+  return String(value).match(WORD) ?? [];
 }
 
 /** Returns the texts that one value has more often than the other. */
@@ -92,6 +106,8 @@ function hasOnlySettings(text: string): boolean {
 /** `reduced` is a cache of the reduced objects. */
 function isPrivate(data: unknown, path: YamlPath, reduced: Map<Mapping, Mapping>): boolean {
   const [key, value] = [String(path.at(-1)), valueAt(data, path)];
+  // The values of a chart, in an entry of a scenario's `workload.manifests`.
+  if (path.some((step, depth) => step === "set" && path[depth - 2] === "manifests")) return true;
   if (REFERENCE.test(`${path.at(-2)}.${key}`) || PLAIN_PATH.test(`${key} ${value}`)) return false;
   if (typeof value !== "string" && value !== undefined && !CREDENTIAL_NAME.test(key)) return false;
   const depth = path.findIndex((_, at) => {

@@ -12,13 +12,16 @@ import type { Mapping } from "../../kube/read/operators/manifest.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 
 /** An object is named by its `manifestKey`. Edits apply in order, so an index refers to the list as edited so far. */
-export type Edit =
-  /** Missing parents are created. An index that equals the length of a list adds an item. */
+export type Edit = {
+  /** For a rendered object: the line of the values or the overlay that makes the edit. */
+  readonly place?: Location | undefined;
+} /** Missing parents are created. An index that equals the length of a list adds an item. */ & (
   | { readonly op: "set"; readonly object: string; readonly path: YamlPath; readonly value: unknown }
   /** Mappings and lists that become empty are removed too. */
   | { readonly op: "remove"; readonly object: string; readonly path: YamlPath }
   /** Adds an object in a document of its own, after the document that holds the object `beside`. */
-  | { readonly op: "create"; readonly object: string; readonly manifest: Mapping; readonly beside: string };
+  | { readonly op: "create"; readonly object: string; readonly manifest: Mapping; readonly beside: string }
+);
 
 /** A field of the object with this `manifestKey`. It need not be present. */
 export interface ObjectField {

@@ -1,7 +1,8 @@
-/** Applies edits to the user's own YAML files. The caller reads and writes the files. */
+/** Applies edits to the user's own YAML and JSON files. The caller reads and writes the files. */
 import { groupedBy } from "../../base/units/lists.js";
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
+import { isDeepEqual, textAt, valueAt, withValue } from "../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../base/units/text.js";
+import { spliceJson } from "../../kube/read/json-splice.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { isEncryptedDocument } from "../../kube/read/sops.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
@@ -31,11 +32,16 @@ export interface InPlaceResult {
   readonly problems: readonly string[];
 }
 
+export interface EditOptions extends SpliceOptions {
+  /** A patch is reviewed before it is applied, so it may also edit JSON, which a program has often written. */
+  readonly editsJson?: boolean;
+}
+
 export function editInPlace(
   documents: readonly YamlDocument[],
   edits: readonly Edit[],
   readBytes: (file: string) => Uint8Array | undefined,
-  options: SpliceOptions = {},
+  options: EditOptions = {},
 ): InPlaceResult {
   const written = new WrittenObjects(documents);
   const exported = new Set(
@@ -64,21 +70,49 @@ export function editFile(
   file: string,
   bytes: Uint8Array | undefined,
   changed: readonly EditedDocument[],
-  options: SpliceOptions = {},
+  options: EditOptions = {},
 ): EditedFile | string[] {
   if (bytes === undefined) return [`${file}: expected a file that can be read again`];
   if (file.endsWith(".gz")) return [`${file}: a compressed file cannot be edited`];
   const text = decodeText(bytes);
-  if (/\.json$/i.test(file) || /^\s*\{\s*"/.test(text)) return [`${file}: only YAML can be edited, not JSON`];
+  const isJson = /\.json$/i.test(file) || /^\s*\{\s*"/.test(text);
+  if (isJson && !options.editsJson) return [`${file}: only YAML can be edited, not JSON`];
   // The checksum of SOPS covers the whole file, including the values that are not encrypted.
   if (readManifestYaml(text, file, new Problems()).some(({ data }) => isEncryptedDocument(data)))
     return [`${file}: a file that is encrypted with SOPS cannot be edited`];
-  const edited = editText(file, text, changed, options);
+  const edited = isJson ? editJson(file, text, changed) : editText(file, text, changed, options);
   if (Array.isArray(edited)) return edited;
   const encoded = encodeLike(bytes, edited);
   return encoded === undefined
     ? [`${file}: a file in UTF-32 cannot be edited: save it as UTF-8`]
     : { path: file, original: bytes, bytes: encoded };
+}
+
+/** A file holds one JSON value, so an object that gets a neighbour becomes the first item of a List. */
+function editJson(file: string, text: string, changed: readonly EditedDocument[]): string | string[] {
+  const before = jsonIn(text);
+  const [change] = changed;
+  if (change === undefined || changed.length > 1 || !isDeepEqual(before, change.original.data))
+    return [`${file}: JSON can be edited only if the file holds one object or one List`];
+  const { data, created } = change;
+  const items = valueAt(data, ["items"]);
+  const isList = textAt(data, "kind").endsWith("List") && Array.isArray(items);
+  if (created.length === 0) return spliceJson(text, before, data);
+  // A typed list, such as a DeploymentList, cannot hold another kind.
+  if (isList && textAt(data, "kind") !== "List") return [`${file}: only a List can get a new object`];
+  if (isList) return spliceJson(text, before, withValue(data, ["items"], [...items, ...created]));
+  // The object keeps its indentation, because a patch cannot show a line that may hold a credential.
+  const newline = /\r?\n/.exec(text)?.[0] ?? "\n";
+  const list = ['{"apiVersion": "v1", "kind": "List", "items": [', text.trimEnd(), "]}", ""].join(newline);
+  return spliceJson(list, jsonIn(list), withValue(jsonIn(list), ["items"], [data, ...created]));
+}
+
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }
 
 function editText(

@@ -18,9 +18,12 @@ export interface Change {
 }
 
 export function changesOf(files: EditedFiles): Change[] {
-  const written = writtenObjects(files);
-  return [...new Set(files.edits.map(({ object }) => object))].flatMap((object) => {
-    const edits = files.edits.filter((edit) => edit.object === object);
+  return netChanges(new WrittenObjects([...files.documents, files.opened.parsed.document]), files.edits);
+}
+
+export function netChanges(written: WrittenObjects, all: readonly Edit[]): Change[] {
+  return [...new Set(all.map(({ object }) => object))].flatMap((object) => {
+    const edits = all.filter((edit) => edit.object === object);
     const { before, after } = present(written.changes(edits)[0], "the edits have an object");
     const creation = edits.find((edit) => edit.op === "create");
     if (creation) return [{ edit: { ...creation, manifest: after }, path: [], before, after }];
@@ -31,10 +34,6 @@ export function changesOf(files: EditedFiles): Change[] {
       return { edit, path, before, after };
     });
   });
-}
-
-function writtenObjects({ opened, documents }: EditedFiles): WrittenObjects {
-  return new WrittenObjects([...documents, opened.parsed.document]);
 }
 
 /** A list changes as a whole, unless it has the same named items as before. */

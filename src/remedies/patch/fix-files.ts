@@ -3,7 +3,7 @@ import type { EditedFiles } from "../fixes/files.js";
 import type { DescribedEdit, Solution } from "../improvements/types.js";
 import { type Change, changesOf } from "./changes.js";
 import { type FixedScenario, fixedScenario } from "./fixed-scenario.js";
-import { patchOf } from "./patch.js";
+import { patchOf, type SourcePatch } from "./patch.js";
 import { withSameWork } from "./same-work.js";
 import type { Patch } from "./unified-diff.js";
 
@@ -19,17 +19,17 @@ export interface FixPatch extends Omit<Patch, "text"> {
 }
 
 /** Writes nothing. `patched` lacks the work by hand. Throws `BadInput` if the edited scenario is invalid. */
-export function fixFiles(files: EditedFiles, patched = files): FixFiles {
-  return { ...fixedScenario(files), ...fixPatch(patched) };
+export function fixFiles(files: EditedFiles, patched = files, sources?: SourcePatch): FixFiles {
+  return { ...fixedScenario(files), ...fixPatch(patched, sources) };
 }
 
-export function fixPatch(files: EditedFiles): FixPatch {
+export function fixPatch(files: EditedFiles, sources?: SourcePatch): FixPatch {
   const { original } = files;
   const adjusted = withSameWork(files);
-  const changes = changesOf(adjusted);
-  const whole = patchOf(original, changes);
+  const changes = changesOf(adjusted.with(sources?.scenarioEdits ?? []));
+  const whole = patchOf(original, changes, sources);
   const { patch, described } =
-    "reason" in whole ? partialPatch(original, changes) : { patch: whole, described: [] };
+    "reason" in whole ? partialPatch(original, changes, sources) : { patch: whole, described: [] };
   const { text, ...form } = patch;
   return { patch: text, ...form, restatesLoad: adjusted !== files, described };
 }
@@ -47,12 +47,13 @@ export function patchFields({
   };
 }
 
-function partialPatch(original: EditedFiles, changes: readonly Change[]) {
-  let patch: Patch = { text: "", lacksContext: false };
+function partialPatch(original: EditedFiles, changes: readonly Change[], sources: SourcePatch | undefined) {
+  const ofSources = patchOf(original, [], sources);
+  let patch: Patch = "reason" in ofSources ? { text: "", lacksContext: false } : ofSources;
   const traced: Change[] = [];
   const described: DescribedEdit[] = [];
   for (const change of changes) {
-    const attempt = patchOf(original, [...traced, change]);
+    const attempt = patchOf(original, [...traced, change], sources);
     if ("reason" in attempt)
       described.push(
         ...original

@@ -6,7 +6,6 @@
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
-import { withFields } from "../../experiments/input/derived-scenario.js";
 import { isPiped } from "../../experiments/input/files.js";
 import { compileOpened, type OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { portableScenario } from "../../experiments/input/scenario-file.js";
@@ -19,7 +18,7 @@ import { topologyTermsOf } from "../../scenario/aliases.js";
 import { relativePath } from "../../scenario/paths.js";
 import { withPoolCount } from "../../scenario/pool-counts.js";
 import { renderingOf } from "../../scenario/rendered-sources.js";
-import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
+import { type Scenario, type ScenarioSpec, scenarioSchema } from "../../scenario/schema/scenario.js";
 import type { EditedFiles } from "../fixes/files.js";
 import { applyEdits } from "../manifests/edits.js";
 
@@ -58,9 +57,25 @@ type Copies = "edited" | "editedAndLater";
 
 /** Moves the edited and the piped manifest files, and the edited charts and overlays, into `workload.objects`. */
 export function withEditedManifests(files: EditedFiles, which: Copies): Scenario {
-  const { parsed, from } = files.edited();
-  const { file, scenario } = parsed;
-  const { manifests: entries = [], objects: inline = [] } = scenario.spec.workload ?? {};
+  const opened = files.edited();
+  const { scenario } = opened.parsed;
+  const copying = <Owner extends Pick<ScenarioSpec, "workload">>(owner: Owner): Owner => {
+    const fields = editedWorkload(owner, opened, files, which);
+    return fields ? { ...owner, workload: { ...owner.workload, ...fields } } : owner;
+  };
+  const { clusters } = scenario.spec;
+  const spec = { ...copying(scenario.spec), ...(clusters && { clusters: clusters.map(copying) }) };
+  return { ...scenario, spec };
+}
+
+/** Returns the fields that change in the workload of the scenario or of a cluster, if any do. */
+function editedWorkload(
+  { workload }: Pick<ScenarioSpec, "workload">,
+  { parsed: { file }, from }: OpenedScenario,
+  files: EditedFiles,
+  which: Copies,
+) {
+  const { manifests: entries = [], objects: inline = [] } = workload ?? {};
   const sources = new Map(
     entries.flatMap((entry) =>
       typeof entry === "string" ? [] : [[renderingOf(entry, file, from), entry] as const],
@@ -75,7 +90,7 @@ export function withEditedManifests(files: EditedFiles, which: Copies): Scenario
     const isFile = typeof input === "string";
     const documents = isFile ? byFile.get(input) : input.documents;
     if (documents === undefined) return [];
-    const edited = applyEdits(documents, files.edits);
+    const edited = applyEdits(documents, files.editsOf(documents));
     const isEdited = (isFile && isPiped(input)) || edited.some((document) => !documents.includes(document));
     const entry = isFile
       ? relativePath(file, input)
@@ -83,16 +98,14 @@ export function withEditedManifests(files: EditedFiles, which: Copies): Scenario
     return { input, entry, edited, isEdited };
   });
   const first = versions.findIndex(({ isEdited }) => isEdited);
-  if (first < 0) return scenario;
+  if (first < 0) return undefined;
   const copied = which === "edited" ? versions.filter(({ isEdited }) => isEdited) : versions.slice(first);
   const manifests = versions.filter((version) => !copied.includes(version)).map(({ entry }) => entry);
   const copies = inlineCopies(
     copied.map(({ input }) => input),
     copied.flatMap(({ edited }) => edited),
   );
-  return withFields(scenario, {
-    workload: { manifests: manifests.length > 0 ? manifests : undefined, objects: [...copies, ...inline] },
-  });
+  return { manifests: manifests.length > 0 ? manifests : undefined, objects: [...copies, ...inline] };
 }
 
 /** It leaves out the order of the objects, and their text that only a user's own policy can read. */

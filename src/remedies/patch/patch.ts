@@ -1,7 +1,7 @@
 /** Writes changes into the texts of the user's files, and reads the texts again to check that they hold exactly those. */
 import { isDeepEqual, mappingAt, valueAt } from "../../base/units/plain-data.js";
 import { decodeText, encodingOf } from "../../base/units/text.js";
-import { fileOnDisk, isPiped, withTexts } from "../../experiments/input/files.js";
+import { fileOnDisk, isPiped, pathOnDisk, withTexts } from "../../experiments/input/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
@@ -9,7 +9,7 @@ import { ORDERED_KEY, overrideFor } from "../../scenario/extends/overrides.js";
 import { inheritedSpec, withBases } from "../../scenario/extends/resolve.js";
 import { readOnlyDocument } from "../../scenario/only-document.js";
 import type { EditedFiles } from "../fixes/files.js";
-import { editedTexts, privateLines } from "../manifests/credentials.js";
+import { editedTexts, type PrivateLines, privateLines } from "../manifests/credentials.js";
 import { type Edit, editDocuments, keyOfManifest } from "../manifests/edits.js";
 import { type EditedFile, editInPlace } from "../manifests/in-place.js";
 import { itemsAt } from "../workloads/remedy.js";
@@ -20,20 +20,49 @@ export interface Refusal {
   readonly reason: string;
 }
 
-/** `original` has no edits. */
-export function patchOf(original: EditedFiles, changes: readonly Change[]): Patch | Refusal {
-  const edited = editedFiles(original.with(changes.map(({ edit }) => edit)));
-  if ("reason" in edited) return edited;
+/** The part of a patch that edits charts and overlays. They have been rendered with it (repository/fixes/scenario-writer.ts). */
+export interface SourcePatch {
+  /** All rendered documents. Their edits are made by `files` and `scenarioEdits`. */
+  readonly documents: ReadonlySet<YamlDocument>;
+  readonly files: readonly EditedFile[];
+  /** They change the `set` of a chart. */
+  readonly scenarioEdits: readonly Edit[];
+  readonly privateIn: (text: string) => PrivateLines;
+}
+
+/** `original` has no edits. `changes` include the `scenarioEdits` of the sources. */
+export function patchOf(
+  original: EditedFiles,
+  changes: readonly Change[],
+  sources?: SourcePatch,
+): Patch | Refusal {
+  const plain = editedFiles(original.with(changes.map(({ edit }) => edit)), sources);
+  if ("reason" in plain) return plain;
+  const edited = [...plain, ...(sources?.files ?? [])];
+  const { from } = original.opened;
+  const [reason] = (sources?.files ?? []).flatMap(
+    ({ path, original: bytes }) => whyNotEditable({ file: path }, bytes, from.shippedFolder) ?? [],
+  );
+  if (reason !== undefined) return { reason };
   const settings = new Set(
     changes.flatMap(({ before, after, path }) => editedTexts(valueAt(before, path), valueAt(after, path))),
   );
   // Git refuses a path that leaves its directory.
-  const pathOf = (file: string, directory = ""): string =>
-    fileOnDisk(original.opened.from, file, directory)?.path ?? file;
+  const pathOf = (file: string, directory = ""): string => pathOnDisk(from, file, directory) ?? file;
+  if (new Set(edited.map(({ path }) => pathOf(path))).size < edited.length)
+    return { reason: "the scenario reads the file both by itself and through a chart or an overlay" };
   const parents = edited.map(({ path }) => /^(?:\.\.\/)*/.exec(pathOf(path))?.[0] ?? "");
   const directory = parents.toSorted().at(-1) ?? "";
-  const patches = edited.map(({ path, original: before, bytes: after }) =>
-    unifiedDiff(pathOf(path, directory), before, after, (text) => privateLines(text, settings)),
+  // A scenario has both kinds of lines: objects, and the values of its charts.
+  const privateInPlain = (text: string): PrivateLines => {
+    const lines = privateLines(text, settings);
+    return sources ? privateInBoth(lines, sources.privateIn(text)) : lines;
+  };
+  const patches = edited.map((file) =>
+    unifiedDiff(
+      { ...file, path: pathOf(file.path, directory) },
+      sources?.files.includes(file) ? sources.privateIn : privateInPlain,
+    ),
   );
   if (!patches.every((patch) => patch !== undefined)) return { reason: "its line may hold a credential" };
   return {
@@ -43,7 +72,12 @@ export function patchOf(original: EditedFiles, changes: readonly Change[]): Patc
   };
 }
 
-function editedFiles(files: EditedFiles): EditedFile[] | Refusal {
+function privateInBoth(a: PrivateLines, b: PrivateLines): PrivateLines {
+  const common = (use: keyof PrivateLines) => new Set([...a[use]].filter((line) => b[use].has(line)));
+  return { asContext: common("asContext"), ifChanged: common("ifChanged") };
+}
+
+function editedFiles(files: EditedFiles, sources: SourcePatch | undefined): EditedFile[] | Refusal {
   const { parsed, from } = files.opened;
   const own = readOnlyDocument(parsed.file, "scenario", from, new Problems());
   if (own === undefined) return { reason: "the scenario cannot be read again" };
@@ -53,7 +87,12 @@ function editedFiles(files: EditedFiles): EditedFile[] | Refusal {
     ...files.edits.filter(({ object }) => object !== scenario),
     ...scenarioEdits(own, wanted, files),
   ];
-  const documents = [own, ...files.documents.filter(({ file }) => file !== parsed.file)];
+  const documents = [
+    own,
+    ...files.documents.filter(
+      (document) => document.file !== parsed.file && !sources?.documents.has(document),
+    ),
+  ];
   const changed = editDocuments(documents, edits).filter(
     (one) => one.data !== one.original.data || one.created.length > 0,
   );
@@ -64,6 +103,7 @@ function editedFiles(files: EditedFiles): EditedFile[] | Refusal {
   if (reason !== undefined) return { reason };
   // This parses each edited text again, and compares it with the edited documents.
   const result = editInPlace(documents, edits, (file) => onDisk.get(file)?.bytes, {
+    editsJson: true,
     expandsAliases: true,
     orderedKey: ORDERED_KEY,
   });
@@ -98,7 +138,7 @@ function scenarioEdits(own: YamlDocument, wanted: unknown, { opened }: EditedFil
 }
 
 function whyNotEditable(
-  { file, generated }: YamlDocument,
+  { file, generated }: Pick<YamlDocument, "file" | "generated">,
   bytes: Uint8Array | undefined,
   shippedFolder: string | undefined,
 ): string | undefined {

@@ -7,6 +7,7 @@ import { present } from "../../base/assert.js";
 import { decodeText } from "../../base/units/text.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { PrivateLines } from "../manifests/credentials.js";
+import type { EditedFile } from "../manifests/in-place.js";
 
 export interface Patch {
   readonly text: string;
@@ -37,9 +38,7 @@ const CONTEXT_LINES = 3;
 
 /** The context ends before a private line. Returns undefined if a private line has changed. */
 export function unifiedDiff(
-  path: string,
-  before: Uint8Array,
-  after: Uint8Array,
+  { path, original: before, bytes: after, isNew }: EditedFile,
   privateIn: (text: string) => PrivateLines,
 ): Patch | undefined {
   const lines = numbered(comparedFiles(linesOf(before, privateIn), linesOf(after, privateIn)));
@@ -61,7 +60,7 @@ export function unifiedDiff(
     if (isShown[index]) hunks.at(-1)?.push(line);
   }
   return {
-    text: `--- ${headerName(`a/${path}`)}\n+++ ${headerName(`b/${path}`)}\n${hunks.map(hunkText).join("")}`,
+    text: `--- ${isNew ? "/dev/null" : headerName(`a/${path}`)}\n+++ ${headerName(`b/${path}`)}\n${hunks.map(hunkText).join("")}`,
     lacksContext: hunks.some((hunk) => isMisplacedByGit(hunk, lines)),
   };
 }
@@ -81,6 +80,7 @@ function isMisplacedByGit(hunk: readonly Line[], lines: readonly Line[]): boolea
 }
 
 function linesOf(bytes: Uint8Array, privateIn: (text: string) => PrivateLines): FileLine[] {
+  if (bytes.length === 0) return [];
   // For Git, a byte order mark is part of the first line.
   const hasMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
   const whole = (hasMark ? "\uFEFF" : "") + decodeText(bytes);

@@ -21,6 +21,8 @@ const DOMAINS: Readonly<Record<string, string>> = {
   [LABEL_HOSTNAME]: "nodes",
 };
 
+const REQUIRED_TERMS = "requiredDuringSchedulingIgnoredDuringExecution";
+
 const COSTS: Readonly<Record<Spread, string>> = {
   preferred: "Requests between the pods may travel further.",
   Honor: "A pod stays Pending if its zone or node is full.",
@@ -69,15 +71,35 @@ export function keepApart(
   };
 }
 
+/**
+ * Gives each pod a domain of its own. It is stricter than a required spread, but most charts have a value for `affinity`, and
+ * many have none for spread constraints.
+ */
+export function onePodEach(keys: readonly string[]): Remedy {
+  return (target) => {
+    const { source, paths } = target;
+    if (source === undefined || paths.pod === undefined) return undefined;
+    const path = [...paths.pod, "affinity", "podAntiAffinity"];
+    const added = keys
+      .filter((key) => !isSeparatedBy(key, target))
+      .map((topologyKey) => ({ topologyKey, labelSelector: selectorOf(target) }));
+    const terms = [...itemsAt(source.manifest, [...path, REQUIRED_TERMS]), ...added];
+    return ifChanged({
+      summary: `spread over ${domainsText(keys)} (required podAntiAffinity)`,
+      topic: "spread",
+      edits: added.length > 0 ? setMembers(source, path, { [REQUIRED_TERMS]: terms }) : [],
+      question: { text: `Will ${target.name} never have more pods than there are ${domainsText(keys)}?` },
+      caveat: `Each of the ${domainsText(keys)} takes only one pod, and a further pod stays Pending.`,
+    });
+  };
+}
+
 /** Keeps a pod out of the domains of other workloads. A spread constraint cannot, because it only compares numbers. */
 export function keepAway(keys: readonly string[], others: readonly FixTarget[]): Remedy {
   return ({ source, paths }) => {
     if (source === undefined || paths.pod === undefined) return undefined;
-    const [path, list] = [
-      [...paths.pod, "affinity", "podAntiAffinity"],
-      "requiredDuringSchedulingIgnoredDuringExecution",
-    ];
-    const written = itemsAt(source.manifest, [...path, list]);
+    const path = [...paths.pod, "affinity", "podAntiAffinity"];
+    const written = itemsAt(source.manifest, [...path, REQUIRED_TERMS]);
     const added = others
       .flatMap((other) =>
         keys.map((topologyKey) => ({
@@ -89,7 +111,7 @@ export function keepAway(keys: readonly string[], others: readonly FixTarget[]):
       .filter((term) => !written.some((one) => isDeepEqual(one, term)));
     return ifChanged({
       summary: `podAntiAffinity to ${listText(others.map(({ name }) => name))}, by ${domainsText(keys)}`,
-      edits: added.length > 0 ? setMembers(source, path, { [list]: [...written, ...added] }) : [],
+      edits: added.length > 0 ? setMembers(source, path, { [REQUIRED_TERMS]: [...written, ...added] }) : [],
       question: undefined,
       caveat: "A pod stays Pending if no other place has capacity.",
     });

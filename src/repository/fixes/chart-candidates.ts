@@ -38,6 +38,8 @@ const FIELDS: readonly { field: RegExp; shape: ValueCandidate["shape"]; names: R
     { field: /^priorityClassName$/, shape: "scalar", names: /priorityClassName$/i },
     { field: /^values(?:Object)?$/, shape: "mapping", names: /values(?:Object)?$/i },
   ];
+/** No chart copies these as a whole. */
+const STRUCTURE = /^(?:spec|template|metadata|containers)$/;
 const BUDGET_NAMES = /^pdb$|disruptionBudget$/i;
 /** A mapping with one of these keys probably holds the settings of a workload. */
 const WORKLOAD_KEYS = /^(?:image|resources|replicas|replicaCount|nodeSelector|tolerations|affinity)$/;
@@ -130,9 +132,21 @@ function templatesOf(chart: ProbedChart, needs: readonly Need[]): string {
 
 function fieldsOf(needs: readonly Need[]) {
   const steps = [...new Set(needs.flatMap(({ path }) => path.map(String)))];
-  return FIELDS.map((one) => ({ ...one, keys: steps.filter((step) => one.field.test(step)) })).filter(
-    ({ keys }) => keys.length > 0,
-  );
+  return [...FIELDS, ...needs.filter(({ isOfScenario }) => isOfScenario).flatMap(namesakesOf)]
+    .map((one) => ({ ...one, keys: steps.filter((step) => one.field.test(step)) }))
+    .filter(({ keys }) => keys.length > 0);
+}
+
+/** Any other field, or one of its parents, may be copied from a value whose name ends like its own, as in `podAnnotations`. */
+function namesakesOf({ document, path, value }: Need): typeof FIELDS {
+  return path.flatMap((step, depth) => {
+    const isKnown = FIELDS.some(({ field }) => field.test(String(step)));
+    if (typeof step === "number" || isKnown || !/^\w+$/.test(step) || STRUCTURE.test(step)) return [];
+    const content =
+      (depth === path.length - 1 && value) || deepValue(document.data, path.slice(0, depth + 1));
+    const shape = Array.isArray(content) ? "list" : isMapping(content) ? "mapping" : "scalar";
+    return { field: new RegExp(`^${step}$`), shape, names: new RegExp(`${step}$`, "i") };
+  });
 }
 
 /** `usual` has the names to try even if no template shows them, as those of a downloaded chart do not. */

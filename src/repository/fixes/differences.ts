@@ -20,6 +20,9 @@ export interface Difference {
   readonly duplicateKey?: string;
 }
 
+/** An overlay adds its common ones to a new object too. */
+const DECORATIONS: readonly unknown[] = ["labels", "annotations"];
+
 /** `neighbours` has all documents of the environment, for the pods that a new PodDisruptionBudget selects. */
 export function differences(
   original: readonly YamlDocument[],
@@ -47,6 +50,9 @@ export function differences(
     const isNewBudget = manifest.kind === "PodDisruptionBudget" && known.get(key) === undefined;
     return differingPaths(expected.get(key), found.get(key))
       .filter((path) => !isNewBudget || !(path[0] === "metadata" || path[1] === "selector"))
+      .filter(
+        (path) => known.get(key) !== undefined || !(path[0] === "metadata" && DECORATIONS.includes(path[1])),
+      )
       .filter((path) => !isInEquivalentSelector(path, manifest, found.get(key), neighbours))
       .map((path) => ({ ...nameOf(manifest), path, ...(!expected.has(key) && { added: manifest }) }));
   });

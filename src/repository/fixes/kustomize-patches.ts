@@ -1,6 +1,6 @@
 /** Renders a changed object as a kustomize patch. A patch has only what changes, because the rest can hold credentials. */
 
-import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
+import { isDeepEqual, isMapping, mappingAt, valueAt } from "../../base/units/plain-data.js";
 import { groupOf } from "../../kube/read/api-groups.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { writeYaml } from "../../kube/read/yaml.js";
@@ -30,17 +30,22 @@ export function patchText(changes: readonly ObjectChange[]): string {
   return changes.map((change) => patchOf(change).text).join("---\n");
 }
 
-export function patchOf({ before, after }: ObjectChange): Patch {
+/** `identity` names the object, if the patch must do that otherwise than by its final name and namespace. */
+export function patchOf({ before, after }: ObjectChange, identity?: Mapping): Patch {
   if (before === undefined) return { text: writeYaml(after) };
   const { apiVersion, kind } = after;
-  const { name, namespace } = after.metadata as Mapping;
+  const { name, namespace } = identity ?? (after.metadata as Mapping);
   const metadata = namespace ? { name, namespace } : { name };
   const group = groupOf(apiVersion);
   const hasSchema = BUILT_IN_GROUPS.has(group);
-  const paths = changedPaths(before.spec, after.spec, ["spec"]);
-  if (hasSchema || !paths.flat().some((step) => typeof step === "number")) {
-    const spec = difference(before.spec, after.spec, "spec", hasSchema);
-    return { text: writeYaml({ apiVersion, kind, metadata, spec }) };
+  const paths = changedPaths(before, after, []);
+  // A merge would repeat the other items of a list, such as the variables of a container.
+  const isMerged = (path: YamlPath): boolean =>
+    path.every((step, depth) => typeof step === "string" || (hasSchema && path[depth - 1] === "containers"));
+  if (paths.every(isMerged)) {
+    const { metadata: changed, ...fields } = difference(before, after, "", hasSchema) as Mapping;
+    const head = { apiVersion, kind, metadata: { ...metadata, ...mappingAt(changed) } };
+    return { text: writeYaml({ ...head, ...fields }) };
   }
   const operations = paths.flatMap((path) => jsonOperations(before, after, path));
   return {
@@ -68,14 +73,14 @@ function difference(before: unknown, after: unknown, key: string, hasSchema: boo
   );
 }
 
-/** No remedy adds or removes an item of another list than the placement rules, so its items keep their indices. */
+/** The items of a list keep their indices unless it gets shorter, or holds placement rules. */
 function changedPaths(before: unknown, after: unknown, path: YamlPath): YamlPath[] {
   if (isDeepEqual(before, after)) return [];
   const below = (step: string | number): YamlPath[] =>
     changedPaths(valueAt(before, [step]), valueAt(after, [step]), [...path, step]);
   if (isMapping(before) && isMapping(after)) return Object.keys({ ...before, ...after }).flatMap(below);
-  const hasItems = Array.isArray(before) && Array.isArray(after) && !PLACEMENT_LISTS.has(path.at(-1));
-  return hasItems ? [...after.keys()].flatMap(below) : [path];
+  if (!Array.isArray(before) || !Array.isArray(after) || PLACEMENT_LISTS.has(path.at(-1))) return [path];
+  return after.length < before.length ? [path] : [...after.keys()].flatMap(below);
 }
 
 /** The tests make kustomize fail, instead of changing the wrong item, if a list has been reordered since the check. */
@@ -87,11 +92,9 @@ function jsonOperations(before: Mapping, after: Mapping, path: YamlPath): Mappin
   });
   const value = valueAt(after, path);
   const pointer = jsonPointer(path);
-  // In a mapping, `add` also replaces a member.
-  return [
-    ...tests,
-    value === undefined ? { op: "remove", path: pointer } : { op: "add", path: pointer, value },
-  ];
+  // In a mapping, `add` also replaces a member. In a list, it inserts an item.
+  const op = typeof path.at(-1) === "number" && valueAt(before, path) !== undefined ? "replace" : "add";
+  return [...tests, value === undefined ? { op: "remove", path: pointer } : { op, path: pointer, value }];
 }
 
 /** RFC 6901. */

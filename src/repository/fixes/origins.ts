@@ -15,6 +15,8 @@ export interface Need {
   readonly value: unknown;
   /** If set, `value` is a new object that accompanies the one in `document`. */
   readonly isNewObject?: true;
+  /** Set for the fixes of a scenario. They edit more kinds of fields than those of a check, so more places are tried for them. */
+  readonly isOfScenario?: boolean;
 }
 
 /** A field of a file. `document` counts the documents of the file from 0. */

@@ -51,7 +51,9 @@ export async function traceOverlay(
         path: spot.path,
         value: need.value,
       });
-    if (decider === undefined && isScalar(deepValue(need.document.data, need.path))) {
+    // An overlay can also patch what it gets from a chart or a generator.
+    const isPatchable = need.isOfScenario && base === undefined;
+    if (decider === undefined && !isPatchable && isScalar(deepValue(need.document.data, need.path))) {
       const obstacle = `A variable, a generator or a transformer decides ${need.path.at(-1)}. Change it there.`;
       return [need, { routes: [], obstacle }];
     }
@@ -154,12 +156,12 @@ function newResource({ value }: Need, top: Spot, files: SourceFiles): Origin | u
 
 /** A patch would repeat a whole string, and with it values that may be secret. */
 function newOverride(
-  { document: { data }, path, value }: Need,
+  { document: { data }, path, value, isOfScenario }: Need,
   top: Spot,
   release: Release,
   files: SourceFiles,
 ) {
-  if (stringDepth(data, path) >= 0 || path[0] !== "spec") return undefined;
+  if (stringDepth(data, path) >= 0 || (path[0] !== "spec" && !isOfScenario)) return undefined;
   const kind = textAt(data, "kind");
   const name = innerName(data, files.valueAt(top));
   const namesakes = release.documents.filter(

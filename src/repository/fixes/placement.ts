@@ -54,7 +54,7 @@ interface Attempt {
 export async function place(
   choices: readonly Choice[],
   earlier: PlacedWrites,
-  files: SourceFiles,
+  files: Pick<SourceFiles, "edit">,
   verify: Verify,
 ): Promise<PlacedWrites> {
   const accepted = [...earlier.accepted];
@@ -178,7 +178,7 @@ interface Rejection {
 async function rejections(
   batch: readonly WriteAttempt[],
   accepted: readonly WriteAttempt[],
-  files: SourceFiles,
+  files: Pick<SourceFiles, "edit">,
   verify: Verify,
 ): Promise<Map<WriteAttempt, Rejection>> {
   const rejected = new Map<WriteAttempt, Rejection>();

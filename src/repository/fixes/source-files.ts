@@ -1,14 +1,14 @@
 /** The files of a repository as things to edit: where a field is written, and what the files hold after some writes. */
 import { posix } from "node:path";
 import { groupedBy } from "../../base/units/lists.js";
-import { isDeepEqual, valueAt, withValue } from "../../base/units/plain-data.js";
+import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../base/units/text.js";
 import { generatedMarkOf } from "../../kube/read/generated-text.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { WrittenObjects } from "../../remedies/manifests/edits.js";
-import { type EditedFile, editFile } from "../../remedies/manifests/in-place.js";
+import { type EditedFile, type EditOptions, editFile } from "../../remedies/manifests/in-place.js";
 import type { Blocked } from "../expand.js";
 import { listOf } from "../render/documents.js";
 import { type Disk, isInside, remembered } from "../render/repository-files.js";
@@ -28,13 +28,21 @@ export interface Edited {
 
 export class SourceFiles {
   readonly #disk: Disk;
+  readonly #options: EditOptions;
   readonly #checked: readonly string[];
   readonly #blocked: readonly Blocked[];
   readonly #earlier: ReadonlyMap<string | undefined, string>;
   readonly #edited = new Map<string, { readonly key: string; readonly result: EditedFile | string[] }>();
 
   /** `checked` has the paths whose readers are all known. `earlier` are edits that are not on the disk yet. */
-  constructor(disk: Disk, checked: readonly string[], blocked: readonly Blocked[], earlier: EditedTexts) {
+  constructor(
+    disk: Disk,
+    checked: readonly string[],
+    blocked: readonly Blocked[],
+    earlier: EditedTexts,
+    options: EditOptions = {},
+  ) {
+    this.#options = options;
     this.#disk = disk;
     this.#blocked = blocked;
     this.#earlier = new Map([...earlier].map(([path, text]) => [disk.locate(path), text]));
@@ -52,6 +60,10 @@ export class SourceFiles {
   /** One name for a file that has several through links. */
   canonical(file: string): string {
     return this.#disk.canonical(file);
+  }
+
+  isInRepository(file: string): boolean {
+    return this.#disk.locate(file) !== undefined;
   }
 
   /** Outside the checked paths, a file may have readers that the check knows nothing of. */
@@ -160,7 +172,7 @@ export class SourceFiles {
         return { original, data: [...own, ...patchWrites(own)].reduce(applied, original?.data), created };
       });
     const existing = changed.flatMap(({ original, ...rest }) => (original ? [{ original, ...rest }] : []));
-    if (bytes === undefined || existing.length > 0) return editFile(file, bytes, existing);
+    if (bytes === undefined || existing.length > 0) return editFile(file, bytes, existing, this.#options);
     // A values file may have only comments.
     const comments = decodeText(bytes);
     const added = `${/[^\n]$/.test(comments) ? "\n" : ""}${writeYaml(changed[0]?.data)}`;
@@ -190,10 +202,15 @@ function patchWrites(writes: readonly Write[]): Write[] {
       (data, one) => withDeepValue(data, one.path, one.value),
       before,
     );
-    const after = withValue(edited, ["metadata"], { name: target.name }) as Mapping;
     const path: YamlPath = ["patches"];
     return [
-      { op: "append", file, document, path, value: { target, patch: patchOf({ before, after }).text } },
+      {
+        op: "append",
+        file,
+        document,
+        path,
+        value: { target, patch: patchOf({ before, after: edited as Mapping }, { name: target.name }).text },
+      },
     ];
   });
 }

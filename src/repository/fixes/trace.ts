@@ -14,6 +14,8 @@ export interface TraceContext {
   releaseOf(document: YamlDocument): Release | undefined;
   /** The number of releases that a file is part of. */
   readersOf(file: string): number;
+  /** For the `set` of a scenario. That of seatrial.yaml is not edited. */
+  originInScenario?(need: Need): Origin;
 }
 
 /** Returns the origin of each need. The needs of one release share their renders. */
@@ -26,7 +28,10 @@ export async function trace(needs: readonly Need[], context: TraceContext): Prom
   ): Promise<[Need, Origin | Pending][]> => {
     if (release?.source.kind === "chart") return traceChart(release, release.source, own, context, upward);
     if (release?.source.kind === "kustomization") return traceOverlay(release, release.source, own, context);
-    return own.map((need) => [need, inPlainFile(need, context.files)]);
+    return own.map((need) => [
+      need,
+      (release === undefined && context.originInScenario?.(need)) || inPlainFile(need, context.files),
+    ]);
   };
   const groups = [...groupedBy(needs, ({ release }) => release)].map(([release, own]) => ({
     release,

@@ -28,9 +28,11 @@ export interface Variant {
 export class RenderedObjects {
   readonly #environment: Environment;
   readonly #render: Render;
+  readonly #isOfScenario: boolean;
   readonly #owners = new Map<string, Pick<Need, "document"> & { release: Release }>();
 
-  constructor(environment: Environment, render: Render) {
+  constructor(environment: Environment, render: Render, isOfScenario = false) {
+    this.#isOfScenario = isOfScenario;
     this.#render = render;
     this.#environment = environment;
     for (const release of environment.releases)
@@ -40,7 +42,7 @@ export class RenderedObjects {
 
   needOf({ object, path }: ObjectField, value?: unknown): Need[] {
     const owner = this.#owners.get(object);
-    return owner === undefined ? [] : [{ ...owner, path, value }];
+    return owner === undefined ? [] : [{ ...owner, path, value, isOfScenario: this.#isOfScenario }];
   }
 
   /** Returns the change itself, or the forms that it can take in a chart. `planned` are the changes made with it. */

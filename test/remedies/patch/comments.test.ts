@@ -8,7 +8,7 @@ import { Project } from "./project.js";
 
 const privateIn = (text: string) => privateLines(text, new Set());
 const diffOf = (before: string, after: string) =>
-  unifiedDiff("a.yaml", Buffer.from(before), Buffer.from(after), privateIn);
+  unifiedDiff({ path: "a.yaml", original: Buffer.from(before), bytes: Buffer.from(after) }, privateIn);
 
 describe("a comment", () => {
   it.each([

@@ -2,6 +2,7 @@ import { execSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import type { EditedFiles } from "../../../src/remedies/fixes/files.js";
 import {
   asItems,
@@ -230,26 +231,30 @@ describe("the work of a workload that gets more replicas", () => {
   });
 });
 
-describe("an edit that cannot be traced to a line", () => {
-  const json = JSON.stringify({
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { name: "web" },
-    spec: {
-      replicas: 2,
-      selector: { matchLabels: { app: "web" } },
-      template: {
-        metadata: { labels: { app: "web" } },
-        spec: { containers: [{ name: "main", image: "web:1" }] },
-      },
-    },
+describe("a patch of JSON", () => {
+  const [web, front] = [deployment("web", "args: [--token, s3cret]"), service("web")].map((text) =>
+    parse(text),
+  );
+  it.each([
+    ["an object", web],
+    ["a List", { apiVersion: "v1", kind: "List", items: [front, web] }],
+  ])("edits %s, and shows no credential", async (_, data) => {
+    const project = new Project({
+      "scenario.yaml": scenario("  workload:\n    manifests: [web.json]\n"),
+      "web.json": `${JSON.stringify(data, null, "\t")}\n`,
+    });
+    const fixes = await project.fix(() => [...replicas(3), budgetBeside(WEB)]);
+    expect(fixes.described).toEqual([]);
+    expect(fixes.patch).toMatch(/^\+\t+"replicas": 3,$/m);
+    expect(fixes.patch).not.toContain("s3cret");
   });
+});
 
+describe("an edit that cannot be traced to a line", () => {
   it.each([
     ["Helm", "web.yaml", `# Source: shop/templates/web.yaml\n${MANIFESTS}`],
     ["generated", "web.yaml", `# DO NOT EDIT\n${MANIFESTS}`],
     ["snapshot", "web.yaml", MANIFESTS.replace("{name: web}", "{name: web, uid: a1}")],
-    ["JSON", "web.json", json],
     ["installed package", "node_modules/web.yaml", MANIFESTS],
     ["UTF-8", "web.yaml", Buffer.from(`\uFEFF${MANIFESTS}`, "utf16le")],
   ])("is described with the reason (%s), and the others are patched", async (reason, path, content) => {

@@ -48,31 +48,37 @@ export class Project {
     withResultsFolder(path, { files: [] }, (folder) => folder.write(fixResultFiles(placed, notes, folder)));
   }
 
-  /** Applies the patch, and checks that fixed.yaml and, if the patch is whole, the files give the simulated model. */
   async fix(editsOf: (files: EditedFiles) => Edit[], file = "scenario.yaml"): Promise<FixFiles> {
     const original = await this.open(file);
     const edited = original.with(editsOf(original));
-    const simulated = await modelOf(edited);
     const fixes = fixFiles(edited);
+    await this.apply(edited, fixes, file);
+    return fixes;
+  }
+
+  /** Applies the patch, and checks that fixed.yaml and, if the patch is whole, the files give the simulated model. */
+  async apply(edited: EditedFiles, fixes: FixFiles, file = "scenario.yaml"): Promise<void> {
+    const simulated = await modelOf(edited);
     this.writeResults(fixes);
     const command = applyCommand({ ...(fixes.patch !== "" && { patch: fixes }) }, "results/x");
     if (command !== undefined) execSync(command, { cwd: this.folder, stdio: "pipe" });
     expect(fixes.isExact).toBe(true);
     expect(await modelOf(await this.open("results/x/fixed.yaml"))).toEqual(simulated);
     if (fixes.described.length === 0) expect(await modelOf(await this.open(file))).toEqual(simulated);
-    return fixes;
   }
 }
 
-/** It leaves out the name, the text that a reduced copy lacks, and the place of a budget among the objects. */
+/** It leaves out the name, the text that a reduced copy lacks, and the place of a budget or a PriorityClass among the objects. */
 async function modelOf(files: EditedFiles): Promise<unknown> {
   const { compiled, objectives } = await files.compile();
   const { name: _, objects, ...model } = compiled.model;
-  const isBudget = ({ kind }: { kind: string }): number => Number(kind === "PodDisruptionBudget");
+  const rankOf = ({ kind }: { kind: string }): number =>
+    ["PriorityClass", "PodDisruptionBudget"].indexOf(kind);
   return reducedModel({
     ...model,
     objectives,
-    objects: objects.toSorted((a, b) => isBudget(a) - isBudget(b)),
+    clusters: model.clusters?.map((cluster) => ({ ...cluster, model: { ...cluster.model, name: "" } })),
+    objects: objects.toSorted((a, b) => rankOf(a) - rankOf(b)),
   });
 }
 

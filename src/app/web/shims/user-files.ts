@@ -32,6 +32,10 @@ export function isPiped(): boolean {
   return false;
 }
 
+export function pathOnDisk(_from: FileSource, file: string): string {
+  return normalize(file);
+}
+
 /** A patch is applied to the page's copy of the files. */
 export function fileOnDisk(
   from: FileSource,

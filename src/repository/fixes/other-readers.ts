@@ -1,0 +1,85 @@
+/**
+ * Finds the files of a scenario's source that also serve environments which the scenario does not simulate.
+ *
+ * The writer edits no base and no earlier values file of a source that the user names. Three cases are left, which only a search
+ * of the repository shows:
+ * - A chart without values has only its values.yaml, on which values-staging.yaml builds.
+ * - The kustomization that the scenario names is itself the base of another environment.
+ * - Flux or Argo CD sends one folder to several clusters.
+ */
+import { posix } from "node:path";
+import { PRODUCTION } from "../../base/check/production-name.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
+import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.js";
+import { environmentOfPath, isStageName } from "../discovery/names.js";
+import { scan } from "../discovery/scan.js";
+import { renderRepository } from "../repository.js";
+import type { ScenarioSource } from "../scenario-sources.js";
+import type { Release, Source } from "../types.js";
+import { lineageOf } from "./verify.js";
+
+/** Returns each such file with one of its readers. `all` are the sources of the scenario. */
+export async function otherReadersOf(
+  { given, releases, checkout }: ScenarioSource,
+  all: readonly ScenarioSource[],
+): Promise<Map<string, string>> {
+  const defaults = defaultsOf(given.source);
+  const hasDeployers = releases.some(({ deployer }) => deployer !== undefined);
+  if (!hasDeployers && valuesFilesIn(given.source).length > 0) return new Map();
+  const scanned = scan([checkout.root], checkout.from);
+  const readers = new Map<string, string>();
+  const chart = scanned.charts.find(({ folder }) => posix.join(folder, "values.yaml") === defaults);
+  const used = all.flatMap((source) => valuesFilesIn(source.given.source));
+  const unused = chart && valuesFilesOf(chart, scanned, checkout.from).find((file) => !used.includes(file));
+  if (defaults !== undefined && unused !== undefined) readers.set(defaults, unused);
+  const environmentOf = (folder: string) => environmentOfPath(posix.relative(checkout.root, folder));
+  const folders = all.flatMap((source) => source.given.paths);
+  for (const { folder, files } of given.source.kind === "kustomization" ? scanned.kustomizations : []) {
+    const name = environmentOf(folder);
+    // clusters/prod may only wrap apps/production.
+    const isSimulated = folders.some((path) => isSameEnvironment(name, environmentOf(path)));
+    if (name !== undefined && !isSimulated) for (const file of files) readers.set(file, folder);
+  }
+  if (!hasDeployers) return readers;
+  const { environments } = await renderRepository({
+    checkout,
+    scanned,
+    folders: [checkout.root],
+    inputs: [checkout.root],
+    given: all.map((source) => source.given),
+    searches: true,
+    name: "",
+    render: checkout.render,
+    accountsForAll: false,
+    dividesEnvironments: false,
+    isProductionChosen: true,
+  });
+  const simulated = all.flatMap((source) => source.releases.flatMap(lineageOf));
+  for (const release of environments.flatMap((environment) => environment.releases)) {
+    const { deployer, files } = release;
+    if (deployer === undefined || simulated.some((other) => isSameDeployment(release, other))) continue;
+    for (const file of files) readers.set(file, `${deployer.kind} ${deployer.name} in ${deployer.file}`);
+  }
+  return readers;
+}
+
+/** Returns the values.yaml of a chart in the repository. */
+export function defaultsOf(source: Source): string | undefined {
+  return source.kind === "chart" && typeof source.chart === "string"
+    ? posix.join(source.chart, "values.yaml")
+    : undefined;
+}
+
+function isSameEnvironment(a = "", b = ""): boolean {
+  return a === b || [a, b].every((name) => isStageName(name) && PRODUCTION.test(name));
+}
+
+/** The search finds the simulated releases again, possibly below a further root, which gives them other ids. */
+function isSameDeployment(found: Release, simulated: Release): boolean {
+  const deployersOf = (release: Release) =>
+    lineageOf(release).flatMap(({ deployer, id }) =>
+      deployer ? { file: deployer.file, name: id.slice(deployer.parent.id.length) } : [],
+    );
+  const [path, known] = [deployersOf(found), deployersOf(simulated)];
+  return known.length > 0 && isDeepEqual(path.slice(0, known.length), known);
+}

@@ -1,0 +1,270 @@
+/** Each test writes changes into a chart or an overlay, applies the patch with Git, and compares the rendered result with the simulated one. */
+import { execSync } from "node:child_process";
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { ChangeSet } from "../../../src/remedies/fixes/change-set.js";
+import type { Change, DiagnosedNeed } from "../../../src/remedies/fixes/fix.js";
+import { FIXES } from "../../../src/remedies/fixes/table.js";
+import { type Edit, keyOfManifest, manifestKey } from "../../../src/remedies/manifests/edits.js";
+import { fixFiles } from "../../../src/remedies/patch/fix-files.js";
+import { asRendered, sourcePatchOf } from "../../../src/repository/fixes/scenario-writer.js";
+import { partly } from "../../hand-made.js";
+import { isOnPath } from "../../real-api-server.js";
+import { budgetBeside, changedLines, deployment, Project, scenario, service, set, WEB } from "./project.js";
+
+const PASSWORD = "hunter2-of-the-shop";
+const WANTED = partly<DiagnosedNeed>({ fix: "replicas", subject: "deployment/default/web" });
+const POD = ["spec", "template", "spec"];
+const MAIN = [...POD, "containers", 0];
+const replicas = (count: number) => [set(WEB, ["spec", "replicas"], count)];
+const preStop = [set(WEB, [...MAIN, "lifecycle", "preStop"], { sleep: { seconds: 5 } })];
+const toleration = { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" };
+const tolerations = [set(WEB, [...POD, "tolerations"], [{ ...toleration, tolerationSeconds: 30 }])];
+const spread = set(
+  WEB,
+  [...POD, "topologySpreadConstraints"],
+  [
+    {
+      maxSkew: 1,
+      topologyKey: "topology.kubernetes.io/zone",
+      whenUnsatisfiable: "ScheduleAnyway",
+      labelSelector: { matchLabels: { "app.kubernetes.io/name": "web" } },
+    },
+  ],
+);
+
+function projectWith(entry: string, files: Readonly<Record<string, string>>): Project {
+  const project = new Project({
+    "scenario.yaml": scenario(`  workload:\n    manifests:\n      - ${entry}\n`),
+    ...files,
+  });
+  execSync("git init -q", { cwd: project.folder });
+  return project;
+}
+
+/** Each list of edits is one change. */
+async function fix(project: Project, ...proposed: (Edit[] | Pick<Change, "edits" | "topic">)[]) {
+  let changes = new ChangeSet(await project.open());
+  for (const [index, edits] of proposed.entries()) {
+    const change = { summary: `change ${index}`, caveats: [], ...(Array.isArray(edits) ? { edits } : edits) };
+    changes = await asRendered(changes.with(WANTED, [() => change]) ?? expect.unreachable());
+  }
+  const patched = changes.withoutWorkByHand();
+  const fixes = fixFiles(patched.files, patched.files, await sourcePatchOf(patched));
+  await project.apply(patched.files, fixes);
+  expect(fixes.described).toEqual([]);
+  expect(fixes.patch + project.read("results/x/fixed.yaml")).not.toContain(PASSWORD);
+  const files = Array.from(fixes.patch.matchAll(/^\+\+\+ b\/(.*)/gm), ([, file]) => file);
+  const byHand = changes.shown().flatMap(({ whyByHand }) => whyByHand ?? []);
+  return { fixes, files, byHand, shown: changes.shown() };
+}
+
+describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
+  const VALUES = `dsn: ${PASSWORD}\nreplicaCount: 1\ndb:\n  password: ${PASSWORD}\n`;
+  function chart(entry: string, files: Readonly<Record<string, string>> = {}): Project {
+    const project = projectWith(entry, files);
+    execSync("helm create web", { cwd: project.folder });
+    return project;
+  }
+
+  it("edits the values file, and leaves a field without a value to people", async () => {
+    const project = chart("{ chart: web, values: [prod.yaml] }", {
+      "prod.yaml": `${VALUES}resources: {requests: {cpu: 100m}}\n`,
+    });
+    const { files, byHand, shown } = await fix(
+      project,
+      replicas(2),
+      { edits: [spread], topic: "spread" },
+      preStop,
+      replicas(3),
+      tolerations,
+      [set(WEB, [...MAIN, "resources", "requests", "cpu"], "250m")],
+      [set(WEB, [...MAIN, "livenessProbe", "failureThreshold"], 6)],
+      [set(WEB, [...MAIN, "imagePullPolicy"], "Always")],
+    );
+    expect(files).toEqual(["prod.yaml"]);
+    expect(parse(project.read("prod.yaml"))).toMatchObject({
+      replicaCount: 3,
+      affinity: { podAntiAffinity: {} },
+      tolerations: [toleration],
+      resources: { requests: { cpu: "250m" } },
+      livenessProbe: { failureThreshold: 6 },
+      image: { pullPolicy: "Always" },
+    });
+    expect(shown[1]?.summary).toBe("change 1 (podAntiAffinity)");
+    expect(byHand).toEqual([
+      expect.stringMatching(/lifecycle\. Change the template web\/templates\/deployment/),
+    ]);
+  });
+
+  it("requires a spread as a podAntiAffinity, because the chart has no value for constraints", async () => {
+    const project = chart("{ chart: web, values: [prod.yaml] }", { "prod.yaml": "replicaCount: 2\n" });
+    const original = new ChangeSet(await project.open());
+    const { model } = (await original.files.compile()).compiled;
+    const wanted = { ...WANTED, fix: "spread" as const, model, failures: [] };
+    const required = FIXES.spread.alternatives
+      .slice(2)
+      .flatMap((alternative) => original.with(wanted, alternative) ?? []);
+    const shown = (await Promise.all(required.map(asRendered))).flatMap((changes) => changes.shown());
+    expect(shown.filter(({ isWorkByHand }) => !isWorkByHand)).toMatchObject([
+      { summary: expect.stringContaining("required podAntiAffinity") },
+    ]);
+    expect(shown[0]?.whyByHand).toContain("web/templates/deployment.yaml");
+  });
+
+  it("edits the chart's values.yaml only if no other environment builds on it", async () => {
+    expect((await fix(chart("{ chart: web }"), replicas(2))).files).toEqual(["web/values.yaml"]);
+    const project = chart("{ chart: web }", { "values/web-staging.yaml": "image: {tag: next}\n" });
+    project.write("web/values-staging.yaml", "image: {tag: next}\n");
+    const { fixes } = await fix(project, replicas(2));
+    expect(changedLines(fixes).at(-1)).toContain("set: {replicaCount: 2}");
+  });
+
+  it("edits the set that decides the value, unless its line has a credential", async () => {
+    const entry = (values: string) => `chart: web\n        values: [prod.yaml]\n        set:${values}`;
+    const inBlock = entry(`\n          dsn: ${PASSWORD}\n          replicaCount: 1`);
+    const { files } = await fix(chart(inBlock, { "prod.yaml": VALUES }), replicas(2), tolerations);
+    expect(files).toEqual(["scenario.yaml", "prod.yaml"]);
+    const inFlow = entry(` { dsn: ${PASSWORD}, replicaCount: 1 }`);
+    const { byHand } = await fix(chart(inFlow, { "prod.yaml": VALUES }), replicas(2));
+    expect(byHand).toEqual([
+      expect.stringMatching(/replicaCount in scenario.yaml:\d+.*may hold a credential/),
+    ]);
+  });
+
+  it("simulates the budget that the chart adds, and refuses a value that changes another workload", async () => {
+    const budget = `{{- if gt (int .Values.replicaCount) 1 }}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: of-chart}
+spec: {minAvailable: {{ sub .Values.replicaCount 1 }}, selector: {matchLabels: {app.kubernetes.io/name: web}}}
+{{- end }}\n`;
+    const project = chart("{ chart: web, values: [prod.yaml] }", { "prod.yaml": VALUES });
+    project.write("web/templates/budget.yaml", budget);
+    project.write(
+      "web/templates/api.yaml",
+      `${deployment("api")}      tolerations: {{ toJson .Values.tolerations }}\n`,
+    );
+    const { shown, byHand } = await fix(project, replicas(2), replicas(3), tolerations);
+    expect(shown[1]?.summary).toBe("change 1, with the chart's PodDisruptionBudget");
+    expect(byHand).toEqual([
+      expect.stringMatching(/Deployment api differs\. Change web\/templates\/deployment/),
+    ]);
+  });
+
+  it("edits the HelmRelease of the simulated cluster", async () => {
+    const project = chart("{ manifests: [release.yaml] }", {
+      "release.yaml": `apiVersion: source.toolkit.fluxcd.io/v1
+kind: GitRepository
+metadata: {name: work, namespace: default}
+spec: {url: "https://example.org/shop/work"}
+---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web, namespace: default}
+spec:
+  chart: {spec: {chart: ./web, sourceRef: {kind: GitRepository, name: work}}}
+  values:
+${VALUES.replaceAll(/^(?=.)/gm, "    ")}`,
+    });
+    expect((await fix(project, replicas(2), tolerations)).files).toEqual(["release.yaml"]);
+  });
+});
+
+describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("the patch for an overlay", () => {
+  const VARIABLES = `env:\n  - name: DSN\n    value: ${PASSWORD}\n  - name: MODE\n    value: "false"\n`;
+  const BASE = {
+    "base/kustomization.yaml": "resources: [web.yaml]\n",
+    "base/web.yaml": `${deployment("web", VARIABLES)}---\n${service("web")}`,
+  };
+  const overlay = (rest = "") => `resources:\n  - ../base\n${rest}`;
+
+  it("makes every kind of edit in the overlay, and none in the base", async () => {
+    const project = projectWith("{ kustomization: prod }", { ...BASE, "prod/kustomization.yaml": overlay() });
+    const priority = {
+      apiVersion: "scheduling.k8s.io/v1",
+      kind: "PriorityClass",
+      metadata: { name: "high" },
+      value: 1000,
+    };
+    const { files, byHand } = await fix(
+      project,
+      replicas(3),
+      replicas(4),
+      preStop,
+      tolerations,
+      [budgetBeside(WEB)],
+      [set(WEB, [...MAIN, "resources", "requests", "cpu"], "1500m")],
+      [set(WEB, [...MAIN, "env", 1, "value"], "true")],
+      [set(manifestKey("", "Service", "", "web"), ["spec", "trafficDistribution"], "PreferClose")],
+      [
+        set(
+          manifestKey("", "Service", "", "web"),
+          ["metadata", "annotations", "service.kubernetes.io/topology-mode"],
+          "Auto",
+        ),
+      ],
+      [
+        { op: "create", object: keyOfManifest(priority), manifest: priority, beside: WEB },
+        set(WEB, [...POD, "priorityClassName"], "high"),
+      ],
+    );
+    expect(byHand).toEqual([]);
+    expect(files.toSorted()).toEqual([
+      "prod/high-priorityclass.yaml",
+      "prod/kustomization.yaml",
+      "prod/web-poddisruptionbudget.yaml",
+    ]);
+    expect(parse(project.read("prod/kustomization.yaml")).replicas).toEqual([{ name: "web", count: 4 }]);
+  });
+
+  it("does not edit a kustomization on which another environment builds", async () => {
+    const files = { ...BASE, "staging/kustomization.yaml": overlay() };
+    const { byHand } = await fix(projectWith("{ kustomization: base }", files), replicas(3));
+    expect(byHand).toEqual([expect.stringMatching(/^base\/web.yaml also serves staging, /)]);
+  });
+
+  it("edits a resource in JSON", async () => {
+    const project = projectWith("{ kustomization: prod }", {
+      "prod/kustomization.yaml": "resources: [web.json]\n",
+      "prod/web.json": `${JSON.stringify(parse(deployment("web", VARIABLES)), null, 4)}\n`,
+    });
+    const { files, fixes } = await fix(project, replicas(3), tolerations, [budgetBeside(WEB)]);
+    expect(files).toEqual(["prod/web.json"]);
+    expect(changedLines(fixes)).toContain('+        "replicas": 3,');
+  });
+
+  it("gives each cluster the edit in its overlay, and lowers no replicas", async () => {
+    const cluster = (name: string) =>
+      `    - { name: in-${name}, centres: [${name}], workload: { manifests: [{ kustomization: ${name} }] } }\n`;
+    const project = projectWith("", {
+      ...BASE,
+      "scenario.yaml": scenario(`  clusters:\n${cluster("a")}${cluster("b")}`),
+      "a/kustomization.yaml": overlay("replicas: [{name: web, count: 5}]\n"),
+      "b/kustomization.yaml": overlay(),
+    });
+    expect((await fix(project, replicas(3), tolerations)).files).toEqual(
+      ["b/kustomization.yaml", "a/kustomization.yaml"].toSorted(),
+    );
+    expect(
+      ["a", "b"].map((name) => parse(project.read(`${name}/kustomization.yaml`)).replicas[0].count),
+    ).toEqual([5, 3]);
+  });
+
+  it("does not edit a folder that Flux also sends to a cluster which is not simulated", async () => {
+    const apps = `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: apps, namespace: flux-system}
+spec: {path: ./base, sourceRef: {kind: GitRepository, name: flux-system}}\n`;
+    const files = { ...BASE, "clusters/production/apps.yaml": apps };
+    const entry = "{ manifests: [clusters/production] }";
+    expect((await fix(projectWith(entry, files), replicas(3))).files).toEqual(["base/web.yaml"]);
+    const { byHand } = await fix(
+      projectWith(entry, { ...files, "clusters/staging/apps.yaml": apps }),
+      replicas(3),
+    );
+    expect(byHand).toEqual([
+      expect.stringMatching(/also serves .*clusters\/staging\/apps.yaml, which was not simulated/),
+    ]);
+  });
+});
