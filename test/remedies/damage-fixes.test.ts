@@ -171,6 +171,7 @@ describe("a fix for damaged data", () => {
     expect(isWorkByHand).toBe(true);
     expect(fields).toMatchObject({
       "data.0.backup": { every: "1h", in: "c", retention: "7d", protected: true },
+      "actors.0.when": { dataDamaged: { of: DB } },
       "actors.0.do": [RESTORE],
     });
   });

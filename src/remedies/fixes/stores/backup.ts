@@ -17,7 +17,7 @@ import { hasClaimTemplate } from "../../manifests/replication.js";
 import { itemsAt } from "../../workloads/remedy.js";
 import { itemOf } from "../data.js";
 import type { EditedFiles } from "../files.js";
-import { type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "../fix.js";
+import { type Change, type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "../fix.js";
 import { scenarioOnlyStep } from "../manual-steps.js";
 import { kindOf, lossIn, storeIn, withSteps } from "../runbook-edits.js";
 import { ALERT_TIME, newRunbook } from "../runbooks/new-runbooks.js";
@@ -90,9 +90,11 @@ function restoreStep(situation: Situation): ReturnType<Proposal> {
   if (!hasCopy(files) || (damaged && restoringRunbook(situation, damaged.store))) return undefined;
   // The step needs the backup, so no patch has it without that.
   const isWorkByHand = !hasCopy(files.original);
-  const [loss] = damaged
-    ? []
-    : failuresBehind(situation).flatMap((failure) => lossIn(failure, model.topology) ?? []);
+  if (damaged !== undefined) {
+    const change = runbookForDamage(situation);
+    return change && { ...change, ...(isWorkByHand && { isWorkByHand }) };
+  }
+  const [loss] = failuresBehind(situation).flatMap((failure) => lossIn(failure, model.topology) ?? []);
   const [successor] = loss?.successors ?? [];
   if (loss === undefined || successor === undefined) {
     // A loss of data has no cause of its own, so the trigger is the outage that comes with it.
@@ -108,8 +110,7 @@ function restoreStep(situation: Situation): ReturnType<Proposal> {
       do: [{ restoreData: { of, in: site } }],
     };
     const change = newRunbook(files, runbook, RESTORE_COST);
-    const harm = damaged ? "has damaged data" : "has lost its data";
-    const text = `Can people tell from an outage of ${nameText(cause.of)} that ${nameText(of)} ${harm}?`;
+    const text = `Can people tell from an outage of ${nameText(cause.of)} that ${nameText(of)} has lost its data?`;
     return change && { ...change, questions: [{ text }], ...(isWorkByHand && { isWorkByHand }) };
   }
   const target = files.manifests().target(of);
@@ -120,6 +121,21 @@ function restoreStep(situation: Situation): ReturnType<Proposal> {
   const pods = { of, hasClaims: target !== undefined && hasClaimTemplate(target) };
   const change = withSteps(situation, loss, withNewPods(part, [pods], loss));
   return change && { ...change, caveats: [RESTORE_COST], ...(isWorkByHand && { isWorkByHand }) };
+}
+
+/** Only the damage triggers it, so no other outage ends in a restore. */
+function runbookForDamage(situation: Situation): Change | undefined {
+  const { files, subject: of } = situation;
+  const home = homeOf(situation);
+  if (home === undefined) return undefined;
+  const runbook = {
+    name: `undo-damage-to-${parseSubject(of).name}`,
+    when: { dataDamaged: { of, for: ALERT_TIME } },
+    do: [{ restoreData: { of, in: home } }],
+  };
+  const change = newRunbook(files, runbook, "A restore loses the writes since the clean copy.");
+  const text = `Do the people on call learn of damage to ${nameText(of)} within ${ALERT_TIME} of its notice?`;
+  return change && { ...change, questions: [{ text }] };
 }
 
 /** Returns the cluster or the site in which the store has its first primary, or else the first site with nodes. */
