@@ -113,7 +113,7 @@ export function starterScenario(
     const facts =
       model === undefined
         ? known
-        : { ...known, settlingUs: settlingOf(model), survivable: survivableClasses(model) };
+        : { ...known, settlingUs: settlingOf(model), survivable: survivableClasses(model, known.isSnapshot) };
     return { ...draftOf(name, contributions(facts, parts)), facts, warnings };
   };
   let facts = clusterFacts({ ...options, objects: given }, undefined, (all) =>

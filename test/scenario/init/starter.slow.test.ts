@@ -57,12 +57,12 @@ describe("the scenario of a snapshot", () => {
     const files = edited(
       init([...NODES, ...WEB, ...webPods("c1")]),
       "scenario.yaml",
-      "replications: 35",
+      "replications: 15",
       "replications: 1",
     );
     const { run, replications } = load(files);
     const runs = [0, 1, 2].map(run);
-    expect(replications).toBe(7);
+    expect(replications).toBe(3);
     expect(runs.map(({ failures }) => failures.map(({ failure }) => failure))).toEqual([
       ["zone-lost/A-1"],
       ["zone-lost/b"],

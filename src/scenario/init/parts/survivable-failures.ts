@@ -23,8 +23,15 @@ export interface SurvivableClass {
   readonly targetCount: number;
 }
 
-/** The smallest failures come first. */
-export function survivableClasses(model: Model): SurvivableClass[] {
+/**
+ * The smallest failures come first. The scenario of a snapshot gets no further failures, because they would more than double
+ * the runs of a whole cluster. Its objective covers the zones, and the loss of a part of one still gives a WARN if it misses.
+ */
+export function survivableClasses(model: Model, isSnapshot: boolean): SurvivableClass[] {
+  return classesOfTopology(model).filter(({ failures }) => !isSnapshot || failures.length === 0);
+}
+
+function classesOfTopology(model: Model): SurvivableClass[] {
   const { sites, centres, racks, nodes, routing } = model.topology;
   const hasZones = centres.length > 1;
   const losses = (
@@ -77,8 +84,6 @@ function exampleNode({ objects, topology }: Model): FailureInput["scope"][] {
         object.metadata.namespace !== "kube-system" &&
         workloadSize(object) !== 0,
     );
-  // In a snapshot, the workload may have no pod that runs.
-  const hasPlacedPods = objects.some((object) => object.kind === "Pod" && object.spec.nodeName !== undefined);
-  if (workload !== undefined && !hasPlacedPods) return [{ nodeOf: subjectOf(workload) }];
+  if (workload !== undefined) return [{ nodeOf: subjectOf(workload) }];
   return topology.nodes.slice(0, 1).map(({ name }) => ({ node: name }));
 }
