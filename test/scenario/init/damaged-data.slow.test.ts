@@ -135,6 +135,12 @@ it("Kafka alone has no documented restore, and loses all its data", () => {
   expect(run("wrong-delete")).toEqual({ rto: Infinity, rpo: Infinity, steps: [] });
 });
 
+it("a store keeps the backup that the study gives it", () => {
+  const { spec, run } = opened(studyOf("main=a dr=b", tableWith("nats")));
+  expect(spec.data[0].backup).toEqual({ retention: "10d", protected: false });
+  expectRestore(run("wrong-delete"), 55 * MINUTE, 75 * MINUTE);
+});
+
 it("a database with one pod is restored in that pod", () => {
   const volumeMounts = [{ name: "data", mountPath: "/var/lib/mysql" }];
   const containers = [{ name: "mysql", image: "mysql", volumeMounts }];

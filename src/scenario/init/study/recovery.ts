@@ -82,7 +82,7 @@ export function runbooksWithBackups(
       );
       const recovery = {
         ...store.application.recovery,
-        backup: { ...ANY_BACKUP, centres: keepers.map(({ id }) => id) },
+        backups: [{ ...ANY_BACKUP, centres: keepers.map(({ id }) => id) }],
       };
       return { ...choice, store: { ...store, application: { ...store.application, recovery } } };
     });
