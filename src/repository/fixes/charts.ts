@@ -89,7 +89,14 @@ function traceValue(
     valueAt(data, listDepth < 0 ? path : path.slice(0, listDepth)) !== undefined;
   const decider = layers.findLast(has);
   const above = listDepth >= 0 ? [] : layers.slice(decider ? layers.lastIndexOf(decider) + 1 : 0).reverse();
-  const own = above.filter((layer) => !("assignment" in layer) && !layer.isDefault);
+  // The `set` of a scenario is not deployed, so it is the last place for a value that it does not decide.
+  const inScenario = above.filter((layer) => {
+    const document = layer.type === "inline" ? layer.writtenIn?.document : undefined;
+    return context.originInScenario && document && context.releaseOf(document) === undefined;
+  });
+  const own = above.filter(
+    (layer) => !("assignment" in layer) && !layer.isDefault && !inScenario.includes(layer),
+  );
   const isInUse = ({ type, data }: Layer): boolean => type === "file" || !isEmpty(data);
   // The chart's values.yaml also has readers that the check does not know, such as the users of a published chart.
   const isShared = (layer: Layer): boolean =>
@@ -102,6 +109,7 @@ function traceValue(
     ...(first === undefined || (isShared(first) && own.length > 0) ? [] : [first]),
     ...own.filter(isInUse),
     ...own.filter((layer) => !isInUse(layer)),
+    ...inScenario,
   ].filter((layer) => !excluded.includes(layer));
   const inLayer = (layer: Layer): Pending => {
     // Null removes what a lower layer or a dependency sets.

@@ -102,7 +102,9 @@ class Writer {
       const isNested =
         isMapping(item) && Object.values(item).some((one) => Array.isArray(one) && one.some(isMapping));
       const notes = (this.#formats[at]?.notes ?? []).map((note) => `${indent}${commentLine(note)}`);
-      if (!isNested || this.#formats[at]?.isOneLine)
+      // A patch cannot change a value of a chart on a line that it shares with a credential.
+      const hasValues = path.endsWith("workload.manifests") && isMapping(item) && item.set !== undefined;
+      if (!(isNested || hasValues) || this.#formats[at]?.isOneLine)
         return [`${indent}- ${this.#flow(item, at)}${this.#comment(at)}`, ...notes];
       const [first = "", ...rest] = this.#block(item, at, `${indent}  `);
       return [`${indent}- ${first.trimStart()}`, ...rest, ...notes];

@@ -112,11 +112,16 @@ spec:
       expect(await screenOf("sound", "--values", "three.yaml", "--set", "token=hunter2")).toMatch(
         /^PASS .*unchanged placeholder: objective/s,
       );
-      expect(workspace.read("sound/scenario.yaml")).toContain(
-        '{ chart: "../chart", release: web, namespace: default, values: ["../three.yaml"], set: { token: credential-left-out-by-seatrial } }',
+      expect(workspace.read("sound/scenario.yaml")).toMatch(
+        /values: \["..\/three.yaml"\]\n +set:\n +token: credential-left-out-by-seatrial\n/,
       );
       expect(await screenOf("flawed")).toMatch(/^FAIL /);
-      expect(workspace.read("flawed/scenario.yaml")).toContain("set: { token: seatrial-placeholder }");
+      expect(workspace.read("flawed/scenario.yaml")).toContain(" token: seatrial-placeholder\n");
+      workspace.write("chart/values-production.yaml", "replicas: 3\n");
+      await workspace.inFolder("init", "chart", "--set", "token=hunter2", "--out", "found");
+      expect(workspace.read("found/scenario.yaml")).toMatch(
+        /values: \["..\/chart\/values-production.yaml"\]\n +set:\n +token: credential-left-out/,
+      );
     },
   );
 

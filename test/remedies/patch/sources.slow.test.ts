@@ -114,6 +114,8 @@ describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
 
   it("edits the chart's values.yaml only if no other environment builds on it", async () => {
     expect((await fix(chart("{ chart: web }"), replicas(2))).files).toEqual(["web/values.yaml"]);
+    const withPassword = chart(`{ chart: web, set: { dsn: ${PASSWORD} } }`);
+    expect((await fix(withPassword, replicas(2))).files).toEqual(["web/values.yaml"]);
     const project = chart("{ chart: web }", { "values/web-staging.yaml": "image: {tag: next}\n" });
     project.write("web/values-staging.yaml", "image: {tag: next}\n");
     const { fixes } = await fix(project, replicas(2));

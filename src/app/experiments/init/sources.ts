@@ -93,7 +93,7 @@ export async function withReferencedSources(
       config.sources.some((source) => isAmong(source, [input])) ||
       (environment !== undefined && from.list(input) !== undefined);
     const ofInput = withChart.includes(input) ? search : { ...search, values: [], set: [] };
-    contents.push(isSearched ? await contentOf(input, from, config, ofInput) : { paths: [input] });
+    contents.push(isSearched ? await contentWithSet(input, from, config, ofInput) : { paths: [input] });
   }
   const known = [...new Set(contents.flatMap(({ environments = [name] }) => environments))];
   if (environment !== undefined && !known.includes(environment))
@@ -125,6 +125,26 @@ function configOf(inputs: readonly string[], from: FileSource, isNeeded: boolean
     if (error instanceof BadInput && !isNeeded) return NO_CONFIG;
     throw error;
   }
+}
+
+/** `--set` adds to the values files that the search finds. Otherwise a password would silently replace production's values. */
+async function contentWithSet(
+  input: string,
+  from: FileSource,
+  config: CheckConfig,
+  search: Search,
+): Promise<PathContent> {
+  const { values = [], set = [], out } = search;
+  if (values.length > 0 || set.length === 0) return contentOf(input, from, config, search);
+  const found = await contentOf(input, from, config, { ...search, set: [], strict: false, warn: () => {} });
+  const files = (found.entries ?? []).flatMap((entry) => (entry.repository ? [] : (entry.values ?? [])));
+  if (files.length === 0 || found.entries?.length !== 1) return contentOf(input, from, config, search);
+  const content = await contentOf(input, from, config, {
+    ...search,
+    values: files.map((file) => posix.join(normalised(out), file)),
+    environment: undefined,
+  });
+  return { ...found, entries: present(content.entries, "a chart with values has an entry") };
 }
 
 async function contentOf(
