@@ -20,6 +20,8 @@ import { scalarSpans } from "../../kube/read/yaml-spans.js";
 export interface PrivateLines {
   readonly asContext: ReadonlySet<number>;
   readonly ifChanged: ReadonlySet<number>;
+  /** Those of `asContext` that are shown all the same if a hunk has no other line to end with. */
+  readonly unlessNeeded?: ReadonlySet<number>;
 }
 
 /** Anything between white space, quotes and the punctuation of YAML. */
@@ -60,7 +62,7 @@ export function privateLines(file: string, edited: ReadonlySet<unknown>): Privat
 }
 
 /** The lines are not parsed, so a comment of a script or a configuration in a block scalar counts too. */
-export function privateComments(text: string): Record<keyof PrivateLines, Set<number>> {
+export function privateComments(text: string): Record<"asContext" | "ifChanged", Set<number>> {
   const [asContext, ifChanged] = [new Set<number>(), new Set<number>()];
   for (const [index, line] of text.split("\n").entries()) {
     if (PRIVATE_COMMENT.test(line)) ifChanged.add(index + 1);

@@ -73,7 +73,7 @@ export function patchOf(
 }
 
 function privateInBoth(a: PrivateLines, b: PrivateLines): PrivateLines {
-  const common = (use: keyof PrivateLines) => new Set([...a[use]].filter((line) => b[use].has(line)));
+  const common = (use: "asContext" | "ifChanged") => new Set([...a[use]].filter((line) => b[use].has(line)));
   return { asContext: common("asContext"), ifChanged: common("ifChanged") };
 }
 

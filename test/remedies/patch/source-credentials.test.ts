@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { privateSourceLines } from "../../../src/remedies/manifests/source-credentials.js";
+import { unifiedDiff } from "../../../src/remedies/patch/unified-diff.js";
 
 const privateIn = privateSourceLines(new Set(["web", "IfNotPresent"]));
 
@@ -13,4 +14,22 @@ it.each([
 ])("a patch of a source shows only the harmless lines of %j", (text, expected) => {
   const { asContext, ifChanged } = privateIn(text);
   expect([[...asContext], [...ifChanged]]).toEqual([expected, expected]);
+});
+
+it.each([
+  ["logLevel: info", true],
+  ["image: example/app:1.3", true],
+  ["  # - maxSkew: 1", true],
+  ["## ref: https://kubernetes.io/docs/concepts/", true],
+  ["password: web", false],
+  ["# password: s3cret", false],
+  ["pin: 4711", false],
+  ["host: app:s3cret@db", false],
+  ["logLevel: info # token=s3cret", false],
+  ["# user: s3cret, see https://kubernetes.io/docs/", false],
+])("the line %j after a change ends its hunk: %s", (line, isShown) => {
+  const bytesWith = (count: number) => Buffer.from(`replicaCount: ${count}\n${line}\ntag: unrelated\n`);
+  const patch = unifiedDiff({ path: "values.yaml", original: bytesWith(1), bytes: bytesWith(2) }, privateIn);
+  expect([patch?.text.includes(line), patch?.lacksContext]).toEqual([isShown, !isShown]);
+  expect(patch?.text).not.toContain("unrelated");
 });
