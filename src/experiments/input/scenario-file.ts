@@ -6,11 +6,15 @@ import { formatDuration } from "../../base/units/time.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import { Problems } from "../../kube/read/problems.js";
 import { generatedDocument } from "../../kube/read/yaml-document.js";
+import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { withExplicitLoad } from "../../scenario/compile/compile.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
+import { type InferredCall, inferCalls } from "../../scenario/evidence/infer-calls.js";
+import { withNamedServices } from "../../scenario/evidence/named-services.js";
+import { serviceGraph } from "../../scenario/evidence/service-graph.js";
 import { objectivesWithoutReplacedNames } from "../../scenario/failure-classes.js";
 import { rulesForReducedCopy } from "../../scenario/init/derived-rules.js";
-import { clusterFacts } from "../../scenario/init/facts.js";
+import { type ClusterFacts, clusterFacts } from "../../scenario/init/facts.js";
 import { reducedManifests } from "../../scenario/init/piped.js";
 import { mapPaths, pathBeside, relativePath } from "../../scenario/paths.js";
 import type { WrittenSource } from "../../scenario/schema/check-sources.js";
@@ -112,33 +116,54 @@ function withoutCredentials({ parsed, from }: OpenedScenario): ScenarioFields {
   const { spec } = parsed.scenario;
   const owners = [spec, ...(spec.clusters ?? [])];
   if (owners.every(({ workload }) => (workload?.objects ?? []).length === 0)) return {};
-  const derived = (spec.clusters?.map(({ name }) => name) ?? [undefined]).flatMap((cluster) => {
-    const snapshot = writtenSnapshot(parsed, from, new Problems(), cluster);
-    return rulesForReducedCopy(clusterFacts(snapshot, { cluster: spec, document: parsed.document, from }));
-  });
+  const clusters = spec.clusters?.map(({ name }) => name) ?? [undefined];
+  const facts = clusters.map((cluster) =>
+    clusterFacts(writtenSnapshot(parsed, from, new Problems(), cluster), {
+      cluster: spec,
+      document: parsed.document,
+      from,
+    }),
+  );
+  const derived = facts.flatMap((ofCluster) => rulesForReducedCopy(ofCluster));
   const distinct = new Map(derived.map((rule) => [JSON.stringify(rule), rule]));
   const rules = [...(spec.applications?.rules ?? []), ...distinct.values()];
-  const reduced = <Owner extends (typeof owners)[number]>(owner: Owner): Owner => {
+  const reduced = <Owner extends (typeof owners)[number]>(
+    owner: Owner,
+    ofOwner: readonly ClusterFacts[],
+  ): Owner => {
     const documents = owner.workload?.objects?.map((data) => generatedDocument(parsed.file, data));
-    return documents
-      ? { ...owner, workload: { ...owner.workload, objects: reducedManifests(documents) } }
-      : owner;
+    if (documents === undefined) return owner;
+    // A list of calls counts as complete.
+    const calls = spec.workload?.calls === undefined ? ofOwner.flatMap(suggestedCalls) : [];
+    const objects = withNamedServices(reducedManifests(documents), calls);
+    return { ...owner, workload: { ...owner.workload, objects } };
   };
-  const { workload } = reduced(spec);
+  const { workload } = reduced(
+    spec,
+    facts.filter((_, index) => !spec.clusters?.[index] || !hasOwnObjects(spec.clusters[index])),
+  );
   return {
     ...(workload && { workload }),
-    ...(spec.clusters && { clusters: spec.clusters.map(reduced) }),
+    ...(spec.clusters && {
+      clusters: spec.clusters.map((cluster, index) => reduced(cluster, facts.slice(index, index + 1))),
+    }),
     ...(derived.length > 0 && { applications: { ...spec.applications, rules } }),
   };
+}
+
+function suggestedCalls({ objects, configuration, applications }: ClusterFacts): InferredCall[] {
+  if (configuration === undefined) return [];
+  const { calls, cyclic } = inferCalls(serviceGraph(objects, configuration, applications));
+  return [...calls, ...cyclic];
 }
 
 /** Gives a written scenario the inline objects and the charts of the user's again, from which its doubts are found. */
 export function withWholeObjects(written: OpenedScenario, given: OpenedScenario): OpenedScenario {
   const { file, scenario: whole } = given.parsed;
   const { scenario } = written.parsed;
-  const copies = withCopiedSources(whole, given, maySetCredential).spec.workload?.objects ?? [];
-  const reduced = reducedManifests(copies.map((data) => generatedDocument(file, data)));
-  if (copies.length === 0 || !isDeepEqual(reduced, scenario.spec.workload?.objects)) return written;
+  const copied = { ...given.parsed, scenario: withCopiedSources(whole, given, maySetCredential) };
+  const reduced = withoutCredentials({ ...given, parsed: copied }).workload?.objects ?? [];
+  if (reduced.length === 0 || !isDeepEqual(reduced, scenario.spec.workload?.objects)) return written;
   const { workload } = mapPaths(scenarioSchema, whole, (path) =>
     relativePath(written.parsed.file, pathBeside(file, path)),
   ).spec;

@@ -47,6 +47,9 @@ export const TEMPLATE_EDITED = "edited";
 /** On a workload whose template includes what admission added to the pods of a snapshot (see pod-additions.ts). */
 export const ANNOTATION_POD_ADDITIONS = "seatrial.dev/pod-additions";
 
+/** On a workload of a reduced copy: the Services that its variables have named (see scenario/evidence/named-services.ts). */
+export const ANNOTATION_NAMED_SERVICES = "seatrial.dev/named-services";
+
 /** Marks a broken pod in a reduced snapshot, which lacks the timestamps that show an overdue start or deletion. */
 export const ANNOTATION_STUCK = "seatrial.dev/stuck";
 /** Marks a node that is still joining in a reduced snapshot, for the same reason. */

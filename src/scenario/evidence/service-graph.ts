@@ -12,6 +12,7 @@ import { isWorkload, managedBy, subjectOf, workloadSize } from "../../kube/rules
 import type { FoundApplications } from "../applications/find.js";
 import { keyOfAny } from "../applications/workloads.js";
 import type { ServiceLookup } from "./addresses.js";
+import { namedServicesOf } from "./named-services.js";
 
 export interface ServiceGraph {
   /** The running workloads that each Service selects. */
@@ -60,7 +61,12 @@ export function serviceGraph(
     backends,
     running,
     primaryLabels,
-    settings: new Map([...served].map((one) => [one, configuration.settingsOf(one)])),
+    settings: new Map(
+      [...served].map((one) => [
+        one,
+        [...configuration.settingsOf(one), ...namedServicesOf(one, configuration)],
+      ]),
+    ),
     clientsOf: (service) => clients.get(nameOf(service)),
     lookUpFrom: lookUpIn(services, configuration),
     applicationOf,

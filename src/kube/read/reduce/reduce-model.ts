@@ -1,5 +1,6 @@
 /** The objects in a model keep their annotations and some commands, because a user's policy may read them. */
 import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { ANNOTATION_NAMED_SERVICES } from "../../api/well-known.js";
 import { reducedManifest } from "./reduce.js";
 
 /** Returns data that contains a model without that text, so that it can be stored. Unchanged parts are shared. */
@@ -17,7 +18,11 @@ export function reducedModel(data: unknown): unknown {
 function reducedMember(key: string, value: unknown): unknown {
   if (key === "staticCommand") return [];
   if (!isMapping(value)) return reducedModel(value);
-  if (key === "annotations") return reducedManifest({ annotations: value }).annotations ?? {};
+  if (key === "annotations") {
+    // It stands for variables, of which a model has only what was derived.
+    const { [ANNOTATION_NAMED_SERVICES]: _, ...annotations } = value;
+    return reducedManifest({ annotations }).annotations ?? {};
+  }
   if (key !== "preStop") return reducedModel(value);
   if (value.type === "httpGet") return { ...value, path: "/" };
   if (value.type !== "exec") return value;

@@ -1,0 +1,58 @@
+/**
+ * Keeps the calls that variables, arguments and files suggest in a reduced copy, which lacks their text.
+ *
+ * Such a call is a doubt (dependencies.ts), and a copy without it could get a PASS where the original gets a WARN. The copy of
+ * the caller therefore has an annotation with the name of each setting and the address of its Service. Results show both anyway.
+ *
+ * For example, the variable `DB_URL=postgres://app:s3cret@db/shop` becomes the line `DB_URL=db.default.svc`. The same calls
+ * are inferred from these lines as from the settings.
+ */
+import { groupedBy } from "../../base/units/lists.js";
+import { mappingAt, textAt } from "../../base/units/plain-data.js";
+import type { Service } from "../../kube/api/services.js";
+import { ANNOTATION_NAMED_SERVICES } from "../../kube/api/well-known.js";
+import type { WorkloadObject } from "../../kube/api/workloads.js";
+import type { Mapping } from "../../kube/read/operators/manifest.js";
+import type { PodConfiguration, Setting } from "../../kube/read/pod-configuration.js";
+
+interface NamingSetting {
+  readonly from: WorkloadObject;
+  readonly to: Service;
+  readonly setting: Setting;
+}
+
+/** It starts the line of a setting that only an init container has. */
+const FOR_START = "init:";
+
+/** Returns the manifests, with the annotation on each that makes one of the calls. */
+export function withNamedServices(manifests: readonly Mapping[], calls: readonly NamingSetting[]): Mapping[] {
+  const byCaller = groupedBy(calls, ({ from: { kind, metadata } }) =>
+    [kind, metadata.namespace, metadata.name].join("/"),
+  );
+  return manifests.map((manifest) => {
+    const metadata = mappingAt(manifest, "metadata");
+    const key = [manifest.kind, textAt(metadata, "namespace") || "default", metadata.name].join("/");
+    const lines = byCaller.get(key)?.map(lineOf);
+    if (lines === undefined) return manifest;
+    const annotations = {
+      ...mappingAt(metadata, "annotations"),
+      [ANNOTATION_NAMED_SERVICES]: [...new Set(lines)].join("\n"),
+    };
+    return { ...manifest, metadata: { ...metadata, annotations } };
+  });
+}
+
+function lineOf({ setting, to: { metadata } }: NamingSetting): string {
+  return `${setting.isForStart ? FOR_START : ""}${setting.name}=${metadata.name}.${metadata.namespace}.svc`;
+}
+
+/** Returns the settings that the annotation of a workload stands for. */
+export function namedServicesOf(workload: WorkloadObject, configuration: PodConfiguration): Setting[] {
+  const field = configuration.manifestOf(workload)?.in("metadata", "annotations", ANNOTATION_NAMED_SERVICES);
+  if (typeof field?.value !== "string") return [];
+  return field.value.split("\n").map((line) => {
+    const isForStart = line.startsWith(FOR_START);
+    const [name = "", text = ""] = line.slice(isForStart ? FOR_START.length : 0).split("=");
+    return { name, text, field, isForStart };
+  });
+}
