@@ -151,10 +151,24 @@ function dividedPoolsOf({ setup: { pools, task }, planner, timeline, counts }: S
   return { pools, patchCounts: today.fits(task.now) ? "enough" : "tooLow" };
 }
 
-/** The changes were confirmed only together. If a chart has no value for one of them, none is patched. */
+/** A milder rule only allows more placements. A priority or a pool can harm other workloads without its companions. */
+const INDEPENDENT_CAUSES: readonly ExcessCause[] = ["spread", "antiAffinity"];
+
+/** The changes were confirmed only together. If a chart has no value for one of them, only independent ones are patched. */
 async function patchOfSaving({ changes }: Saving): Promise<FixPatch> {
   const { files } = changes;
   if (!changes.hasWorkByHand()) return fixPatch(files, await sourcePatchOf(changes));
+  const patched = changes.withoutWorkByHand();
+  const isPartOfUse =
+    patched.moves.length > 0 &&
+    patched.moves.every(({ wanted }) => INDEPENDENT_CAUSES.includes(excessCauseOf(wanted.fix)));
+  if (isPartOfUse) {
+    const patch = fixPatch(patched.files, await sourcePatchOf(patched));
+    const lacking = changes.shown(patched).flatMap(({ isWorkByHand, edits }) => (isWorkByHand ? edits : []));
+    const reason = "no value or overlay can make it";
+    const described = files.fieldEdits(lacking).map((edit) => ({ ...edit, reason }));
+    return { ...patch, described: [...patch.described, ...described] };
+  }
   const reason = "a chart or an overlay cannot make all the changes";
   const described = files.fieldEdits().map((edit) => ({ ...edit, reason }));
   return { patch: "", lacksContext: false, restatesLoad: false, described };

@@ -6,6 +6,7 @@ import { stringify } from "yaml";
 import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
 import { Workspace } from "../app/cli/harness.js";
 import { sentencesWith } from "../printed-text.js";
+import { isOnPath } from "../real-api-server.js";
 import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
 
@@ -70,6 +71,39 @@ describe("the second answer of a plan", () => {
       workspace.has(`${out}/fixed.yaml`),
     ]).toEqual([undefined, false, false]);
   });
+
+  it.skipIf(!isOnPath("helm"))(
+    "patches the rule that a chart has a value for, and leaves the other",
+    async () => {
+      const ruleOf = (app: string) => ({
+        podAntiAffinity: {
+          requiredDuringSchedulingIgnoredDuringExecution: [
+            { ...term, labelSelector: { matchLabels: { app } } },
+          ],
+        },
+      });
+      const template = stringify(
+        workloadOf("api", 8, { affinity: "<affinity>", topologySpreadConstraints: "<spread>" }),
+      );
+      workspace.write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+      workspace.write("chart/values.yaml", stringify({ affinity, spread: [] }));
+      workspace.write("chart/templates/api.yaml", template.replace(/<(\w+)>/g, "{{ toJson .Values.$1 }}"));
+      workspace.write(
+        "chart/templates/web.yaml",
+        stringify(workloadOf("web", 8, { affinity: ruleOf("web") })),
+      );
+      const workload = { manifests: [{ chart: "chart" }] };
+      const { out, plan } = inputOf([], THREE_ZONES, { workload });
+      const { report, text } = await plan(...LOSS);
+      expect(report.withChanges?.changes).toHaveLength(2);
+      expect(new Set(report.withChanges?.byHand.map(({ object }) => object))).toEqual(
+        new Set(["Deployment web"]),
+      );
+      expect(text).toMatch(/patch lacks.* git apply/);
+      execFileSync("git", ["apply", `${out}/fixes.patch`], { cwd: workspace.folder });
+      expect(workspace.read("chart/values.yaml")).toContain("maxSkew");
+    },
+  );
 
   it("changes two workloads if either alone saves nothing", async () => {
     const { report } = await inputOf([

@@ -76,6 +76,8 @@ export function changesAnswer({ report, folder, changedFiles }: MultiPoolPlan): 
     },
   );
   const command = applyCommand(withChanges, folder);
+  const toApply =
+    withChanges.byHand.length > 0 ? "The patch lacks the edits by hand. To apply it:" : "To apply the patch:";
   return {
     changes: [
       { text: `${leadText(withChanges, report, isCostStated(withChanges, report))}:` },
@@ -83,7 +85,7 @@ export function changesAnswer({ report, folder, changedFiles }: MultiPoolPlan): 
         text,
         isListItem: true as const,
       })),
-      ...(command ? [{ text: "To apply the patch:", command }] : missingPatchNotes(withChanges)),
+      ...(command ? [{ text: toApply, command }] : missingPatchNotes(withChanges)),
       ...leftOut,
     ],
     aboutChanges: [
