@@ -51,6 +51,51 @@ testLaw("a runbook neither stops nor saves the writes of a site that it cannot r
   },
 });
 
+testLaw("the restore of damaged data neither takes a copy from beyond a cut nor cures a member there", {
+  seeds: [1, 2, 3, 4, 5, 6],
+  decidedFractionMin: 0.3,
+  check(seed) {
+    const d = new Draft(seed);
+    const layout = d.pick(["managed", "clusters"]);
+    const { rule } = storeOf(d, layout);
+    const [restoring, other] = d.pick([
+      ["c", "a"],
+      ["a", "c"],
+    ] as const);
+    // The copy beyond the cut is the newer one.
+    const backup = { every: "1h", in: d.chance(0.8) ? restoring : other, restore: "10s" };
+    const data = { size: "10MB", backup, delayedReplica: { in: other, delay: "1h", restore: "10s" } };
+    const damage = { kind: "dataDamage", scope: { data: DB }, at: `${d.integer(130, 250)}s` };
+    const input = {
+      rule,
+      data,
+      failures: [...cityCutOff({ at: `${CUT_SECONDS}s` }), damage],
+      runbooks: { "5m": [inZone("restoreData", restoring)] },
+      more: { seed, horizon: `${END_SECONDS}s`, ...controlPlaneOf(layout) },
+    };
+    const { model, policies } = compiledOf(
+      scenarioText(objectsOf(layout !== "clusters", true), specOf(input)),
+    );
+    const simulated = runModel(model, present(policies[0], "a scenario has a policy"), 0);
+    const {
+      damage: left,
+      serving,
+      members,
+    } = present(simulated.applications?.all[0], "the scenario has a store");
+    const isAcross = (name: string | undefined) => (name === "c") !== (restoring === "c");
+    const servesAcross = members.all.some(
+      (member) => serving.has(member.pod) && isAcross(model.topology.centres[members.centreOf(member)]?.name),
+    );
+    const row = simulated.applications?.all[0]?.results().conditions.find(({ facts }) => facts?.damage);
+    const isRestored = left === undefined;
+    const isBroken = servesAcross || (isRestored && isAcross(row?.detail));
+    return {
+      isDecided: isRestored,
+      violations: isBroken ? [{ servesAcross, copyIn: row?.detail, layout, input }] : [],
+    };
+  },
+});
+
 /** The lost writes are in seconds too. */
 function outcomeOf(input: Disaster, objects: readonly object[]) {
   const { model, policies } = compiledOf(scenarioText(objects, specOf(input)));

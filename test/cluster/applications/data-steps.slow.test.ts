@@ -1,6 +1,7 @@
 /** Tests the steps on data, and the copying of data, in whole runs. Failures begin at 300s, and runs end at 1200s. */
 
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
+import { Backups } from "../../../src/cluster/applications/backups.js";
 import { Replication } from "../../../src/cluster/applications/replication.js";
 import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log.js";
 import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
@@ -513,6 +514,14 @@ describe("the check that every acknowledged write is kept or counted", () => {
       "a restore counts nothing",
       restored,
       () => vi.spyOn(Replication.prototype, "restoreBackup").mockReturnValue(),
+    ],
+    [
+      "a restore of damaged data counts nothing",
+      { ...restored, failures: [{ kind: "dataDamage", scope: { data: DB }, at: "5m", unnoticedFor: "20m" }] },
+      () =>
+        vi
+          .spyOn(Backups.prototype, "lossBy")
+          .mockReturnValue({ atUs: 0, untilUs: null, missingUs: 0, centre: 0 }),
     ],
   ])("fails if %s", (_, input, injectBug) => {
     const compiled = compiledOf(scenarioText(OBJECTS, specOf(input), ["db"]));

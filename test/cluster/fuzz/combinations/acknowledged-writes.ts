@@ -11,11 +11,14 @@ import { type Micros, SECOND } from "../../../../src/base/units/time.js";
 import type { Application } from "../../../../src/cluster/applications/application.js";
 import type { ApplicationModel } from "../../../../src/cluster/applications/rules/model.js";
 import type { Cluster } from "../../../../src/cluster/cluster.js";
+import { damagesOf } from "../../../../src/cluster/model/failures.js";
 import type { ScenarioModel } from "../../../../src/cluster/model/model.js";
 import type { PodRecord } from "../../../../src/cluster/store/records.js";
 import { unstartedCluster } from "../../scenarios.js";
 
 type Writes = readonly (readonly [fromUs: Micros, untilUs: Micros])[];
+
+type Losses = Readonly<Record<"gone" | "atMost" | "counted", number>>;
 
 const BACKUP = "backup";
 
@@ -92,7 +95,7 @@ class AcknowledgedWrites {
   }
 
   /** Returns the seconds of writes that are gone at least and at most, and those that the run has counted. */
-  losses({ metrics, conditions = [] }: Replication): Readonly<Record<"gone" | "atMost" | "counted", number>> {
+  losses({ metrics, conditions = [] }: Replication): Losses {
     this.observe();
     const { model, members, stalledPod } = this.#application;
     const metric = (name: string) => metrics.find((one) => one.metric === name && one.of === model.name);
@@ -107,18 +110,42 @@ class AcknowledgedWrites {
     const intact = isLockedOut ? this.#held.keys() : started;
     const last = running.find((name) => name === this.#lastPrimary?.name && this.#held.has(name));
     const keptUs = Math.max(...(last ? [last] : [...intact, BACKUP]).map((name) => lengthOf(this.#of(name))));
-    // A damage takes writes from before the run, which no member here has. clean-copies.test.ts and law 17 cover that loss.
-    const isDamaged = conditions.some(
-      ({ of, condition }) => of === model.name && condition === "dataDamaged",
-    );
-    if (isDamaged || metric("writesLost")?.censored) return { gone: 0, atMost: Infinity, counted: 0 };
+    const isTotal = metric("writesLost")?.censored === true;
     const counted = (metric("writesLost")?.value ?? 0) - (metric("writesStranded")?.value ?? 0);
+    if (conditions.some(({ of, condition }) => of === model.name && condition === "dataDamaged"))
+      return this.#damageLosses(isTotal ? Infinity : counted / (model.writesPerSecond ?? 1));
+    if (isTotal) return { gone: 0, atMost: Infinity, counted: 0 };
     const gone = (this.#acknowledgedUs - keptUs) / SECOND;
     return {
       gone,
       // Without a working primary at the end, the run reports a promotion that has not happened.
       atMost: last === undefined || stalledPod ? Infinity : gone + this.#uncertainUs / SECOND,
       counted: counted / (model.writesPerSecond ?? 1),
+    };
+  }
+
+  /**
+   * A damage takes writes from before the run, which no member here has, so the bounds follow from the scenario alone. The
+   * restore loses at least what the newest copy that is clean at the notice lacks, and at most what the oldest lacks. Other
+   * failures can destroy every copy, or lose the writes of the run in a failover and keep them from the backups too.
+   */
+  #damageLosses(counted: number): Losses {
+    const { name, recovery: { backups = [], delayedReplica } = {} } = this.#application.model;
+    const agesUs = damagesOf(name, this.#cluster.core.model.failures).flatMap(
+      ({ unnoticedUs, destroysBackups }) => [
+        ...backups.flatMap(({ everyUs, pointInTime, retentionUs = Infinity, isProtected = true }) => {
+          const ageUs = unnoticedUs + (pointInTime ? 0 : everyUs);
+          return ageUs > retentionUs || (destroysBackups && !isProtected) ? [] : ageUs;
+        }),
+        ...(delayedReplica && delayedReplica.delayUs > unnoticedUs && !destroysBackups ? [unnoticedUs] : []),
+      ],
+    );
+    const unarchivedUs = Math.max(0, ...backups.map(({ pointInTime }) => pointInTime?.archiveEveryUs ?? 0));
+    const atMostUs = Math.max(...agesUs) + unarchivedUs + 2 * this.#acknowledgedUs;
+    return {
+      gone: Math.min(...agesUs) / SECOND,
+      atMost: counted === Infinity ? Infinity : atMostUs / SECOND,
+      counted,
     };
   }
 
