@@ -19,6 +19,10 @@ export interface DamageDesign extends Pick<DataInput, "delayedReplica" | "size" 
   readonly rto?: string;
   /** The steps of the runbook, whose restore starts 10m after the notice. */
   readonly steps?: readonly object[];
+  /** Its trigger, instead of the outage of the Service. */
+  readonly when?: object;
+  /** When it ended, counted from the start of the run. */
+  readonly endUs?: number;
   readonly stages?: readonly RestoreStage[];
   /** Set if the need comes from the lost writes, and not from the outage. */
   readonly isOfLoss?: boolean;
@@ -40,7 +44,7 @@ export function damaged(design: DamageDesign): FixCase {
   const backup = backups.length > 1 ? backups : backups[0];
   const runbook = {
     name: "restore",
-    when: { serviceDown: { service: `shop/${service}`, for: "1m" } },
+    when: design.when ?? { serviceDown: { service: `shop/${service}`, for: "1m" } },
     after: "9m",
     do: steps,
   };
@@ -66,7 +70,7 @@ export function damaged(design: DamageDesign): FixCase {
       conditions: [{ of: DB, facts: { damage: factsOf(design) } }],
       causes: [cause],
       backends: { [SERVICE]: [DB] },
-      runbooks: hasRunbook ? [{ actor: runbook.name }] : [],
+      runbooks: hasRunbook ? [{ actor: runbook.name, endUs: design.endUs ?? null }] : [],
     },
   };
 }

@@ -176,6 +176,33 @@ describe("a fix for damaged data", () => {
     });
   });
 
+  const FAILOVER = [{ fence: { of: DB, in: "a" } }, { promoteReplica: { of: DB, in: "b" } }];
+
+  it("replaces a failover that the damage triggers by the restore", async () => {
+    const design = {
+      backups: [DAILY],
+      when: { dataDamaged: { of: DB } },
+      steps: [...FAILOVER, { wait: "1m" }],
+    };
+    expect(await proposed("backupAndRestore", design)).toEqual(
+      inScenario({ "actors.0.do": [RESTORE, { wait: "1m" }] }),
+    );
+  });
+
+  it("restores only after a failover that has another trigger, and where that has left the primary", async () => {
+    const stages = [{ stage: "decision", fromUs: 4 * MINUTE, untilUs: null }] as const;
+    const { fields } = await proposed("backupAndRestore", {
+      backups: [DAILY],
+      steps: FAILOVER,
+      stages,
+      endUs: 53.5 * MINUTE,
+    });
+    expect(fields).toMatchObject({
+      "actors.1.after": "45m",
+      "actors.1.do": [{ restoreData: { of: DB, in: "b" } }],
+    });
+  });
+
   it("still names a new backup after its interval was shortened", async () => {
     const design = { steps: [], objects: redis(""), rpo: "1h" };
     const { scenario: text, ...asked } = damaged(design);

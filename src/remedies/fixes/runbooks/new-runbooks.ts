@@ -48,17 +48,22 @@ export const RECOVER_ETCD_SPACE = fixOf(({ files, cause, model }) => {
 });
 
 /** Returns undefined if the files have the runbook already. */
-export function newRunbook(files: EditedFiles, runbook: ActorInput, cost: string): Change | undefined {
+export function newRunbook(
+  files: EditedFiles,
+  runbook: ActorInput,
+  cost: string,
+  after: string = TIMES.decide,
+): Change | undefined {
   const actors = itemsAt(files.field([]), ["actors"]);
   if (actors.some(({ name }) => name === runbook.name)) return undefined;
   return {
     of: `new runbook ${runbook.name}`,
     summary: `add ${listText(runbook.do.map(kindOf))}`,
-    edits: files.set(["actors", actors.length], { ...runbook, after: TIMES.decide }),
+    edits: files.set(["actors", actors.length], { ...runbook, after }),
     caveats: [cost],
     manualSteps: [
       scenarioOnlyStep(`Give the people on call the runbook ${runbook.name}, with an alert for its trigger`),
     ],
-    assumes: `the decision takes ${TIMES.decide}`,
+    assumes: `the decision takes ${after}`,
   };
 }

@@ -1,5 +1,6 @@
 /** Gives a store whose copies are all lost or damaged a backup, and the runbook steps that restore it. */
 
+import { present } from "../../../base/assert.js";
 import type { DamageFacts } from "../../../base/metrics/damage-facts.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { durationText } from "../../../base/units/duration-text.js";
@@ -10,8 +11,9 @@ import { storeOf, storeRulesOf } from "../../../cluster/applications/rules/place
 import { canPerform } from "../../../cluster/applications/rules/recovery-steps.js";
 import { FENCE_TIME, withNewPods } from "../../../scenario/applications/runbook-steps.js";
 import { unmetNeed } from "../../../scenario/compile/data-steps.js";
+import { TIMES } from "../../../scenario/init/study/actors.js";
 import { BACKUP } from "../../../scenario/init/study/stores.js";
-import { durationUs } from "../../../scenario/scalars.js";
+import { durationUs, fullReference } from "../../../scenario/scalars.js";
 import type { ActorInput, StepInput } from "../../../scenario/schema/actors.js";
 import { hasClaimTemplate } from "../../manifests/replication.js";
 import { itemsAt } from "../../workloads/remedy.js";
@@ -91,7 +93,7 @@ function restoreStep(situation: Situation): ReturnType<Proposal> {
   // The step needs the backup, so no patch has it without that.
   const isWorkByHand = !hasCopy(files.original);
   if (damaged !== undefined) {
-    const change = runbookForDamage(situation);
+    const change = runbookForDamage(situation, damaged);
     return change && { ...change, ...(isWorkByHand && { isWorkByHand }) };
   }
   const [loss] = failuresBehind(situation).flatMap((failure) => lossIn(failure, model.topology) ?? []);
@@ -123,19 +125,65 @@ function restoreStep(situation: Situation): ReturnType<Proposal> {
   return change && { ...change, caveats: [RESTORE_COST], ...(isWorkByHand && { isWorkByHand }) };
 }
 
-/** Only the damage triggers it, so no other outage ends in a restore. */
-function runbookForDamage(situation: Situation): Change | undefined {
+/**
+ * Only the damage triggers the restore, so no other outage ends in one. A failover must not run beside it. If the damage itself
+ * triggers that failover, the restore replaces it. Otherwise other failures need the failover, so the restore follows it.
+ */
+function runbookForDamage(situation: Situation, { store, facts }: DamagedStore): Change | undefined {
   const { files, subject: of } = situation;
   const home = homeOf(situation);
   if (home === undefined) return undefined;
+  const cost = "A restore loses the writes since the clean copy.";
+  const failover = startedRunbook(
+    situation,
+    (step) => newPrimaryPlace(step) !== undefined && actsOn(step, store),
+  );
+  const trigger = failover?.actor.when?.dataDamaged;
+  if (failover && trigger && storeOf(fullReference(trigger.of), [store])) {
+    const { actor, index } = failover;
+    const isReplaced = (step: StepInput): boolean => actsOn(step, store);
+    const written = [files.field(["actors", index, "do"])].flat();
+    const steps = written
+      .filter((_, position) => !isReplaced(present(actor.do[position], "the runbook has the step")))
+      .toSpliced(actor.do.findIndex(isReplaced), 0, { restoreData: { of, in: home } });
+    return {
+      of: `runbook ${actor.name}`,
+      summary: `restoreData instead of ${listText(actor.do.filter(isReplaced).map(kindOf))}`,
+      edits: files.set(["actors", index], { do: steps }),
+      caveats: [cost],
+      manualSteps: [scenarioOnlyStep(`Change the steps of runbook ${actor.name}, and rehearse it`)],
+    };
+  }
+  const place = failover?.actor.do
+    .filter((step) => actsOn(step, store))
+    .map(newPrimaryPlace)
+    .find(Boolean);
   const runbook = {
     name: `undo-damage-to-${parseSubject(of).name}`,
     when: { dataDamaged: { of, for: ALERT_TIME } },
-    do: [{ restoreData: { of, in: home } }],
+    do: [{ restoreData: { of, in: place ?? home } }],
   };
-  const change = newRunbook(files, runbook, "A restore loses the writes since the clean copy.");
+  const change = newRunbook(files, runbook, cost, decisionAfter(failover?.actor, situation, facts));
   const text = `Do the people on call learn of damage to ${nameText(of)} within ${ALERT_TIME} of its notice?`;
   return change && { ...change, questions: [{ text }] };
+}
+
+/** Returns a reaction time with which a runbook for the damage starts only after the `failover` has ended. */
+function decisionAfter(
+  failover: ActorInput | undefined,
+  { run }: Situation,
+  { stages }: DamageFacts,
+): string {
+  const endUs = run.runbooks?.find(({ actor }) => actor === failover?.name)?.endUs;
+  if (endUs === undefined || endUs === null) return TIMES.decide;
+  const alertUs =
+    present(stages[0], "a damage that nothing restores has a stage").fromUs + durationUs(ALERT_TIME);
+  return formatDuration(Math.max(durationUs(TIMES.decide), Math.ceil((endUs - alertUs) / MINUTE) * MINUTE));
+}
+
+/** Returns the location to which the step moves a primary, if it is such a step. */
+function newPrimaryPlace({ promoteReplica, forceQuorum, switchover }: StepInput): string | undefined {
+  return (promoteReplica ?? forceQuorum)?.in ?? switchover?.to;
 }
 
 /** Returns the cluster or the site in which the store has its first primary, or else the first site with nodes. */
@@ -149,16 +197,18 @@ function homeOf({ model, subject }: Situation): string | undefined {
   return sites.find(({ id }) => homes.some((centre) => centres[centre]?.site === id))?.name;
 }
 
-/** Returns the runbook that has started in the run, and has a step that restores the store. */
-function restoringRunbook(
+function restoringRunbook(situation: Situation, store: ApplicationModel): ReturnType<typeof startedRunbook> {
+  return startedRunbook(situation, (step) => step.restoreData !== undefined && actsOn(step, store));
+}
+
+/** Returns the runbook that has started in the run, and has such a step. */
+function startedRunbook(
   { files, run }: Situation,
-  store: ApplicationModel,
+  isSought: (step: StepInput) => boolean,
 ): { readonly actor: ActorInput; readonly index: number } | undefined {
   const { actors = [] } = files.edited().parsed.scenario.spec;
   const actor = actors.find(
-    ({ name, do: steps }) =>
-      run.runbooks?.some((runbook) => runbook.actor === name) &&
-      steps.some((step) => step.restoreData && actsOn(step, store)),
+    ({ name, do: steps }) => run.runbooks?.some((runbook) => runbook.actor === name) && steps.some(isSought),
   );
   return actor && { actor, index: actors.indexOf(actor) };
 }
