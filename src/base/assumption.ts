@@ -49,6 +49,7 @@ export interface AssumptionCondition {
     | "lossyLink"
     | "isolatedEntry"
     | "storeLayout"
+    | "replicaCopy"
     | "dataLoss";
   /** For `dataLoss`: the period whose writes are lost because of it. */
   readonly lagSeconds?: number;

@@ -12,6 +12,8 @@ export const SIMPLIFICATION_NAMES = [
   "keptLog",
   "keptBackup",
   "protectedBackup",
+  "unrestoredCopy",
+  "assumedCopyTime",
   "laggingReplica",
   "lockStore",
   "unfencedCluster",

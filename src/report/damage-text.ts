@@ -39,8 +39,11 @@ export function cleanCopySentences(row: DamageRow, lines: ObjectLines = {}): str
   const { copy } = damage;
   if (copy !== undefined) {
     const place = where(copy.source, copy.source.kind === "backup" ? "every" : "restore");
+    const { usableForUs } = damage;
+    const end = copy.source.kind === "delayedReplica" ? "applies the damage" : "expires";
     return [
       `The newest clean copy of ${name} is ${copyText(copy, damage, `${row.detail}${place}`)}.`,
+      ...(usableForUs === undefined ? [] : [`It ${end} ${durationText(usableForUs)} after the notice.`]),
       ...unusable,
     ];
   }
@@ -50,10 +53,11 @@ export function cleanCopySentences(row: DamageRow, lines: ObjectLines = {}): str
 
 /** Returns undefined unless a restore has ended the outage. */
 export function restoreSentence(row: DamageRow): string | undefined {
-  const { stages } = damageIn(row);
-  const parts = stages.flatMap(({ stage, fromUs, untilUs }) =>
-    untilUs === null ? [] : `${durationText(untilUs - fromUs)} ${STAGE_TEXTS[stage]}`,
-  );
+  const { stages, assumedCopy } = damageIn(row);
+  const parts = stages.flatMap(({ stage, fromUs, untilUs }) => {
+    const assumed = stage === "replica" && assumedCopy ? "an assumed " : "";
+    return untilUs === null ? [] : `${assumed}${durationText(untilUs - fromUs)} ${STAGE_TEXTS[stage]}`;
+  });
   if (parts.length === 0 || parts.length < stages.length) return undefined;
   return `The recovery takes ${listText(parts, parts.length)}.`;
 }

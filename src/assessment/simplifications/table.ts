@@ -24,7 +24,7 @@ import type { OutageRun } from "../../outages/recovery-time.js";
 import type { SimplificationFacts } from "../../outages/simplification-facts.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import type { MeasuredFailure } from "../../outages/types.js";
-import { keptBackup, protectedBackup } from "./backups.js";
+import { assumedCopyTime, keptBackup, protectedBackup, unrestoredCopy } from "./backups.js";
 import {
   busyControlPlane,
   formerControlPlane,
@@ -83,6 +83,8 @@ export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification
   keptLog,
   keptBackup,
   protectedBackup,
+  unrestoredCopy,
+  assumedCopyTime,
   laggingReplica,
   unfencedCluster,
   unfencedReturn,

@@ -61,6 +61,10 @@ export type DamageFacts = DataDamage &
   CopyChoice & {
     /** The time from the notice at which the copy was chosen. It is absent if no step `restoreData` got that far. */
     readonly chosenAfterUs?: Micros;
+    /** If no step chose the copy: the time from the notice at which its retention or delay ends, if it has one. */
+    readonly usableForUs?: Micros;
+    /** Set if writes waited for a replica whose time to copy the restored data is assumed, for lack of a size or a rate. */
+    readonly assumedCopy?: { readonly takesUs: Micros; readonly isFromBackup: boolean };
     /** The stages that began and took time, in order. */
     readonly stages: readonly RestoreStage[];
   };

@@ -17,8 +17,10 @@ import {
   newestCleanCopy,
   newestFirst,
   restoreOf,
+  usableForUs,
 } from "./rules/clean-copies.js";
 import type { BackupModel, RecoveryModel, StoreModel } from "./rules/model.js";
+import { assumedCopyUs } from "./rules/step-times.js";
 import type { Copy, WriteLog } from "./write-log.js";
 
 /** Whether the copies that these centres keep can be read or written. */
@@ -129,12 +131,27 @@ export class Backups {
     return { ...when, missingUs: copy.ageUs, centre: this.#centreOf(copy.source), cause: "sinceCleanCopy" };
   }
 
-  rows(): ConditionRow[] {
+  /** `assumedCompletionsUs` has the times at which replicas completed a copy of restored data whose length was assumed. */
+  rows(assumedCompletionsUs: readonly Micros[]): ConditionRow[] {
     const { sim, model } = this.#core;
+    const assumedCopy = { takesUs: assumedCopyUs(this.#recovery), isFromBackup: this.#backups.length > 0 };
     return this.#damages.map((damage) => {
-      const { noticedUs, unnoticedUs, destroysBackups, chosenAfterUs, endedUs } = damage;
+      const {
+        noticedUs,
+        unnoticedUs,
+        destroysBackups,
+        chosenAfterUs,
+        restoredUs = Infinity,
+        endedUs,
+      } = damage;
       const choice = this.#choiceFor(damage);
       const chosen = chosenAfterUs !== undefined && { chosenAfterUs };
+      const usableUs = chosen ? undefined : choice.copy && usableForUs(choice.copy, this.#recovery);
+      const hasAssumedWait = assumedCompletionsUs.some((us) => restoredUs < us && us <= (endedUs ?? 0));
+      const limits = {
+        ...(usableUs !== undefined && { usableForUs: usableUs }),
+        ...(hasAssumedWait && { assumedCopy }),
+      };
       const stages = stagesOf(damage, sim.now);
       return {
         of: this.#name,
@@ -145,7 +162,7 @@ export class Backups {
         fromUs: noticedUs,
         untilUs: endedUs ?? null,
         detail: model.topology.centres[this.lossBy(damage).centre]?.name ?? "",
-        facts: { damage: { unnoticedUs, destroysBackups, ...choice, ...chosen, stages } },
+        facts: { damage: { unnoticedUs, destroysBackups, ...choice, ...chosen, ...limits, stages } },
       };
     });
   }

@@ -371,7 +371,10 @@ export class Replication<One extends Replica = Member> {
     const { topology } = this.#core.model;
     const conditions =
       writesPerSecond === undefined ? [] : dataLossRows(of, writesPerSecond, reported, topology);
-    return { metrics, conditions: [...conditions, ...this.backups.rows()] };
+    return {
+      metrics,
+      conditions: [...conditions, ...this.backups.rows(this.transfers.assumedCompletionsUs)],
+    };
   }
 
   latencyMetrics(): Measurement[] {

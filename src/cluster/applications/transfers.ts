@@ -41,6 +41,8 @@ export class Transfers<One extends Replica = Member> {
   readonly #reported = new Set<number>();
   /** When the members that copy a restored store at an unknown rate will have done so. */
   readonly #assumedEndsUs = new Map<One, Micros>();
+  /** The times at which such copies were completed. */
+  readonly assumedCompletionsUs: Micros[] = [];
   #advancedUs: Micros = 0;
 
   constructor(
@@ -134,8 +136,12 @@ export class Transfers<One extends Replica = Member> {
   #copyInAssumedTime(replica: One): void {
     const { now } = this.#core.sim;
     const endsUs = this.#assumedEndsUs.get(replica) ?? now + assumedCopyUs(this.#recovery);
-    if (now < endsUs) this.#assumedEndsUs.set(replica, endsUs);
-    else this.#complete(replica);
+    if (now < endsUs) {
+      this.#assumedEndsUs.set(replica, endsUs);
+      return;
+    }
+    this.assumedCompletionsUs.push(now);
+    this.#complete(replica);
   }
 
   /** Sets the rates until the next change. A transfer pauses while its replica is not among `replicas`. */

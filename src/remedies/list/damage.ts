@@ -72,15 +72,18 @@ export function damageLossRemedies(of: string, facts: DamageFacts): Remedies {
   const { source, ageUs } = facts.copy;
   if (ageUs === facts.unnoticedUs)
     return worded("notice the damage sooner, because a restore drops all writes since it began", limits);
-  const text =
+  const newerBackup =
     source.kind === "pointInTime"
       ? `archive the log of ${nameText(of)} more often (archiveEvery)`
       : `back up ${nameText(of)} more often, or archive its log if it has one (pointInTime)`;
+  const text = facts.unusable.some(({ cause }) => cause === "delayPassed")
+    ? `raise the delay of the delayed replica, or ${newerBackup}`
+    : newerBackup;
   return worded(text, [limits, fixesOf(of, "backupInterval", "archivedLog", ...BETTER_COPIES)]);
 }
 
 /** The advice is about the longest stage of the outage. */
-function soonerRestore(of: string, { copy, stages, destroysBackups }: DamageFacts): Remedies {
+function soonerRestore(of: string, { copy, stages, destroysBackups, assumedCopy }: DamageFacts): Remedies {
   const name = nameText(of);
   // Only the last stage can lack its end.
   const lengthUs = ({ fromUs, untilUs }: RestoreStage): number => (untilUs ?? Infinity) - fromUs;
@@ -90,7 +93,9 @@ function soonerRestore(of: string, { copy, stages, destroysBackups }: DamageFact
     : [];
   if (longest === "replica")
     return worded(
-      `let the runbook rebuild the replicas of ${name} (rebuildReplica), and let it write without them meanwhile (relaxReplication)`,
+      assumedCopy
+        ? `state the size and the copyRate of ${name}, or let it write without its replicas while they copy (relaxReplication)`
+        : `let the runbook rebuild the replicas of ${name} (rebuildReplica), and let it write without them meanwhile (relaxReplication)`,
       writeAlone,
     );
   if (longest === "decision")

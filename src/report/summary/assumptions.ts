@@ -49,11 +49,23 @@ export function assumptionsOf(
 ): Assumption[] {
   const defaults = assumptions.filter((assumption): assumption is Conditional => "condition" in assumption);
   return [
+    ...copyAssumptions(defaults, runs),
     ...lagAssumptions(defaults, outages),
     ...recoveryAssumptions(defaults, outages),
     ...withDecidingMarks(unconditional(assumptions), outages),
     ...layoutAssumptions(defaults, runs),
   ];
+}
+
+/** The time in which a replica copies restored data decides the RTO if writes have waited for it. */
+function copyAssumptions(defaults: readonly Conditional[], runs: ScenarioResults["runs"]): Assumption[] {
+  const hasWaited = (stores: readonly string[] = []): boolean =>
+    runs.some(({ conditions = [] }) =>
+      conditions.some(({ of, facts }) => facts?.damage?.assumedCopy !== undefined && stores.includes(of)),
+    );
+  return defaults
+    .filter(({ condition }) => condition.decides === "replicaCopy" && hasWaited(condition.workloads))
+    .map((assumption) => ({ ...listed(assumption), decidesResult: true }));
 }
 
 /** A lag decides a loss if it is at least half of it. A longer loss has another cause, such as a second primary. */

@@ -1,11 +1,9 @@
 /** Resolves the stores that failures of the kind `dataDamage` name, and refuses those whose restore is not simulated. */
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
 import { type ApplicationModel, canBeRestored, hasOneCopy } from "../../cluster/applications/rules/model.js";
 import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
 import { restoresAllMembers } from "../../cluster/applications/rules/procedures.js";
-import { assumedCopyUs } from "../../cluster/applications/rules/step-times.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { addAssumption, KEY } from "../assumptions.js";
@@ -31,28 +29,12 @@ export function hasOnlyDamage({ failures = [] }: Pick<ScenarioSpec, "failures">)
   return failures.length > 0 && failures.every(({ kind }) => hasTrait(kind, "damagesData"));
 }
 
-/** Says how the other members get the restored data, unless a size and a rate decide that. `at` is the place of the step. */
+/** Says so if the other members need not copy the restored data. `at` is the place of the step. */
 export function noteCopyAfterDamage(store: ApplicationModel, at: Place, problems: Problems): void {
-  const { recovery = {}, isPlaced } = store;
-  const name = qualifiedName(store.name);
-  if (hasOneCopy(store) || !canBeRestored(recovery)) return;
-  if (restoresAllMembers(store)) {
-    const reason = isPlaced && !store.sharedVolume ? ", because it has no size in spec.data" : "";
-    addAssumption(
-      at,
-      [],
-      `the restore of damaged data includes all members of ${name}${reason}`,
-      problems,
-      KEY,
-    );
-  } else if (recovery.sizeBytes === undefined || recovery.copyBytesPerSecond === undefined) {
-    const which =
-      recovery.sizeBytes === undefined
-        ? "because it has no size and copyRate in spec.data"
-        : "unless a link's bandwidth decides that, because it has no copyRate";
-    const text = `a replica of ${name} copies the restored data in ${durationText(assumedCopyUs(recovery))}, as long as a restore takes, ${which}`;
-    addAssumption(at, [], text, problems, KEY);
-  }
+  if (hasOneCopy(store) || !canBeRestored(store.recovery) || !restoresAllMembers(store)) return;
+  const reason = store.isPlaced && !store.sharedVolume ? ", because it has no size in spec.data" : "";
+  const text = `the restore of damaged data includes all members of ${qualifiedName(store.name)}${reason}`;
+  addAssumption(at, [], text, problems, KEY);
 }
 
 /** Returns the name that the store has in the results, or reports why its data cannot be damaged. */

@@ -10,11 +10,14 @@
  */
 
 import type { Assumption } from "../../base/assumption.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
+import { storeRulesOf } from "../../cluster/applications/rules/places.js";
+import { assumedCopyUs } from "../../cluster/applications/rules/step-times.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { usesEntryFailover } from "../../cluster/model/network.js";
@@ -33,6 +36,7 @@ import {
 import { durationUs, fullReference } from "../scalars.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
+import { isDamagedIn } from "./data-damage.js";
 
 /** All of them can be changed in the scenario's file, which is added last. */
 type Default = Required<Pick<Assumption, "text" | "field" | "condition">>;
@@ -51,6 +55,7 @@ export function conditionalAssumptions(
     // Only a third centre can offer a detour.
     ...(model.topology.centres.length > 2 ? routingDefaults(model) : []),
     ...failoverDefaults(model),
+    ...replicaCopyDefaults(spec, model),
     ...layoutDefaults(model),
     ...lagDefaults(spec, model),
   ].map((assumption) => ({ ...assumption, file }));
@@ -183,14 +188,34 @@ function reconnectionDefault({ topology }: ScenarioSpec): Default[] {
   ];
 }
 
-function failoverDefaults({ applications = [] }: Model): Default[] {
+function replicaCopyDefaults(spec: ScenarioSpec, model: Model): Default[] {
+  return storeRulesOf(model).flatMap((store): Default | [] => {
+    const { name, recovery } = store;
+    if (recovery === undefined || !isDamagedIn(spec, store)) return [];
+    if (recovery.sizeBytes !== undefined && recovery.copyBytesPerSecond !== undefined) return [];
+    const time = durationText(assumedCopyUs(recovery));
+    return {
+      text: `a replica of ${qualifiedName(name)} copies the restored data in ${time}, as long as a restore takes`,
+      field: recovery.sizeBytes === undefined ? "data[].size" : "data[].copyRate",
+      condition: { decides: "replicaCopy", workloads: [name] },
+    };
+  });
+}
+
+function failoverDefaults({ applications = [], failures }: Model): Default[] {
+  // The wait for a restored primary is no failover.
+  const damages = failures.flatMap(({ name, kind }) => (hasTrait(kind, "damagesData") ? name : []));
   return applications.flatMap((application): Default | [] => {
     const failoverUs = meanFailoverUs(application);
     if (failoverUs === undefined || application.hasDefaultDetection !== true) return [];
     return {
       text: `${qualifiedName(application.name)} fails over in about ${durationText(failoverUs)}`,
       field: "applications.rules[].detection",
-      condition: { decides: "failover", workloads: application.members.map(({ workload }) => workload) },
+      condition: {
+        decides: "failover",
+        workloads: application.members.map(({ workload }) => workload),
+        ...(damages.length > 0 && { exceptFailures: damages }),
+      },
     };
   });
 }

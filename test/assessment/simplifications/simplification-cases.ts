@@ -367,6 +367,18 @@ export const CASES: Record<Exclude<SimplificationName, "wrongPort">, Case> = {
     nearMiss: damaged(),
     settled: backups({ retention: "1d", protected: true }),
   },
+  unrestoredCopy: {
+    fires: { ...damaged(), ...backups({ retention: "2h" }), actors: [] },
+    flatters: ["rpo", DB],
+    nearMiss: backups({ retention: "7d" }),
+    settled: damaged(),
+  },
+  assumedCopyTime: {
+    fires: { ...damaged(), ...primary("patroni", { mode: "sync" }), ...backups({ retention: "1d" }) },
+    flatters: ["rto", WEB],
+    nearMiss: damaged(),
+    settled: data({ size: "1GB", copyRate: "1GB/s", backup: { every: "1h", in: "far", restore: "1m" } }),
+  },
   undocumentedStep: {
     fires: { ...rule("kafka"), ...loseCity(), ...steps(FORCE) },
     flatters: ["rto", WEB],

@@ -217,6 +217,13 @@ describe("damaged data without a restore", () => {
     expect(outageSeconds()).toBeCloseTo(420, 0);
   });
 
+  it("records how long the best copy stays clean", () => {
+    const delayedReplica = { in: "b", delay: "50s", restore: "5s" };
+    const usableUs = (data: object) => damaged({ data, runbooks: {} }).facts.usableForUs;
+    expect(usableUs({ delayedReplica })).toBe(30 * SECOND);
+    expect(usableUs({ backup: { ...BACKUP, retention: "2h" } })).toBe(3580 * SECOND);
+  });
+
   it("is all lost without a backup", () => {
     const { rpo, facts } = damaged({ data: null, runbooks: {} });
     expect([rpo, facts.cause]).toEqual(["all", "noBackup"]);

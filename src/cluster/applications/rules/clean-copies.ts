@@ -50,6 +50,16 @@ export function newestFirst(a: CleanCopy, b: CleanCopy): number {
   return a.ageUs - b.ageUs || a.restoreUs + a.replayUs - (b.restoreUs + b.replayUs);
 }
 
+/** Returns the time from the notice within which the restore of this copy must start, or undefined if nothing limits it. */
+export function usableForUs(
+  { source, ageUs }: CleanCopy,
+  { backups = [], delayedReplica }: Pick<RecoveryModel, "backups" | "delayedReplica">,
+): Micros | undefined {
+  const limitUs =
+    source.kind === "delayedReplica" ? delayedReplica?.delayUs : backups[source.backup]?.retentionUs;
+  return limitUs === undefined ? undefined : limitUs - ageUs;
+}
+
 /** Returns how much of the last writes a backup lacks at worst, if the store is lost rather than damaged. */
 export function backupGapUs({ everyUs, pointInTime }: BackupModel): Micros {
   return pointInTime === undefined || pointInTime.isOnlyForDamage ? everyUs : pointInTime.archiveEveryUs;
