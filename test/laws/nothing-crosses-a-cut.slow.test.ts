@@ -84,7 +84,8 @@ testLaw("the restore of damaged data neither takes a copy from beyond a cut nor 
     } = present(simulated.applications?.all[0], "the scenario has a store");
     const isAcross = (name: string | undefined) => (name === "c") !== (restoring === "c");
     const servesAcross = members.all.some(
-      (member) => serving.has(member.pod) && isAcross(model.topology.centres[members.centreOf(member)]?.name),
+      (member) =>
+        serving.has(member.pod) && isAcross(model.topology.centres[members.centreOf(member.pod)]?.name),
     );
     const row = simulated.applications?.all[0]?.results().conditions.find(({ facts }) => facts?.damage);
     const isRestored = left === undefined;
