@@ -85,11 +85,12 @@ export function measureRows(
   stores: readonly StoreOutcome[],
   lateSubjects: readonly string[],
 ): RowWithBackends[] {
-  const losses = stores.map(({ store, rpo, lostWrites, isCache }) => ({
+  const losses = stores.map(({ store, rpo, lostWrites, isCache, isBoundedElsewhere }) => ({
     store,
     rpo,
     lostWrites,
     ...(isCache && { isCache }),
+    ...(isBoundedElsewhere && { isBoundedElsewhere }),
   }));
   const backends = backendsIn(underFailure.runs);
   const serviceRows = Array.from(backends, ([service, workloads]) => {

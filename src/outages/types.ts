@@ -85,7 +85,8 @@ export interface CapacityLeft extends Pick<PodShortfall, "missingPods" | "pendin
 }
 
 /** What one data store lost. The values are null if it accepted no write, or if the simulation cannot tell. */
-export interface StoreOutcome extends Pick<MeasuredRow, "rpo" | "lostWrites" | "isCache"> {
+export interface StoreOutcome
+  extends Pick<MeasuredRow, "rpo" | "lostWrites" | "isCache" | "isBoundedElsewhere"> {
   readonly store: string;
   /** The result of the objectives on its data under this failure. It is absent if none applies. */
   readonly objective?: "met" | "missed";
@@ -172,6 +173,8 @@ export interface MeasuredRow {
   readonly store: string | null;
   /** Set if the store is declared as a cache. Its lost writes are shown, but count as no harm. */
   readonly isCache?: true;
+  /** Set if its loss is also that of a damaged storage class or of the workloads on it, whose objectives bound it. */
+  readonly isBoundedElsewhere?: true;
   readonly rpo: Measured | null;
   /** It is null if the rate of writes is unknown. */
   readonly lostWrites: Measured | null;

@@ -182,7 +182,27 @@ function judgeStores(subject: FailureToJudge): StoreOutcome[] {
     if (!bounds.some(isOnItsData)) return measured;
     return { ...measured, objective: verdicts.filter(isOnItsData).some(isMissed) ? "missed" : "met" };
   });
-  return stores.sort(importantStoreFirst);
+  return stores
+    .map(
+      (store): StoreOutcome =>
+        isBoundedElsewhere(store, stores) ? { ...store, isBoundedElsewhere: true } : store,
+    )
+    .sort(importantStoreFirst);
+}
+
+/** A damaged storage class and the workloads on it report the same loss, so either may have the objectives. */
+function isBoundedElsewhere(
+  { store, rpo, objective, damage }: StoreOutcome,
+  stores: readonly StoreOutcome[],
+): boolean {
+  if (objective !== undefined || rpo === null || rpo.censored) return false;
+  const boundsIt = (other: StoreOutcome): boolean =>
+    other.objective !== undefined && other.rpo !== null && other.rpo.value >= rpo.value;
+  if (damage?.workloads === undefined)
+    return stores.some((other) => other.damage?.workloads?.includes(store) && boundsIt(other));
+  return damage.workloads.every((workload) =>
+    stores.some((other) => other.store === workload && boundsIt(other)),
+  );
 }
 
 /** Every objective that is not met gets a row, even if it is about something without traffic or data, such as the cluster. */

@@ -149,7 +149,8 @@ function withOverridingMisses(
 function storeReasons(outcome: StoreOutcome): Reason[] {
   const { store: of, rpo, isCache } = outcome;
   const reasons: Reason[] = rpo?.isOpen ? [{ kind: "runTooShort", about: "data", of }] : [];
-  if (hasLostData(outcome)) reasons.push({ kind: "dataLoss", of, ...(rpo?.censored && { isTotal: true }) });
+  if (hasLostData(outcome) && !outcome.isBoundedElsewhere)
+    reasons.push({ kind: "dataLoss", of, ...(rpo?.censored && { isTotal: true }) });
   if (rpo === null && !isCache) reasons.push({ kind: "untestedStore", of });
   return reasons;
 }

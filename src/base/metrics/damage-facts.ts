@@ -65,6 +65,8 @@ export type DamageFacts = DataDamage &
     readonly usableForUs?: Micros;
     /** Set if writes waited for a replica whose time to copy the restored data is assumed, for lack of a size or a rate. */
     readonly assumedCopy?: { readonly takesUs: Micros; readonly isFromBackup: boolean };
+    /** For a storage class: the workloads that have volumes in it. */
+    readonly workloads?: readonly string[];
     /** The stages that began and took time, in order. */
     readonly stages: readonly RestoreStage[];
   };

@@ -135,6 +135,8 @@ export class Backups {
   rows(assumedCompletionsUs: readonly Micros[]): ConditionRow[] {
     const { sim, model } = this.#core;
     const assumedCopy = { takesUs: assumedCopyUs(this.#recovery), isFromBackup: this.#backups.length > 0 };
+    const workloads =
+      model.storage?.flatMap((storage) => (storage.of === this.#name ? storage.workloads : [])) ?? [];
     return this.#damages.map((damage) => {
       const {
         noticedUs,
@@ -162,7 +164,17 @@ export class Backups {
         fromUs: noticedUs,
         untilUs: endedUs ?? null,
         detail: model.topology.centres[this.lossBy(damage).centre]?.name ?? "",
-        facts: { damage: { unnoticedUs, destroysBackups, ...choice, ...chosen, ...limits, stages } },
+        facts: {
+          damage: {
+            unnoticedUs,
+            destroysBackups,
+            ...choice,
+            ...chosen,
+            ...limits,
+            ...(workloads.length > 0 && { workloads }),
+            stages,
+          },
+        },
       };
     });
   }
