@@ -346,14 +346,13 @@ describe("calls that the manifests suggest", () => {
     expect(reason && "text" in reason && reason.text).toMatchSnapshot();
   });
 
-  it("are settled in a plan too, although planned.yaml has no addresses", async () => {
+  it("stay in planned.yaml, although it has no variables", async () => {
     const given = await openedOf(shop(SINGLE), false);
     const written = await openedOf(portableScenario(given.opened, undefined).scenario.spec, false);
     const doubtsIn = (opened: Parameters<typeof compileWith>[0]) =>
       compileWith(opened, {}).compiled.model.hiddenDependencies?.length;
     expect([doubtsIn(written.opened), doubtsIn(withWholeObjects(written.opened, given.opened))]).toEqual([
-      undefined,
-      3,
+      3, 3,
     ]);
   });
 

@@ -108,7 +108,9 @@ describe("fixed.yaml", () => {
   });
 
   describe("with a fact that a reduced copy would lack", () => {
-    const caller = deployment("api", "env: [{name: WEB_URL, value: 'http://web'}]\n");
+    const caller = deployment("api", "envFrom: [{configMapRef: {name: api}}]\n");
+    const settings =
+      "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: api}\ndata: {WEB_URL: 'http://web'}\n";
     const fixWith = async (files: Readonly<Record<string, string>>) => {
       const workload =
         "  workload:\n    manifests: [app]\n    traffic: [{service: default/api, from: {eu: 1/s}}]\n";
@@ -120,13 +122,17 @@ describe("fixed.yaml", () => {
     const [web, api] = [`${deployment("web")}---\n${service("web")}`, `${caller}---\n${service("api")}`];
 
     it("refers to a later file that has it", async () => {
-      const { isExact, text } = await fixWith({ "app/1.yaml": web, "app/2.yaml": api });
+      const { isExact, text } = await fixWith({
+        "app/0.yaml": api,
+        "app/1.yaml": web,
+        "app/2.yaml": settings,
+      });
       expect(isExact).toBe(true);
       expect(text).toContain("../../app/2.yaml");
     });
 
     it("says so if the edited file has it", async () => {
-      const { isExact, text } = await fixWith({ "app/1.yaml": `${web}---\n${api}` });
+      const { isExact, text } = await fixWith({ "app/0.yaml": api, "app/1.yaml": `${web}---\n${settings}` });
       expect(isExact).toBe(false);
       expect(text).toContain("its result can differ");
     });
