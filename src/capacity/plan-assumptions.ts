@@ -190,12 +190,15 @@ function kueueAssumptions({ parts }: PlanCluster): Assumption[] {
   return Array.from(new Set(texts), (text) => assumed(text));
 }
 
-/** The entries of `spec.assumptions` that are about the plan. */
+/** The entries of `spec.assumptions` that are about the plan, or leave out pods that it would count. */
 function declaredAssumptions({ opened }: PlanSetup): Assumption[] {
   const { assumptions = [] } = opened.parsed.scenario.spec;
   return assumptions
-    .filter(({ field }) => field === "plan")
-    .map(({ text, decidesResult }) => ({ ...assumed(text), ...(decidesResult && { decidesResult }) }));
+    .filter(({ field, ignores }) => field === "plan" || ignores)
+    .map(({ text, decidesResult, ignores }) => ({
+      ...assumed(text),
+      ...((decidesResult || ignores) && { decidesResult: true }),
+    }));
 }
 
 function podAssumptions({ objects, survive }: PlanCluster): Assumption[] {

@@ -214,6 +214,6 @@ function placementOf(
 function withoutAssumedObjectives(scenario: Scenario): Scenario {
   const { spec } = scenario;
   if (!hasAssumedObjectives(spec)) return scenario;
-  const assumptions = spec.assumptions?.filter(({ field }) => field === "plan") ?? [];
+  const assumptions = spec.assumptions?.filter(({ field, ignores }) => field === "plan" || ignores) ?? [];
   return { ...scenario, spec: { ...spec, objectives: [], assumptions } };
 }

@@ -12,7 +12,7 @@ import { keyOfManifest } from "../remedies/manifests/edits.js";
 import { isManifest } from "../scenario/init/manifests.js";
 import { textAt } from "./deployers/context.js";
 import { readerOf } from "./deployers/registry.js";
-import { sourceFolder } from "./environments.js";
+import { isWorkloadKind, sourceFolder } from "./environments.js";
 import { type Blocked, uncheckedDeployer } from "./expand.js";
 import type { Release } from "./types.js";
 
@@ -25,7 +25,12 @@ export interface Deployed {
   readonly replaced: readonly Omission[];
 }
 
-export function deployedBy(releases: readonly Release[], blocked: readonly Blocked[]): Deployed {
+/** `blockedAround` are further deployers that the releases do not contain. */
+export function deployedBy(
+  releases: readonly Release[],
+  blocked: readonly Blocked[],
+  blockedAround: readonly Blocked[] = [],
+): Deployed {
   const { distinct, replaced } = lastDefinitions(
     releases
       .flatMap(({ documents }) => documents)
@@ -33,11 +38,34 @@ export function deployedBy(releases: readonly Release[], blocked: readonly Block
   );
   const gaps = [
     ...releases.flatMap(gapsOf),
-    ...blocked.flatMap(({ parent, document, reason }) =>
-      releases.includes(parent) ? uncheckedDeployer(document, reason) : [],
-    ),
+    ...blocked
+      .filter((deployer) => releases.includes(deployer.parent) || blockedAround.includes(deployer))
+      .map(({ document, reason }) => uncheckedDeployer(document, reason)),
   ];
   return { documents: distinct, gaps, replaced };
+}
+
+/** Whether the releases have a workload for their own cluster, or lack a part that could be one. */
+export function hasWorkloads(releases: readonly Release[], blocked: readonly Blocked[]): boolean {
+  const local = blocked.filter(({ destination }) => destination?.cluster === undefined);
+  const { documents, gaps } = deployedBy(releases, local);
+  return (
+    documents.some(({ data }) => isWorkloadKind(textAt(data, "kind"))) ||
+    gaps.some(({ affectsVerdict }) => affectsVerdict)
+  );
+}
+
+/**
+ * Returns the deployers that could not be followed, and may deploy into a remote cluster of the releases. They belong to
+ * the environment of the cluster in which Argo CD runs, so a scenario of the remote one would not miss them otherwise.
+ */
+export function blockedInto(releases: readonly Release[], blocked: readonly Blocked[]): Blocked[] {
+  const clusters = new Set(releases.flatMap(({ cluster }) => cluster ?? []));
+  return blocked.filter(({ destination, document }) =>
+    destination === undefined
+      ? clusters.size > 0 && textAt(document.data, "kind") === "ApplicationSet"
+      : destination.cluster !== undefined && clusters.has(destination.cluster),
+  );
 }
 
 function gapsOf({ failure, gaps, deployer, source }: Release): readonly Omission[] {

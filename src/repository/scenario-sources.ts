@@ -3,7 +3,7 @@
  *
  * A check goes on without a source that fails, because it has others to judge. A scenario is about exactly these objects, so a source
  * that fails, or needs a program that is not installed, is an error. A part that is not in the repository is a warning, which
- * turns a PASS into a WARN if the part could matter.
+ * turns a PASS into a WARN unless an assumption of the scenario `ignores` that part.
  *
  * For example, `clusters/production` has two Flux objects. The Kustomization `apps` is followed and rendered. The HelmRelease
  * `redis` names a remote chart, so it is reported as missing.
@@ -12,21 +12,25 @@
 import { posix } from "node:path";
 import { present } from "../base/assert.js";
 import type { Omission } from "../base/problem.js";
-import { textAt, valueAt } from "../base/units/plain-data.js";
+import { valueAt } from "../base/units/plain-data.js";
 import { listText } from "../base/words.js";
 import { formatPath } from "../kube/read/field.js";
 import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.js";
+import { isRemoteReference } from "../kube/read/unrendered-sources.js";
+import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { renderingOf, sourceEntries } from "../scenario/rendered-sources.js";
 import type { ScenarioFile } from "../scenario/scenario.js";
 import type { WrittenSource } from "../scenario/schema/check-sources.js";
+import { isUnrelatedAddOn } from "./add-ons.js";
 import { openCheckout } from "./checkout.js";
-import { deployedBy } from "./deployed.js";
+import { blockedInto, deployedBy, hasWorkloads } from "./deployed.js";
 import { readerOf } from "./deployers/registry.js";
 import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { filesOfRelease } from "./discovery/discover.js";
 import { normalised, scan } from "./discovery/scan.js";
 import { commonFolder, isInside } from "./discovery/walk.js";
-import { isWorkloadKind, sourceFolder } from "./environments.js";
+import { sourceFolder } from "./environments.js";
+import { uncheckedDeployer } from "./expand.js";
 import { entriesBelow } from "./fixes/data.js";
 import { lineageOf } from "./fixes/verify.js";
 import { type GivenSource, writtenSource } from "./given-sources.js";
@@ -35,7 +39,7 @@ import { withNeededPlaceholders } from "./listed-placeholders.js";
 import { PLACEHOLDER } from "./render/placeholders.js";
 import { remembered } from "./render/repository-files.js";
 import { type RenderedRepository, renderRepository } from "./repository.js";
-import type { Environment, Release, Source, WrittenField } from "./types.js";
+import type { Release, Source, WrittenField } from "./types.js";
 
 /** An entry of `workload.manifests` that was rendered. Each of its `documents` is one of those of a release. */
 export interface ScenarioSource extends Rendering {
@@ -103,10 +107,13 @@ export async function renderScenarioSource(
   const releases = selectedReleases(repository, hasDeployers ? entry.environment : undefined, problems);
   problems.push(...releases.flatMap((release) => errorOf(release, from) ?? []));
   if (problems.length > 0) return { documents: [], files: [], problems };
-  const { documents, gaps, replaced } = deployedBy(releases, repository.blocked);
+  const { blocked } = repository;
+  const { documents, gaps, replaced } = deployedBy(releases, blocked, blockedInto(releases, blocked));
   const warnings = [
     ...placeholderWarnings(source),
-    ...[...gaps, ...replaced].map((gap) => warningOf(gap, checkout.root)),
+    ...[...gaps, ...replaced].map(
+      (gap) => remoteChartWarning(gap, releases, documents) ?? warningOf(gap, checkout.root),
+    ),
   ];
   const files = [...new Set(releases.flatMap(lineageOf).flatMap((release) => inputsOf(release, from)))];
   return { documents, files, problems: warnings, writtenIn, given, releases, repository, checkout };
@@ -162,14 +169,7 @@ function selectedReleases(
   wanted: string | undefined,
   problems: RenderingProblem[],
 ): readonly Release[] {
-  const hasContent = ({ releases }: Environment): boolean => {
-    const { documents, gaps } = deployedBy(releases, blocked);
-    return (
-      documents.some(({ data }) => isWorkloadKind(textAt(data, "kind"))) ||
-      gaps.some(({ affectsVerdict }) => affectsVerdict)
-    );
-  };
-  const candidates = environments.filter(hasContent);
+  const candidates = environments.filter(({ releases }) => hasWorkloads(releases, blocked));
   const names = candidates.map(({ name }) => name);
   if (candidates.length === 0) return environments.flatMap(({ releases }) => releases);
   const takesAny = wanted === undefined || names.every((name) => name === UNNAMED);
@@ -223,11 +223,38 @@ function errorOf(
 /** The results store the message, so a path in it does not depend on where the command was started. */
 function warningOf({ subject, kind, message, affectsVerdict }: Omission, root: string): RenderingProblem {
   const isPath =
-    kind === undefined && posix.isAbsolute(subject) === posix.isAbsolute(root) && isInside(subject, root);
+    kind === undefined &&
+    !isRemoteReference(subject) &&
+    posix.isAbsolute(subject) === posix.isAbsolute(root) &&
+    isInside(subject, root);
   const name = isPath ? posix.relative(root, subject) || "." : subject;
   return affectsVerdict
-    ? { below: [], message: `${name} is not fully simulated: ${message}`, warning: "missingSource" }
+    ? missingPart(name, `is not fully simulated: ${message}`)
     : { below: [], message: `${name}: ${message}`, warning: "harmlessSource" };
+}
+
+/** A deployer would still name the remote chart after a download, so the renderer's advice does not apply. */
+function remoteChartWarning(
+  { subject }: Omission,
+  releases: readonly Release[],
+  documents: readonly YamlDocument[],
+): RenderingProblem | undefined {
+  const failed = releases.filter(
+    ({ deployer, failure }) =>
+      failure !== undefined && deployer && uncheckedDeployer(deployer.document, failure).subject === subject,
+  );
+  const remote = failed.flatMap(({ source }) =>
+    source.kind === "chart" && typeof source.chart !== "string" ? source : [],
+  );
+  if (remote.length === 0 || remote.length < failed.length) return undefined;
+  const isAddOn = remote.every((source) => isUnrelatedAddOn(source, documents));
+  const clause = "is not simulated: its chart is remote; if it matters, list a copy in workload.manifests";
+  return { ...missingPart(subject, clause), ...(isAddOn && { isAddOn }) };
+}
+
+function missingPart(part: string, clause: string): RenderingProblem {
+  const message = `${part} ${clause}. To end this warning, add { text: ..., ignores: [${part}] } to spec.assumptions`;
+  return { below: [], message, warning: "missingSource", part };
 }
 
 function placeholderWarnings(source: Source): RenderingProblem[] {

@@ -61,8 +61,8 @@ export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problem
   }
 }
 
-function marksOf({ field, decidesResult, accepts }: DeclaredAssumption): Marks {
-  if (decidesResult) return DECIDING;
+function marksOf({ field, decidesResult, accepts, ignores }: DeclaredAssumption): Marks {
+  if (decidesResult || ignores !== undefined) return DECIDING;
   const isKey = accepts !== undefined || field === "workload.calls" || field?.startsWith("autoscaling.");
   return isKey ? KEY : {};
 }

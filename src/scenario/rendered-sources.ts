@@ -5,7 +5,7 @@
  * in a results folder, therefore reuses them.
  */
 
-import type { FileSource, Rendering } from "../kube/read/file-source.js";
+import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
 import { absolutePath, mapPaths, pathBeside } from "./paths.js";
@@ -59,6 +59,7 @@ export function renderedDocuments(
   from: FileSource,
   place: Place,
   problems: Problems,
+  ignored: readonly string[],
 ): readonly YamlDocument[] {
   const rendering = renderingOf(entry, file, from);
   if (rendering === undefined) {
@@ -67,6 +68,16 @@ export function renderedDocuments(
     addProblem(place, [], { message }, problems);
     return [];
   }
-  for (const { below, ...problem } of rendering.problems) addProblem(place, below, problem, problems);
+  for (const { below, ...problem } of problemsOf(rendering, ignored))
+    addProblem(place, below, problem, problems);
   return rendering.documents;
+}
+
+/** Returns the names of the missing parts that the scenario has decided to do without. */
+export function ignoredParts({ assumptions = [] }: Pick<ScenarioSpec, "assumptions">): string[] {
+  return assumptions.flatMap(({ ignores }) => ignores ?? []);
+}
+
+export function problemsOf({ problems }: Rendering, ignored: readonly string[]): RenderingProblem[] {
+  return problems.filter(({ part }) => part === undefined || !ignored.includes(part));
 }

@@ -82,7 +82,7 @@ function withCopiedSources(
     const documents = inputs.flatMap((input) =>
       typeof input === "string" ? [...readDocuments(input, from, new Problems())] : input.documents,
     );
-    const copies = [...inlineCopies(inputs, documents), ...objects];
+    const copies = [...inlineCopies(inputs, documents, scenario.spec), ...objects];
     return {
       ...owner,
       workload: { ...owner.workload, manifests: first > 0 ? kept : undefined, objects: copies },

@@ -10,8 +10,14 @@ import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-docum
 import { SCENARIO_API_VERSION } from "../../scenario/api-version.js";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { pathBeside } from "../../scenario/paths.js";
-import { type ManifestsEntry, renderingOf } from "../../scenario/rendered-sources.js";
+import {
+  ignoredParts,
+  type ManifestsEntry,
+  problemsOf,
+  renderingOf,
+} from "../../scenario/rendered-sources.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 
 /** Maps each object of a valid scenario to its manifest as the author wrote it, in the order of the files. */
 export function writtenManifests(
@@ -62,9 +68,12 @@ export function manifestInputs(
 export function inlineCopies(
   inputs: readonly (string | Rendering)[],
   documents: readonly YamlDocument[],
+  spec: ScenarioSpec,
 ): Record<string, unknown>[] {
   const lacksPart = inputs.some(
-    (input) => typeof input !== "string" && input.problems.some(({ warning }) => warning === "missingSource"),
+    (input) =>
+      typeof input !== "string" &&
+      problemsOf(input, ignoredParts(spec)).some(({ warning }) => warning === "missingSource"),
   );
   const copies = documents.map(({ data, itemOf }) => ({
     ...(itemOf && { apiVersion: itemOf.apiVersion, kind: itemOf.kind?.replace(/List$/, "") }),

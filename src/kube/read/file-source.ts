@@ -55,6 +55,10 @@ export interface RenderingProblem {
   readonly value?: unknown;
   /** It is an error without this. */
   readonly warning?: WarningKind;
+  /** The name of the part that is missing, as `ignores` in `spec.assumptions` has it. */
+  readonly part?: string;
+  /** Set if that part is an add-on that nothing seems to need. */
+  readonly isAddOn?: true;
 }
 
 export interface ByteRange {

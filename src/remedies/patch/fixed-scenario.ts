@@ -71,7 +71,7 @@ export function withEditedManifests(files: EditedFiles, which: Copies): Scenario
 /** Returns the fields that change in the workload of the scenario or of a cluster, if any do. */
 function editedWorkload(
   { workload }: Pick<ScenarioSpec, "workload">,
-  { parsed: { file }, from }: OpenedScenario,
+  { parsed: { file, scenario }, from }: OpenedScenario,
   files: EditedFiles,
   which: Copies,
 ) {
@@ -104,6 +104,7 @@ function editedWorkload(
   const copies = inlineCopies(
     copied.map(({ input }) => input),
     copied.flatMap(({ edited }) => edited),
+    scenario.spec,
   );
   return { manifests: manifests.length > 0 ? manifests : undefined, objects: [...copies, ...inline] };
 }

@@ -19,6 +19,7 @@ import {
   localPath,
   mergePatch,
   OTHER_REPOSITORY,
+  otherRepository,
   parseValues,
   textAt,
 } from "./context.js";
@@ -65,7 +66,7 @@ export const readApplicationSet: DeployerReader = (document, context) => {
       );
     } catch (error) {
       if (!(error instanceof NotEvaluated)) throw error;
-      if (error.message === OTHER_REPOSITORY) return [{ reason: error.message }];
+      if (error.message === OTHER_REPOSITORY) return [otherRepository(context)];
       const reason = `${error.message}; list its sources in ${listOfSources(context)}`;
       return [{ reason, paths: foldersOf(template, context) }];
     }

@@ -18,7 +18,7 @@ import {
   localFolder,
   mergePatch,
   type Obstacle,
-  OTHER_REPOSITORY,
+  otherRepository,
   parseValues,
   textAt,
 } from "./context.js";
@@ -56,10 +56,11 @@ export function deploymentsOf(
     if (written.ref !== undefined && written.path === undefined && written.chart === undefined) return [];
     const writtenIn = { document: at.document, path: [...at.path, "spec", ...path] };
     const source = sourceOf({ written, writtenIn, name, namespace, project, otherRefs }, context);
-    if ("reason" in source) return source;
+    const cluster = clusterOf(destination);
+    if ("reason" in source) return { ...source, destination: { cluster } };
     const finish: Deployment["finish"] = (one) =>
       textAt(one.data, "metadata", "namespace") === "" ? inNamespace(one, namespace) : one;
-    return { name: `${name}/${index}`, source, cluster: clusterOf(destination), finish, whySkipped };
+    return { name: `${name}/${index}`, source, cluster, finish, whySkipped };
   });
 }
 
@@ -91,7 +92,7 @@ function sourceOf(entry: ApplicationSource, context: DeployerContext): Source | 
     return chartSource({ ...chart, ...(version !== "" && { version }) }, entry, context);
   }
   const folder = localFolder(url, textAt(entry.written, "path"), context);
-  if (folder === undefined) return { reason: OTHER_REPOSITORY };
+  if (folder === undefined) return otherRepository(context);
   const written = withOverrideFiles(entry, folder, context);
   if (written.plugin !== undefined) {
     const reason = "a plugin renders it, and a check runs none; check the plugin's output instead";

@@ -55,11 +55,22 @@ export interface Obstacle {
   readonly reason: string;
   /** The folders and files that it would have read, so that they are not taken for sources of their own. */
   readonly paths?: readonly string[];
+  /** Set if it is in another repository. */
+  readonly isElsewhere?: true;
+  /** Set if it is known where it would be deployed. `cluster` is as in {@link Deployment}. */
+  readonly destination?: Pick<Deployment, "cluster">;
 }
 
 export type DeployerReader = (document: YamlDocument, context: DeployerContext) => (Deployment | Obstacle)[];
 
-export const OTHER_REPOSITORY = "its source is not in this repository; run the check where its files are";
+export const OTHER_REPOSITORY = "its source is not in this repository";
+
+export function otherRepository({ isForScenario }: RepositoryLayout): Obstacle {
+  const wayOut = isForScenario
+    ? "if it matters, list a checkout of it in workload.manifests"
+    : "run the check where its files are";
+  return { reason: `${OTHER_REPOSITORY}; ${wayOut}`, isElsewhere: true };
+}
 
 /** Returns the folder or file that a path from the repository's root names, if it exists. */
 export function localPath(path: string, { from, roots }: RepositoryLayout): string | undefined {

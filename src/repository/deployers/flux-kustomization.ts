@@ -10,7 +10,7 @@ import {
   type DeployerContext,
   type DeployerReader,
   fieldsOf,
-  OTHER_REPOSITORY,
+  otherRepository,
   parseValues,
   textAt,
   withStrings,
@@ -32,7 +32,7 @@ export const readFluxKustomization: DeployerReader = (document, context) => {
   const { data } = document;
   const spec = mappingAt(data, "spec");
   const folder = folderIn(spec.sourceRef, textAt(spec, "path"), data, context);
-  if (folder === undefined) return [{ reason: OTHER_REPOSITORY }];
+  if (folder === undefined) return [otherRepository(context)];
   const components = componentsOf(spec, folder, context);
   const fields = fieldsOf({ ...spec, components, namespace: spec.targetNamespace }, KUSTOMIZE_FIELDS);
   const root = posix.join(folder, posix.relative(posix.join("/", textAt(spec, "path")), "/"));

@@ -13,8 +13,8 @@ import {
   localPath,
   namespaceOf,
   type Obstacle,
-  OTHER_REPOSITORY,
   obstacleOfChart,
+  otherRepository,
   parseValues,
   textAt,
 } from "./context.js";
@@ -86,7 +86,7 @@ function chartOf(data: unknown, context: DeployerContext): FoundChart | Obstacle
   const reference = valueAt(data, ["spec", "chartRef"]);
   if (reference === undefined) return chartFromSpec(mappingAt(data, "spec", "chart", "spec"), data, context);
   const kind = textAt(reference, "kind");
-  if (kind === "ExternalArtifact") return localChart(folderIn(reference, ".", data, context), []);
+  if (kind === "ExternalArtifact") return localChart(folderIn(reference, ".", data, context), [], context);
   const source = referredTo(reference, data, context)?.data;
   if (source === undefined) return missingSource(reference, context);
   if (kind === "HelmChart") return chartFromSpec(mappingAt(source, "spec"), source, context);
@@ -102,14 +102,18 @@ function chartFromSpec(spec: unknown, owner: unknown, context: DeployerContext):
   const valuesFiles = listAt(spec, "valuesFiles").map(String);
   const ignoresMissing = valueAt(spec, ["ignoreMissingValuesFiles"]) === true;
   if (reference.kind !== "HelmRepository")
-    return { ...localChart(folderIn(reference, name, owner, context), valuesFiles), ignoresMissing };
+    return { ...localChart(folderIn(reference, name, owner, context), valuesFiles, context), ignoresMissing };
   const repository = textAt(referredTo(reference, owner, context)?.data, "spec", "url");
   if (repository === "") return missingSource(reference, context);
   return { chart: { repository, name, ...(version !== "" && { version }) }, valuesFiles };
 }
 
-function localChart(chart: string | undefined, valuesFiles: readonly string[]): FoundChart | Obstacle {
-  return chart === undefined ? { reason: OTHER_REPOSITORY } : { chart, valuesFiles };
+function localChart(
+  chart: string | undefined,
+  valuesFiles: readonly string[],
+  context: DeployerContext,
+): FoundChart | Obstacle {
+  return chart === undefined ? otherRepository(context) : { chart, valuesFiles };
 }
 
 function missingSource(reference: unknown, { isForScenario }: DeployerContext): Obstacle {

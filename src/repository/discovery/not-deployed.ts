@@ -10,7 +10,7 @@ import { listAt, valueAt } from "../../base/units/plain-data.js";
 import { Problems } from "../../kube/read/problems.js";
 import { isKustomization } from "../../kube/read/unrendered-sources.js";
 import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import { localPath, OTHER_REPOSITORY, type RepositoryLayout, textAt } from "../deployers/context.js";
+import { localPath, type RepositoryLayout, textAt } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
 import { sourceFolder } from "../environments.js";
 import type { Tree } from "../expand.js";
@@ -49,8 +49,8 @@ export function undeployedRoots(
 /** What the deployers that could not be rendered or evaluated may name. A template may name anything. */
 function doubtfulPaths({ releases, blocked }: Tree, layout: RepositoryLayout): readonly string[] {
   const isUnknown = blocked.some(
-    ({ document, reason, paths = [] }) =>
-      textAt(document.data, "kind") !== "HelmRelease" && reason !== OTHER_REPOSITORY && paths.length === 0,
+    ({ document, isElsewhere, paths = [] }) =>
+      textAt(document.data, "kind") !== "HelmRelease" && !isElsewhere && paths.length === 0,
   );
   if (isUnknown) return layout.roots;
   const files = releases.flatMap(({ failure, files }) => (failure === undefined ? [] : [...files]));

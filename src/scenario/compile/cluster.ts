@@ -19,6 +19,7 @@ import { withHiddenDependencies } from "../evidence/dependencies.js";
 import { withKubeadmEndpoint, withKubeadmTimers } from "../evidence/kubeadm.js";
 import { compileExternal } from "../external/compile.js";
 import { latencyBoundsOf, needsMeasurement, rtoServicesOf } from "../objectives.js";
+import { ignoredParts } from "../rendered-sources.js";
 import { durationUs } from "../scalars.js";
 import type { ScenarioFile } from "../scenario.js";
 import type { SchedulerConfiguration } from "../scheduler-configuration.js";
@@ -111,6 +112,7 @@ export function compileCluster(
     ...(overrides.configuration && { configuration: overrides.configuration }),
     editManifests: overrides.editManifests,
     withoutCalls: (scenario.spec.workload?.calls ?? []).length === 0,
+    ignoredParts: ignoredParts(scenario.spec),
     nativeSidecars: stated.workload?.nativeSidecars,
     defaultTolerationSeconds: defaultTolerations(stated.controlPlane?.apiServer ?? {}),
     admissionPlugins: stated.controlPlane?.apiServer?.enableAdmissionPlugins ?? [],

@@ -73,6 +73,8 @@ export interface ObjectContext {
   readonly nativeSidecars?: boolean | undefined;
   /** Set if the scenario lists no call. */
   readonly withoutCalls?: boolean;
+  /** The missing parts of charts and overlays that get no warning. */
+  readonly ignoredParts?: readonly string[];
   /** The HPAScaleToZero feature gate. */
   readonly scaleToZero?: boolean;
   /** Whether a node of this name comes from the scenario's node pools. */
@@ -209,7 +211,7 @@ export function compileObjects(
  */
 export function manifestDocuments(
   manifests: readonly ManifestsEntry[],
-  { file, from, place, problems }: ObjectContext,
+  { file, from, place, problems, ignoredParts = [] }: ObjectContext,
 ): YamlDocument[] {
   const seen = new Set<string>();
   return manifests.flatMap((manifest, index) => {
@@ -220,6 +222,7 @@ export function manifestDocuments(
         from,
         placeBelow(place, "workload", "manifests", index),
         problems,
+        ignoredParts,
       );
     const localProblems = new Problems();
     const paths = [pathBeside(file, manifest)];

@@ -9,6 +9,8 @@ export interface Guess {
   readonly decidesResult?: true;
   readonly unexplained?: true;
   readonly missed?: true;
+  /** The names of missing parts of charts or overlays. */
+  readonly ignores?: string[];
   /** The path below `spec` at which the user can correct it. */
   readonly field?:
     | keyof ScenarioFields

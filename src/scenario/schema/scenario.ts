@@ -146,6 +146,10 @@ const assumption = z.strictObject({
     z.enum(SIMPLIFICATION_NAMES),
     "A simplification of the model that you have checked elsewhere, so that a result that relies on it can pass.",
   ),
+  ignores: optional(
+    z.array(z.string().min(1)),
+    "Missing parts of charts or overlays as their warnings name them, such as `helmrelease/monitoring/grafana`. They no longer prevent a PASS, and the summary states `text` beside the verdict.",
+  ),
 });
 
 const SELECTOR_EXPECTED =

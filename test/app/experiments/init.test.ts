@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
+import { validateFiles } from "../../../src/app/experiments/validate.js";
 import { application } from "../../check/fixes/applications.js";
 import { type Files, repository } from "../../repository/render/support.js";
 
@@ -67,7 +68,7 @@ function initIn(files: Files, paths: readonly string[], options: Partial<InitOpt
       ?.replace(/\s+/g, " ")
       .trim();
   };
-  return { result, manifests, warnings, isWritten: () => existsSync(file) };
+  return { file, result, manifests, warnings, isWritten: () => existsSync(file) };
 }
 
 describe("A repository", () => {
@@ -107,6 +108,43 @@ describe("A repository", () => {
     expect(await manifests()).toBe('- { manifests: "../apps.yaml" }');
     expect(await result).toMatchObject({ services: 1 });
     expect(warnings).toEqual([expect.stringContaining("argocd/cache")]);
+  });
+
+  it.each([
+    { chart: "grafana", namespace: "monitoring", address: "docs.monitoring.example", isIgnored: true },
+    { chart: "grafana", namespace: "monitoring", address: "http://grafana.monitoring:80", isIgnored: false },
+    { chart: "grafana", namespace: "shop", address: "none", isIgnored: false },
+    { chart: "redis", namespace: "monitoring", address: "none", isIgnored: false },
+  ])("with $chart in $namespace and the address $address ignores it: $isIgnored", async (row) => {
+    const remote = `{ repoURL: "https://charts.example", chart: ${row.chart}, targetRevision: 1.0.0 }`;
+    const files = {
+      "web/web.yaml": WEB.replace(/namespace: \w+/g, "namespace: shop"),
+      "web/config.yaml": `{ apiVersion: v1, kind: ConfigMap, metadata: { name: web }, data: { url: "${row.address}" } }`,
+      "apps.yaml":
+        argoApplication("web", '{ repoURL: "https://git.example/repo", path: web }') +
+        argoApplication("tool", remote).replace("namespace: shop", `namespace: ${row.namespace}`),
+    };
+    const { file, result } = initIn(files, ["."]);
+    await result;
+    const problems = (await validateFiles([file])).flatMap((validated) => validated.problems.list());
+    expect(readFileSync(file, "utf8").includes("ignores: [application/argocd/tool]")).toBe(row.isIgnored);
+    expect(problems.some(({ isUnmodelled }) => isUnmodelled)).toBe(!row.isIgnored);
+  });
+
+  it.each(["argocd/web", "other/cart"])("names an Application of another repository in %s", async (path) => {
+    const sent = (name: string, url: string): string =>
+      argoApplication(name, `{ repoURL: "https://git.example/${url}", path: ${name} }`).replace(
+        /server: "[^"]*"/,
+        "name: production",
+      );
+    const files = {
+      "web/web.yaml": WEB,
+      "argocd/web.yaml": sent("web", "repo"),
+      [`${path}-2.yaml`]: sent("cart", "cart"),
+    };
+    const { result, warnings } = initIn(files, ["."]);
+    expect(await result).toMatchObject({ services: 1 });
+    expect(warnings).toEqual([expect.stringContaining("application/argocd/cart")]);
   });
 
   it("leaves out a kustomization that fails, and says so beside each verdict", async () => {

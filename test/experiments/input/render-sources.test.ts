@@ -249,6 +249,18 @@ describe("an overlay in a scenario", () => {
     expect(replicasIn((await compiled(file)).compiled.model)).toEqual(["shop/web 2"]);
   });
 
+  it("names a remote base by its URL if the paths are relative", async () => {
+    const files = {
+      ".git/HEAD": "",
+      "live/kustomization.yaml": "resources: [web.yaml, https://example.com/db.yaml]",
+      "live/web.yaml": app("web"),
+      "scenario.yaml": scenario([{ kustomization: "live" }]),
+    };
+    const texts = Object.entries(files).map(([path, text]) => ({ path, text }));
+    const { compiled: result } = await compiled("scenario.yaml", withTexts(NO_FILES, "", texts));
+    expect(result.unmodelled).toMatchObject([{ message: expect.stringMatching(/^https:\/\/example\.com/) }]);
+  });
+
   it("allows no PASS without a remote base", async () => {
     const { compiled: result } = await compiled(overlay("resources: [../base, https://example.com/db.yaml]"));
     expect(result.unmodelled).toMatchObject([
@@ -301,6 +313,27 @@ describe("Argo CD objects in a scenario", () => {
     const problems = await problemsOf(deployed(local("east") + local("west"), environment));
     expect(problems).toMatchObject([
       { severity: "error", message: expect.stringContaining("east and west") },
+    ]);
+  });
+
+  it("name each source of their cluster in another repository that no assumption ignores", async () => {
+    const elsewhere = (name: string, cluster = "west"): string =>
+      object("argoproj.io/v1alpha1", "Application", name, {
+        spec: {
+          source: { repoURL: "https://example.com/other.git", path: name },
+          destination: { name: cluster },
+        },
+      });
+    const assumptions = [{ text: "nothing calls the wiki", ignores: ["application/ops/wiki"] }];
+    const { file } = written({
+      "apps/west/web.yaml": app("web", 3),
+      "argocd/root.yaml": local("west") + elsewhere("wiki") + elsewhere("cart") + elsewhere("mail", "east"),
+      "study/scenario.yaml": scenario([{ manifests: ["../argocd/root.yaml"], environment: "west" }], {
+        assumptions,
+      }),
+    });
+    expect((await compiled(file)).compiled.unmodelled).toMatchObject([
+      { message: expect.stringMatching(/^application\/ops\/cart .* in workload\.manifests/) },
     ]);
   });
 

@@ -20,6 +20,7 @@ import { BadInput, unknownValue, type Warn } from "../../../experiments/input/ba
 import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
+import { blockedInto, hasWorkloads } from "../../../repository/deployed.js";
 import { readerOf } from "../../../repository/deployers/registry.js";
 import { isOtherJson, normalised, scan } from "../../../repository/discovery/scan.js";
 import { sourceFolder } from "../../../repository/environments.js";
@@ -111,9 +112,10 @@ export async function withReferencedSources(
   );
   const entries = contents.flatMap((content) => content.entries ?? []);
   const assumptions = contents.flatMap((content) => content.assumptions ?? []);
+  const { documents, assumptions: ofAddOns } = await renderEntries(entries, from, search);
   return {
     paths: remaining,
-    referenced: { inputs, entries, assumptions, documents: await documentsOf(entries, from, search) },
+    referenced: { inputs, entries, assumptions: [...assumptions, ...ofAddOns], documents },
   };
 }
 
@@ -171,7 +173,7 @@ async function contentOf(
     const { repository, environments } = opened;
     if (repository === undefined) return { paths: [input] };
     const names = environments.map((candidate) => candidate.name);
-    const production = environments.filter(({ isProduction }) => isProduction);
+    const production = productionAmong(environments, repository);
     const named = environments.filter((candidate) => candidate.name === environment);
     const [chosen, ...rivals] = named.length > 0 ? named : production;
     if (chosen === undefined || rivals.length > 0) {
@@ -195,7 +197,10 @@ async function contentOf(
     if (lacking !== undefined && findManifests([input], from).files.length > 0)
       return asWritten(new BadInput([`${lacking.missingProgram} is not on the PATH`]));
     const around = { folder: repository.root, inputs: [input], from };
-    const guessed = await guessSources({ ...repository, environments: [chosen] }, around);
+    const roots = chosen.releases.map(rootOf);
+    const senders = blockedInto(chosen.releases, repository.blocked).map(({ parent }) => rootOf(parent));
+    const releases = [...chosen.releases, ...new Set(senders.filter((root) => !roots.includes(root)))];
+    const guessed = await guessSources({ ...repository, environments: [{ ...chosen, releases }] }, around);
     const isDivided = (root: Release): boolean =>
       environments.filter(({ releases }) => releases.some((release) => rootOf(release) === root)).length > 1;
     const choice: Guess[] =
@@ -224,6 +229,20 @@ async function contentOf(
   } finally {
     opened.close();
   }
+}
+
+/** An environment is no choice if it only holds the Applications of another one that could not be followed. */
+function productionAmong(
+  environments: readonly EnvironmentInput[],
+  { blocked }: RenderedRepository,
+): EnvironmentInput[] {
+  const production = environments.filter(({ isProduction }) => isProduction);
+  const senders = production
+    .flatMap(({ releases }) => blockedInto(releases, blocked))
+    .map(({ parent }) => parent);
+  return production.filter(
+    ({ releases }) => hasWorkloads(releases, blocked) || !senders.some((sender) => releases.includes(sender)),
+  );
 }
 
 /** Each chart is an environment of its own. Earlier releases read the manifests, and skipped the charts. */
@@ -276,14 +295,15 @@ function contentOfSources(
 }
 
 /** The facts come from the entries as they are written, so that they are those of a run. */
-async function documentsOf(
+async function renderEntries(
   entries: readonly WrittenSource[],
   from: FileSource,
   { out, strict, warn }: Search,
-): Promise<ReferencedSources["documents"]> {
+): Promise<Pick<ReferencedSources, "documents" | "assumptions">> {
   const document = generatedDocument(posix.join(normalised(out), SCENARIO_FILE));
   const documents: YamlDocument[] = [];
   const errors: string[] = [];
+  const addOns = new Set<string>();
   for (const entry of entries) {
     const rendering = await renderScenarioSource(
       entry,
@@ -292,10 +312,13 @@ async function documentsOf(
       DEFAULT_KUBERNETES_VERSION,
     );
     documents.push(...rendering.documents);
-    for (const { message, warning } of rendering.problems)
+    for (const { message, warning, part, isAddOn } of rendering.problems)
       if (warning === undefined || (strict && warning === "missingSource")) errors.push(message);
+      else if (isAddOn) addOns.add(present(part, "an add-on has a name"));
       else warn(`warning: ${message}`);
   }
   if (errors.length > 0) throw new BadInput(errors);
-  return documents;
+  const ignores = [...addOns];
+  const text = `the remote add-ons (${listText(ignores)}) take no capacity and serve no request`;
+  return { documents, assumptions: ignores.length === 0 ? [] : [{ text, ignores }] };
 }
