@@ -1,4 +1,7 @@
-/** Applies `--each-failure`, which replaces a scenario's failures with the standard ones of its topology, and keeps those with a way back. */
+/**
+ * Applies `--each-failure`, which replaces a scenario's failures with the standard ones of its topology. It keeps those for which
+ * no standard failure can stand: damaged data, and a failure with a way back.
+ */
 
 import { present } from "../base/assert.js";
 import { distinctFailureName, partsOfName, standardName } from "../base/failures/occurrence-names.js";
@@ -42,7 +45,14 @@ export async function withEachFailure(
   const { model: written } = valid.compiled;
   const atUs = injectionUs(written);
   const repaired = failuresWithWayBack(written);
-  const settledUs = repaired.map((failure) => lastRepairUs(failure) + settlingUs(written, failure));
+  const damages = listedDamages(written);
+  const kept = [...repaired, ...damages];
+  const settledUs = [
+    ...repaired.map((failure) => lastRepairUs(failure) + settlingUs(written, failure)),
+    ...damages.map(
+      (failure) => injectionUs({ ...written, failures: [failure] }) + settlingUs(written, failure),
+    ),
+  ];
   const horizonUs = options.horizon ?? Math.max(fittingHorizonUs(written, atUs), ...settledUs);
   if (horizonUs <= atUs)
     throw new BadInput([
@@ -83,10 +93,10 @@ export async function withEachFailure(
       (one): FailureModel => (listed.has(keyOf(one)) ? one : { ...one, isUnlisted: true }),
     ),
     ...further,
-    ...repaired,
+    ...kept,
   ];
   const isRepeated = (failure: FailureModel): boolean =>
-    repaired.some(({ name }) => name === failure.name) ||
+    kept.some(({ name }) => name === failure.name) ||
     (isFitted(written, atUs) && failure.repairUs === undefined && isTried(failure, tried));
   const droppedNames = (kind: FailureModel["occurrence"]["kind"]): string[] =>
     written.failures.flatMap((failure) =>
@@ -141,6 +151,15 @@ function failuresWithWayBack(model: Model): FailureModel[] {
       separateRuns: true,
     };
   });
+}
+
+/** One with rates is left out here, because it is kept like any other failure that has them. */
+function listedDamages({ failures }: Model): FailureModel[] {
+  return failures.flatMap((failure): FailureModel | [] =>
+    failure.damage !== undefined && failure.occurrence.kind === "at" && ratesOf(failure) === undefined
+      ? { ...failure, separateRuns: true }
+      : [],
+  );
 }
 
 /** Drains the nodes that the standard failures lose. A drain does not have the rates of a loss. */

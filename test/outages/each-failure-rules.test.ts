@@ -62,6 +62,21 @@ const STANDARD = ["centre a lost", "node a-web-0 lost"];
 const DRAINED = [...STANDARD, "node a-web-0 drained"];
 
 describe("--each-failure", () => {
+  it("keeps the damage that the file lists, at its time and in runs of its own", async () => {
+    const damage = { name: "wrong-delete", kind: "dataDamage", scope: { data: "external/db" }, at: "4m" };
+    const spec = {
+      horizon: "1h",
+      external: [{ name: "db", centres: ["a"], failover: "60s" }],
+      failures: [fixed("outage", "2m"), damage],
+    };
+    expect(await eachFailure(spec)).toMatchObject({
+      names: [...STANDARD, "wrong-delete"],
+      at: [120, 240],
+      areSeparate: true,
+      warning: [],
+    });
+  });
+
   it.each([
     ["an objective", { objectives: [{ metric: "podsPendingAtEnd", atMost: 0, under: "anyDrain" }] }],
     ["a requirement", { requirements: { recoverFrom: ["anyDrain"] } }],
