@@ -40,9 +40,16 @@ export function addAssumption(
   problems.assume({ text, ...locationOf(place, path), ...field, ...marks });
 }
 
-/** Records the entries of `spec.assumptions`. `place` is the position of `spec`. */
+/**
+ * Records the entries of `spec.assumptions`. `place` is the position of `spec`. A screen shows only the first few, so the inherited
+ * ones come last: the answer of damaged-data.yaml rests on its backup, and hardly on the DNS name of the study that it extends.
+ */
 export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problems: Problems): void {
-  for (const [index, entry] of (spec.assumptions ?? []).entries()) {
+  const isInherited = (index: number): boolean =>
+    locationOf(place, ["assumptions", index]).file !== place.document.file;
+  const entries = [...(spec.assumptions ?? []).entries()];
+  entries.sort(([a], [b]) => Number(isInherited(a)) - Number(isInherited(b)));
+  for (const [index, entry] of entries) {
     const { text, field, placeholder, unexplained, missed } = entry;
     const entryPath = ["assumptions", index];
     if (unexplained || missed) {

@@ -205,6 +205,14 @@ describe("a scenario that extends another", () => {
     expect(placesWith("a", "b")).toEqual([]);
   });
 
+  it("lists its own assumptions before those of its base", () => {
+    const base = `${DISASTER}  assumptions: [{ text: inherited, field: topology }]\n`;
+    const texts = load(base, "assumptions: [{ text: added, field: horizon }]").compiled?.assumptions?.map(
+      ({ text }) => text,
+    );
+    expect(texts?.filter((text) => ["inherited", "added"].includes(text))).toEqual(["added", "inherited"]);
+  });
+
   it("counts its base among the inputs, whose hashes identify shards and resumed runs", async () => {
     const { read } = await openScenario("alt/s.yaml", {}, "first", memory(filesOf(SMALL_SCENARIO)));
     expect([...read]).toEqual(["alt/s.yaml", "base/s.yaml"]);
