@@ -218,6 +218,24 @@ describe("damaged data", () => {
     ]);
   });
 
+  it("marks only the unchanged placeholders of this store's backup as assumed", () => {
+    const spec: Partial<ScenarioSpec> = {
+      data: [{ of: DB, backup: { every: "24h", in: "b", restore: "10m", retention: "7d" } }],
+      assumptions: [
+        { text: "writes", field: "data" },
+        { text: "restore", field: `data[${DB}].backup.restore`, placeholder: "30m" },
+        { text: "retention", field: `data[${DB}].backup.retention`, placeholder: "7d" },
+      ],
+    };
+    const harm = { ...failed, ...withStore({ recovery: { backups: [daily] } }), spec };
+    const { inputs } = restoredFrom({ kind: "backup", backup: 0 }, harm);
+    expect(inputs.map(({ field, isAssumed }) => [field, isAssumed])).toEqual([
+      ["failures[].unnoticedFor", false],
+      ["data[].backup.restore", false],
+      ["data[].backup.retention", true],
+    ]);
+  });
+
   it.each<[CopySource, number]>([
     [{ kind: "backup", backup: 0 }, 144 * HOUR - 600],
     [{ kind: "pointInTime", backup: 1 }, 168 * HOUR - 600],

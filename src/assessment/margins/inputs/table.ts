@@ -41,8 +41,12 @@ const TABLE: readonly ((sources: MarginSources) => MarginInputRow[])[] = [
 /** Returns the inputs that took part in any of the outages. */
 export function inputsOf(sources: MarginSources): MarginInputRow[] {
   const guessedFields = guessedFieldsOf(sources.spec);
-  const isGuessed = ({ field }: MarginInputRow): boolean =>
-    guessedFields.some((guessed) => field === guessed || field.startsWith(`${guessed}[]`));
+  const isGuessed = ({ field, of }: MarginInputRow): boolean => {
+    const ofStore = field.replace(/^data\[\]/, `data[${of}]`);
+    return guessedFields.some(
+      (guessed) => [field, ofStore].includes(guessed) || field.startsWith(`${guessed}[]`),
+    );
+  };
   return TABLE.flatMap((rowsOf) => rowsOf(sources))
     .filter((input) => sources.outages.some(input.tookPart))
     .map((input) => (isGuessed(input) ? { ...input, isAssumed: true } : input));
@@ -52,7 +56,8 @@ export function inputsOf(sources: MarginSources): MarginInputRow[] {
 function guessedFieldsOf(spec: ScenarioSpec): string[] {
   return (spec.assumptions ?? []).flatMap(({ field, placeholder }) => {
     if (field === undefined) return [];
-    if (placeholder === undefined) return field;
+    // What `init` assumes about the whole list is the rate of writes, and not the times of a backup.
+    if (placeholder === undefined) return field === "data" ? [] : field;
     return placeholderPath(spec, field, placeholder) ? fieldOfInput(field) : [];
   });
 }
