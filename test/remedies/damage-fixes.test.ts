@@ -341,6 +341,12 @@ describe("what no fix can reach", () => {
   });
 });
 
+it("an archived log whose assumed replay would miss the RTO gets the limit of that replay instead", async () => {
+  // 10m to decide and 30m to restore leave 20m, and the assumed replay takes 30m.
+  const { fields, obstacles } = await proposed("archivedLog", { backups: [DAILY], rto: "1h" });
+  expect([fields, obstacles.join().match(/\d+[hm]/g)]).toEqual([{}, ["1h", "20m"]]);
+});
+
 it("no fix may change the damage, or a stated time of a restore", async () => {
   const design = { backups: [DAILY, LOGGED], delayedReplica: SHORT_DELAY, ...RANSOMWARE };
   const files = await openedIn(workspace, damaged(design).scenario);

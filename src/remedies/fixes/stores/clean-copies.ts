@@ -89,9 +89,12 @@ function protectedBackup(damaged: DamagedStore, { files }: Situation): ReturnTyp
   };
 }
 
-/** The scenario has no time for the replay, so the fix assumes that it doubles the restore. */
+/**
+ * The scenario has no time for the replay, so the fix assumes that it doubles the restore. If only that guess would miss the RTO,
+ * the search would drop the usual remedy without a word, so the result says how long the replay may take instead.
+ */
 function archivedLog(damaged: DamagedStore, { files }: Situation): ReturnType<Proposal> {
-  const { store, facts, rpoUs } = damaged;
+  const { store, facts, rpoUs, rtoUs, waitedUs } = damaged;
   const source = facts.copy?.source;
   if (source?.kind !== "backup" || !canReplayLog(store)) return undefined;
   const backup = store.recovery?.backups?.[source.backup];
@@ -102,6 +105,11 @@ function archivedLog(damaged: DamagedStore, { files }: Situation): ReturnType<Pr
   const everyUs = ARCHIVE_INTERVALS_US.find((us) => us <= longestUs);
   if (everyUs === undefined) return undefined;
   const name = nameText(store.name);
+  const spareUs = rtoUs - waitedUs - backup.restoreUs;
+  if (spareUs >= MINUTE && spareUs <= backup.restoreUs)
+    return {
+      obstacle: `An archived log of ${name} (pointInTime), because only a test can show how long its replay takes. For an RTO of ${durationText(rtoUs)}, that must be less than ${durationText(spareUs)}.`,
+    };
   const pointInTime = { archiveEvery: formatDuration(everyUs), replay: formatDuration(backup.restoreUs) };
   return {
     of: name,
