@@ -47,7 +47,7 @@ export function timeParts(
   if (outcome === undefined || outcome.didNotOccur) return ["not run"];
   const shortfall = shortfallOf(outcome);
   if (shortfall === "wasDown") return ["was down"];
-  if (shortfall === "untilRepair") return ["until repair"];
+  if (shortfall === "untilRepair") return [outcome.rto?.needsRestore ? "no recovery" : "until repair"];
   const time = outcome.rto === null ? "no traffic" : rtoCell(outcome);
   if (outcome.rto?.course === "unknown") return [time];
   if (awaitsPromotion(outcome)) return [time, "no primary"];

@@ -85,6 +85,11 @@ export function failingCell(row: RecoveryRow): string {
   return percentText(rounded === 0 || rounded === 1 ? failing : rounded);
 }
 
+/** Whether {@link rtoCell} says "until repair", which a note then explains. */
+export function awaitsRepair(row: Pick<RecoveryRow, "rto"> | null | undefined): boolean {
+  return row?.rto?.course === "untilRepair" && !row.rto.needsRestore;
+}
+
 export function rtoCell({ rto, wasDown, didNotOccur }: RecoveryRow): string {
   if (didNotOccur) return "not tested";
   if (rto === null) return wasDown ? "was down" : NOT_MEASURED;
@@ -101,6 +106,17 @@ export function storeNames(stores: readonly StoreOutcome[]): Map<string, string>
   );
   const isUnique = new Set(short).size === short.length;
   return new Map(stores.map(({ store }, index) => [store, (isUnique && short[index]) || nameText(store)]));
+}
+
+/** Under ransomware, an RPO of 0s would claim that the store withstands it, although the failure does not reach it. */
+export function storeCell(
+  loss: Pick<RecoveryRow, "store" | "rpo">,
+  { kind, stores }: FailureOutcome,
+): string {
+  const damaged = stores.flatMap(({ store, damage }) => (damage ? store : []));
+  const isSpared =
+    kind === "dataDamage" && damaged.length > 0 && damaged.every((store) => store !== loss.store);
+  return isSpared && loss.rpo?.value === 0 && !loss.rpo.censored ? "undamaged" : rpoCell(loss);
 }
 
 export function rpoCell({ store, rpo }: Pick<RecoveryRow, "store" | "rpo">): string {

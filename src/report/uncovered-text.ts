@@ -77,8 +77,9 @@ function failuresSentence(failures: readonly FailureOutcome[], terms: TopologyTe
 }
 
 /** The second sentence of a verdict, for one of `Judgement.uncovered`. No repair ends the outage after a damage. */
-export function uncoveredSentence(reason: Reason, isDamage = false): string {
+export function uncoveredSentence(reason: Reason): string {
   const { of, failure, candidate } = reason;
+  const isDamage = reason.kind === "lastingOutage" && reason.needsRestore;
   const harm =
     reason.kind === "dataLoss"
       ? `loses ${reason.isTotal ? "all its " : ""}data`

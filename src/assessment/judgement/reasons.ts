@@ -210,7 +210,11 @@ interface ReasonDetails {
   simplification: Reliance;
   missedRuns: { readonly metric: string };
   overload: { readonly seconds: number };
-  lastingOutage: { readonly about: "requests" | "quorum" };
+  lastingOutage: {
+    readonly about: "requests" | "quorum";
+    /** Set if the data is damaged, which no repair undoes. */
+    readonly needsRestore?: true;
+  };
   missedForPart: {
     /** The name of the failure. `failure` joins the names of all that share its runs. */
     readonly part: string;

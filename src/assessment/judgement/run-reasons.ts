@@ -68,7 +68,13 @@ export function rowReasons(row: MeasuredRow): Reason[] {
   const reasons: Reason[] = store === null ? [] : storeReasons({ ...row, store });
   if (wasDown) reasons.push({ kind: "wasDown", of });
   if (rto?.course === "unknown") reasons.push({ kind: "openOutage", of });
-  if (rto?.course === "untilRepair") reasons.push({ kind: "lastingOutage", about: "requests", of });
+  if (rto?.course === "untilRepair")
+    reasons.push({
+      kind: "lastingOutage",
+      about: "requests",
+      of,
+      ...(rto.needsRestore && { needsRestore: true }),
+    });
   return reasons;
 }
 

@@ -27,7 +27,7 @@ import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { COURSES, type StoreOutcome } from "../../outages/types.js";
 import { quorumText, storeName, timeParts } from "../layouts.js";
-import { rpoCell } from "../recovery-text.js";
+import { awaitsRepair, rpoCell } from "../recovery-text.js";
 import { NONE } from "../terminal/estimates.js";
 import { REPAIR_NOTE } from "./metric-columns.js";
 import type { ComparisonCell, ComparisonColumn } from "./types.js";
@@ -110,9 +110,7 @@ export function failureColumn(
     return worstCell(tried, hasClusters(ranked), storesMax);
   });
   const needsRepair = ranked.some((layout) =>
-    layout.cells.some(
-      (cell) => failures.includes(cell.failure) && outcomeOf(cell)?.rto?.course === "untilRepair",
-    ),
+    layout.cells.some((cell) => failures.includes(cell.failure) && awaitsRepair(outcomeOf(cell))),
   );
   return { id: `failure:${title}`, title, cells, notes: needsRepair ? [REPAIR_NOTE] : [] };
 }

@@ -14,7 +14,7 @@ import { PENDING_METRIC } from "../../experiments/statistics/placed-work.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { lossesText } from "../plan/words.js";
 import { POLICIES_FILE } from "../policies-csv.js";
-import { rtoCell } from "../recovery-text.js";
+import { awaitsRepair, rtoCell } from "../recovery-text.js";
 import { EXACT_SENTENCES, tieSentences } from "../summary/ranking-text.js";
 import { waitText } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
@@ -148,7 +148,7 @@ function recoveryColumn(
     cells: cellsOf(rows, ({ slowest }) => slowest && rtoCell(slowest)),
     notes: [
       `The worst recovery is the longest that requests to a Service failed in any run${hasSampled ? ", also on sampled placements" : ""}.${losses}`,
-      ...(rows.some(({ slowest }) => slowest?.rto?.course === "untilRepair") ? [REPAIR_NOTE] : []),
+      ...(rows.some(({ slowest }) => awaitsRepair(slowest)) ? [REPAIR_NOTE] : []),
     ],
   };
 }

@@ -198,7 +198,8 @@ function slowestNumber({ name, outcomes }: RatedLayout, hasObjectives: boolean):
   const [lasting, unknown] = [having("untilRepair"), having("unknown")];
   if (lasting.length + unknown.length === 0)
     return slowest ? [{ label, value: timeText(slowest), notes: [name, slowest.failure] }] : [];
-  const [value, open] = lasting.length > 0 ? ["until repair", lasting] : ["unknown", unknown];
+  const lastingText = lasting.some(({ rto }) => rto?.needsRestore) ? "no recovery" : "until repair";
+  const [value, open] = lasting.length > 0 ? [lastingText, lasting] : ["unknown", unknown];
   const others = slowest ? [`${timeText(slowest)} where it recovers`] : [];
   const failures = listText(
     open.map(({ failure }) => failure),

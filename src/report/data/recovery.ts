@@ -8,6 +8,7 @@ import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/t
 import { failureGroups, worstStores } from "../failure-groups.js";
 import {
   availabilityText,
+  awaitsRepair,
   failingCell,
   hasNoValues,
   hiddenText,
@@ -16,10 +17,10 @@ import {
   quorumCell,
   RESULT_HEALTH,
   resultCell,
-  rpoCell,
   rtoCell,
   selectionSentences,
   stepsText,
+  storeCell,
   storeNames,
   yearlyCell,
   yearlySentences,
@@ -177,7 +178,7 @@ function storeColumns(tables: readonly RecoveryTable[]): Column[] {
       if (own === undefined || (row !== outcome && row.store !== own.store)) return { text: NO_VALUE };
       const writes = own.lostWrites?.value && hasLostData(own) ? `${lostWritesCell(own)} writes` : undefined;
       return {
-        text: rpoCell(own),
+        text: storeCell(own, outcome),
         note: isOther ? `of ${names.get(own.store)}` : writes,
         health: own.objective === "missed" ? "down" : undefined,
       };
@@ -214,9 +215,10 @@ function yearlyText(tables: readonly RecoveryTable[]): string {
 function notesOf(rows: readonly RecoveryRow[]): string[] {
   const notes = [
     [true, "RTO: the time until requests succeed again. RPO: the period whose writes are lost."],
+    [rows.some(awaitsRepair), "Until repair: the outage lasts as long as the failure."],
     [
-      rows.some(({ rto }) => rto?.course === "untilRepair"),
-      "Until repair: the outage lasts as long as the failure.",
+      rows.some(({ rto }) => rto?.course === "untilRepair" && rto.needsRestore),
+      "No recovery: the damaged data is not restored.",
     ],
     [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
     [rows.every(({ store }) => store === null), "There is no RPO, because the scenario describes no data."],

@@ -186,10 +186,16 @@ function avoidSentences({ chosen: [best], steps }: LayoutRanking): string[] {
       const objective = missed
         ? `its ${METRIC_NAMES[missed.objective.metric] ?? missed.objective.metric}`
         : "an";
-      return `Avoid ${name}: under ${worst.failure}, ${isMiss || !shortfall ? `it misses ${objective} objective` : CLAUSES[shortfall]}.`;
+      return `Avoid ${name}: under ${worst.failure}, ${isMiss || !shortfall ? `it misses ${objective} objective` : clauseOf(shortfall, [worst])}.`;
     }),
   );
   return sentences.slice(0, AVOIDED_MAX);
+}
+
+/** No repair ends the outage after damaged data. */
+function clauseOf(shortfall: LayoutShortfall, cells: RatedLayout["cells"]): string {
+  const isDamage = shortfall === "untilRepair" && cells.some((cell) => outcomeOf(cell)?.rto?.needsRestore);
+  return isDamage ? "requests do not recover" : CLAUSES[shortfall];
 }
 
 const SHORTFALLS_MAX = 3;
@@ -204,7 +210,7 @@ function shortfallSentences([best]: readonly RatedLayout[]): string[] {
     const failures = cells.map(({ failure }) => failure);
     return failures.length === 0
       ? []
-      : `With ${best?.name}, ${CLAUSES[shortfall]} under ${listText(failures, 2)}.`;
+      : `With ${best?.name}, ${clauseOf(shortfall, cells)} under ${listText(failures, 2)}.`;
   });
   return sentences.slice(0, SHORTFALLS_MAX);
 }

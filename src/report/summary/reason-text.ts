@@ -105,6 +105,7 @@ function clauseOf(reason: Reason): string | Sentence {
         `${name} was overloaded${when}: responses took up to ${secondsText(reason.seconds)}, and count as successful only because its traffic has no timeout`,
       );
     case "lastingOutage":
+      if (reason.needsRestore) return nameFirst(`${name} does not recover${when || " from damaged data"}`);
       if (reason.about === "requests")
         return nameFirst(`${name} does not recover${when || " until the repair"}`);
       return nameFirst(

@@ -195,8 +195,7 @@ function uncoveredStatements(
   const firstUnder = (failures: typeof listed): Reason | undefined =>
     harms.find(({ failure }) => failures.some(({ name }) => name === failure));
   const reason = firstUnder(listed.filter(({ losesOnlySite }) => !losesOnlySite)) ?? firstUnder(listed);
-  const isDamage = listed.some(({ name, kind }) => name === reason?.failure && kind === "dataDamage");
-  return reason ? [{ text: uncoveredSentence(reason, isDamage) }] : [];
+  return reason ? [{ text: uncoveredSentence(reason) }] : [];
 }
 
 function rtoOf(reason: Reason, table: RecoveryTable | null | undefined): number {

@@ -24,6 +24,7 @@ import {
   selectionSentences,
   sharedText,
   stepsText,
+  storeCell,
   storeNames,
   yearlyCell,
   yearlySentences,
@@ -69,10 +70,10 @@ const LOST_WRITES: Column = { title: "LOST WRITES", cell: ({ row }) => lostWrite
 const RESULT: Column = { title: "RESULT", cell: ({ row }) => resultCell(row) };
 const OWN_RPO: Column = {
   title: "RPO",
-  cell: ({ row }) => {
+  cell: ({ row, outcome }) => {
     const name = row.store === null || nameText(row.store) === nameText(row.of) ? [] : [nameText(row.store)];
     const notes = [...name, ...(row.isCache ? ["cache"] : [])];
-    return `${rpoCell(row)}${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`;
+    return `${storeCell(row, outcome)}${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`;
   },
 };
 
@@ -240,7 +241,7 @@ function storeColumns(failures: readonly FailureOutcome[]): Column[] {
     return {
       title: `RPO of ${name}`,
       cell: ({ outcome }) =>
-        rpoCell(outcome.stores.find((one) => one.store === store) ?? { store, rpo: null }),
+        storeCell(outcome.stores.find((one) => one.store === store) ?? { store, rpo: null }, outcome),
       ...(isMinor && objective === undefined
         ? { dispensable: Infinity }
         : index > 0 && { dispensable: 1 + index / stores.length }),
