@@ -73,7 +73,7 @@ describe("--each-failure", () => {
       names: [...STANDARD, "wrong-delete"],
       at: [120, 240],
       areSeparate: true,
-      warning: [],
+      warning: ["replaces the file's outage"],
     });
   });
 
