@@ -188,6 +188,20 @@ class Splicer {
       return;
     }
     const column = this.#lines.columnOf(this.#startOf(map));
+    const [first, ...others] = entries;
+    // If no entry is kept, the new ones take the place of the first, so that its dash does not stand alone.
+    if (
+      first !== undefined &&
+      entries.every(({ isRemoved }) => isRemoved) &&
+      !this.#lines.beginsLine(first.start)
+    ) {
+      const text = blockLines(Object.fromEntries(added), this.#layout).join(
+        this.#newline + " ".repeat(column),
+      );
+      this.#splice(first.start, this.#lines.lineEnd(first.end), text + this.#newline);
+      this.#removeBlockEntries(others);
+      return;
+    }
     for (const [name, value] of added) {
       const isLast = merge !== undefined || isFilledCollection(value);
       const at = (isLast ? undefined : this.#beforeFirstBlock(entries)) ?? this.#endOfBlock(map, column);
