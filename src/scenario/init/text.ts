@@ -41,9 +41,10 @@ export function scenarioText(draft: ScenarioDraft): string {
   const { name, spec, comments, assumptions, formats, order = BEFORE } = draft;
   const all: ScenarioDraft["spec"] = { ...spec, ...(assumptions.length > 0 && { assumptions }) };
   const others = Object.keys(all).filter((key) => ![...FIRST, ...order, ...LAST].includes(key));
+  const exception = assumptions.some(({ ignores }) => ignores) ? ", but keep the one with `ignores`" : "";
   const writer = new Writer(
     {
-      assumptions: "`seatrial run` repeats these; delete each one that you have checked",
+      assumptions: `\`seatrial run\` repeats these; delete each one that you have checked${exception}`,
       ...comments,
     },
     formats,

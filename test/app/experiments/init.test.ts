@@ -128,6 +128,7 @@ describe("A repository", () => {
     await result;
     const problems = (await validateFiles([file])).flatMap((validated) => validated.problems.list());
     expect(readFileSync(file, "utf8").includes("ignores: [application/argocd/tool]")).toBe(row.isIgnored);
+    expect(readFileSync(file, "utf8").includes("but keep")).toBe(row.isIgnored);
     expect(problems.some(({ isUnmodelled }) => isUnmodelled)).toBe(!row.isIgnored);
   });
 
