@@ -71,7 +71,7 @@ export function blockedInto(releases: readonly Release[], blocked: readonly Bloc
 function gapsOf({ failure, gaps, deployer, source }: Release): readonly Omission[] {
   if (failure === undefined) return gaps;
   if (deployer !== undefined) return [uncheckedDeployer(deployer.document, failure)];
-  const values = source.kind === "chart" ? source.values.findLast((one) => one.type === "file") : undefined;
+  const values = source.kind === "chart" ? source.values.findLast((item) => item.type === "file") : undefined;
   const entry = omittedPath(sourceFolder(source), failure);
   return [values === undefined ? entry : { ...entry, subject: `${entry.subject} with ${values.file}` }];
 }

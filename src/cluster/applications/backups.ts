@@ -1,6 +1,6 @@
 /**
- * Follows how many of a store's writes each backup has, and whether its data is damaged. From both follows what a restore
- * takes and loses. A failure can come just before the next backup, so the last one is taken to be a whole interval old.
+ * Follows how many of a store's writes each backup has, and whether its data is damaged. Together they decide which copy
+ * a restore takes, and what it loses. A failure can come just before the next backup, so the last one is taken to be a whole interval old.
  * That also holds for an interval that is longer than the run.
  */
 import { present } from "../../base/assert.js";
@@ -123,7 +123,7 @@ export class Backups {
     return { atUs: this.#log.lastWriteUs, untilUs: null, missingUs, centre, cause: "sinceBackup" };
   }
 
-  /** What the damage loses. It can be that of the storage below this store. */
+  /** Returns the writes lost to `damage`, which can also be damage to the storage that holds this store's volumes. */
   lossBy(damage: Damage): DataLoss {
     const { copy, cause } = this.#choiceFor(damage);
     const when = { atUs: damage.noticedUs, untilUs: null };
@@ -179,7 +179,7 @@ export class Backups {
     });
   }
 
-  /** Without a restore, it is the best copy that survives. If no step has looked for one, the time of the notice counts. */
+  /** Without a restore, returns the best surviving copy: at the last step that looked for one, or else at the notice. */
   #choiceFor(damage: Damage): CopyChoice {
     const { restore, chosenAfterUs = 0 } = damage;
     if (restore !== undefined) return { copy: restore.copy, unusable: restore.unusable };

@@ -8,7 +8,7 @@ import { nameText } from "../../base/words.js";
 import type { Root } from "../../outages/diagnosis/types.js";
 import { type FixName, fix, notSimulated, type Remedies, worded } from "./remedy.js";
 
-/** Any of them can bring back a copy that is newer or faster than the one that was restored. Only the search tries them. */
+/** Each of these fixes can provide a copy that is newer or faster than the one that was restored. Only the search tries them. */
 const BETTER_COPIES: readonly FixName[] = ["longerRetention", "protectedBackup", "delayedReplica"];
 
 const WITHOUT_CLEAN_COPY: Readonly<Record<NoCleanCopy, (of: string) => Remedies>> = {

@@ -18,7 +18,7 @@ import { readManifestYaml } from "../../kube/read/yaml-reader.js";
 import { scalarSpans } from "../../kube/read/yaml-spans.js";
 import { type PrivateLines, privateComments, privateLines, wordsOf } from "./credentials.js";
 
-/** A key of a toleration, a selector or a topology is not meant. */
+/** It does not match the `key` of a toleration or a selector, `topologyKey` or `matchLabelKeys`. */
 const CREDENTIAL_NAME = /auth|credential|pass|pwd|secret|token|(?<!^|topology|matchLabel)key/i;
 const SWITCH = /^(?:true|false|null|~)$/;
 /** A switch, a small number, a quantity, or the syntax of YAML and of a kustomize patch. */

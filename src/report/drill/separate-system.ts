@@ -31,7 +31,7 @@ export function pretendedDamage({ damage }: FailureModel): string {
   return `Damage nothing. Tell the people on call, as an exercise, that damaged data has been found${began}.${copies}`;
 }
 
-/** `realHarm` is what the runs show. */
+/** `realHarm` describes the harm of the real failure, as the runs show it. */
 export function separateSafety(stages: readonly Stage[], realHarm: readonly string[]): Safety {
   const kinds = stages.flatMap(({ restores }) => restores?.source.kind ?? []);
   return {

@@ -1,5 +1,5 @@
 /**
- * The charts and overlays of a scenario as things to edit. It gives the writer of `seatrial check` what differs for a scenario:
+ * Adapts the charts and overlays of a scenario to the writer of `seatrial check`. A scenario differs from a check in these ways:
  * - Each entry of `workload.manifests` is a repository. All are rendered after a write, because they can share files.
  * - A file that also serves an environment which the scenario does not simulate is not edited (other-readers.ts).
  * - The `set` of an entry can be edited. Until the patch is made, it is a file whose name is its place in the scenario.
@@ -34,7 +34,7 @@ import { RenderedObjects } from "./wishes.js";
 
 const OPENED = new WeakMap<EditedFiles["opened"], EditableSources>();
 
-/** All candidates of a search share them, and with them what was rendered and read. */
+/** All candidates of a search share one instance, so that they reuse what it has rendered and read. */
 export function editableSources({ opened, original }: EditedFiles): EditableSources {
   const sources = OPENED.get(opened) ?? new EditableSources(original);
   OPENED.set(opened, sources);
@@ -45,7 +45,7 @@ export class EditableSources {
   readonly all: readonly EditableSource[];
   readonly #original: EditedFiles;
   readonly #publicWords: ReadonlySet<string>;
-  /** By the identity of the writes. */
+  /** Why a set of writes was refused, keyed by the identity of the writes. */
   readonly #refusals = new Map<string, string | undefined>();
 
   constructor(original: EditedFiles) {
@@ -74,7 +74,7 @@ export class EditableSources {
       { edit: (writes) => this.#edit(writes) },
       verify,
     );
-    // The obstacle of a write that was tried says only what went wrong.
+    // The obstacle of an attempted write says only what went wrong, so the file to change is added.
     const withAdvice = ([wish, obstacle]: [Wish, string]): [Wish, string] => {
       const wasTried = choices.get(shareOf(wish))?.some(({ origin }) => origin.routes.length > 0);
       return [wish, wasTried ? `${obstacle} Change ${shareOf(wish).document.file}.` : obstacle];
@@ -211,7 +211,9 @@ export class EditableSource {
       }),
     );
     const needs = forms.flatMap(({ variants }) => variants.flatMap((variant) => variant.needs));
-    const lineage = [...new Set(repository.environments.flatMap((one) => one.releases.flatMap(lineageOf)))];
+    const lineage = [
+      ...new Set(repository.environments.flatMap(({ releases }) => releases.flatMap(lineageOf))),
+    ];
     const origins =
       this.files &&
       (await trace(needs, {

@@ -1,10 +1,10 @@
 /**
  * Writes the fixes of a scenario into its charts and overlays, with the writer of `seatrial check --fix`.
  *
- * The problem. A search edits rendered objects, but its patch must edit values and overlays, and these can render something else:
+ * A search edits rendered objects, but its patch must edit values and overlays, and these can render something else:
  * another form, a further object, or nothing. A result that was simulated on other objects would be a false promise.
  *
- * The approach. Before a candidate is simulated, its changes are traced to the sources (trace.ts), written in memory and rendered
+ * Before a candidate is simulated, its changes are traced to the sources (trace.ts), written in memory and rendered
  * again (placement.ts). Where the result differs, the change is revised (remedies/fixes/revisions.ts), and the candidate is written
  * again, until it is exactly what its sources render. A change that cannot be written becomes work by hand, which the search
  * tries last.

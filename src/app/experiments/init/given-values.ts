@@ -22,13 +22,13 @@ import type { ChartSource } from "../../../repository/types.js";
 const REPLACEMENT = "credential-left-out-by-seatrial";
 const CREDENTIAL_NAME = /(?:password|passwd|passphrase|pass|pwd|secret|token|credentials?|key)$/i;
 const CREDENTIAL_SECTION = /^(?:secrets?|credentials|passwords|tokens)$/i;
-/** These name a Secret, and do not hold one. */
+/** Values with these names refer to a Secret, and hold no credential themselves. */
 const REFERENCE = /^existing|(?:name|ref)$/i;
 const USER_OF_URL = /(?<=:\/\/[^\s/:@]*:)\S+(?=@)/g;
-/** Helm reads the numbers of a values file as floating point, and prints those from here on with an exponent. */
+/** Helm reads the numbers of a values file as floating point, and prints those of this size or more with an exponent. */
 const EXPONENT_MIN = 1e6;
 
-/** `placeholders` stand in for the values that the chart requires and nobody has given. Throws {@link BadInput}. */
+/** `placeholders` stand in for the values that the chart requires and the user has not given. Throws {@link BadInput}. */
 export function valuesToWrite(
   source: ChartSource,
   placeholders: Mapping,

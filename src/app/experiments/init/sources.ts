@@ -3,7 +3,7 @@
  *
  * A check judges every environment of a repository, but a scenario is about one cluster. Each path is therefore searched as
  * `seatrial check` searches it, and must have one production environment, unless `--environment` chooses. The paths that the
- * user names together run together. A path with nothing to render is left to be read as it is, and so is one that has
+ * user names together run together. A path with nothing to render is read as plain manifests, and so is one that has
  * readable manifests but cannot be rendered.
  *
  * For example, `deploy` has the overlays `dev` and `production`, and `db.yaml` is a manifest. The scenario gets the entry
@@ -37,7 +37,7 @@ import { mapPaths } from "../../../scenario/paths.js";
 import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.js";
 import { valuesToWrite } from "./given-values.js";
 
-/** They mean what they mean to `seatrial check`. */
+/** These options have the same meaning as in `seatrial check`. */
 export interface InitSourceOptions {
   /** The values files of the only chart. */
   readonly values?: readonly string[] | undefined;
@@ -231,7 +231,7 @@ async function contentOf(
   }
 }
 
-/** An environment is no choice if it only holds the Applications of another one that could not be followed. */
+/** Leaves out an environment that only holds Applications which deploy to another one and could not be followed. */
 function productionAmong(
   environments: readonly EnvironmentInput[],
   { blocked }: RenderedRepository,
@@ -261,7 +261,7 @@ function hasDeployers({ documents }: Release): boolean {
   return documents.some(({ data }) => readerOf(data) !== undefined);
 }
 
-/** A source that cannot be rendered is left out, unless it is the only one. Its entry then gives the error. */
+/** A source that cannot be rendered is left out, unless none can be or `--strict` is set. Its entry then gives the error. */
 function contentOfSources(
   guessed: readonly GuessedSource[],
   from: FileSource,

@@ -99,7 +99,7 @@ export function delayedReplicas({ model }: MarginSources): MarginInputRow[] {
   });
 }
 
-/** Their fields are those below the backup. */
+/** The `field` of each row is a path below the backup. */
 function backupInputs(model: Model, of: string, backup: BackupModel, index: number): MarginInputRow[] {
   const { everyUs, restoreUs, retentionUs, pointInTime } = backup;
   const time = (
@@ -215,7 +215,7 @@ function isHarmedBy({ losses, causes }: MarginOutage, of: string): boolean {
   return losses.has(of) || causes.length > 0;
 }
 
-/** Nobody states hours or days to the second. */
+/** Times of hours or days are rounded, because users do not state them to the second. */
 function stepFor(rangeUs: Micros): Pick<MarginInputRow, "step"> {
   return rangeUs < HOUR / 2 ? {} : { step: MINUTE / SECOND };
 }

@@ -202,7 +202,7 @@ function rollForwardUs(delayUs: Micros, backups: readonly BackupModel[]): Micros
 interface LostBackup {
   readonly backup: BackupModel;
   readonly index: number;
-  /** What it would have given. */
+  /** The clean copy that this backup would have provided. */
   readonly copy: CleanCopy;
 }
 

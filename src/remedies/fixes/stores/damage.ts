@@ -22,7 +22,7 @@ import { ALERT_TIME } from "../runbooks/new-runbooks.js";
 export const LIMIT_FRACTION_MAX = 0.8;
 
 export interface DamagedStore {
-  /** It has the earlier changes. The facts are those of the run, which can have had the worse reading of a doubt. */
+  /** The store with the earlier changes applied. `facts` come from the run, which may have used the worse reading of a doubt. */
   readonly store: ApplicationModel;
   readonly facts: DamageFacts;
   /** The time from the notice to the start of the restore. Without a restore, it is that of a new runbook. */

@@ -98,7 +98,7 @@ export function damagedData(study: Study, at: string): Alternative[] {
   return [{ name, subject: "damaged data", remark: `Question: ${question}`, parts, patch }];
 }
 
-/** An external service without a preset may be no database. */
+/** An external service without a preset may not be a database. */
 function storesWithData({ stores, model, facts }: Study): ApplicationModel[] {
   const { placedStores = [], external = [] } = model;
   const managed = placedStores.filter(({ name }) => external.some(({ of, preset }) => of === name && preset));
