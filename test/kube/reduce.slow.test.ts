@@ -106,11 +106,11 @@ describe("A reduced manifest", () => {
         .flatMap(({ checkAnnotations = {} }) => Object.values(checkAnnotations)),
     ].filter((key) => /\/.*\w$/.test(key));
     expect(new Set(keys).size).toBeGreaterThan(40);
-    // The first two are read only while a kustomization is rendered. Node groups become fields of the scenario.
-    expect([...new Set(keys)].filter((key) => reducedAnnotation(key, "1") === undefined)).toEqual([
-      "config.kubernetes.io/origin",
-      "config.kubernetes.io/local-config",
+    // Node groups become fields of the scenario. The other two are read only while a kustomization is rendered.
+    expect([...new Set(keys)].filter((key) => reducedAnnotation(key, "1") === undefined).sort()).toEqual([
       "cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size",
+      "config.kubernetes.io/local-config",
+      "config.kubernetes.io/origin",
     ]);
   });
 

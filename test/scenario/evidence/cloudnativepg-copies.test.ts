@@ -6,6 +6,7 @@ import { PodConfiguration } from "../../../src/kube/read/pod-configuration.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
 import { copiesShownFor } from "../../../src/scenario/evidence/cloudnativepg-copies.js";
+import { reducedManifests } from "../../../src/scenario/init/piped.js";
 import {
   BY_PLUGIN,
   barman,
@@ -17,9 +18,19 @@ import {
   streams,
 } from "./cloudnativepg.js";
 
+const documentsOf = (manifests: readonly object[]) =>
+  manifests.map((manifest) => generatedDocument("db.yaml", manifest));
+
+/** Each case also checks that a reduced copy, as in fixed.yaml, shows the same. */
 function shown(...manifests: object[]) {
+  const copies = shownBy(manifests);
+  expect(shownBy(reducedManifests(documentsOf(manifests)))).toEqual(copies);
+  return copies;
+}
+
+function shownBy(manifests: readonly object[]) {
   const configuration = new PodConfiguration();
-  const documents = manifests.map((manifest) => generatedDocument("db.yaml", manifest));
+  const documents = documentsOf(manifests);
   const objects = readManifests(documents, new Problems(), { configuration });
   const store = objects.find(({ kind, metadata }) => kind === "StatefulSet" && metadata.name === "db");
   const copies = present(copiesShownFor(present(store, "a store"), configuration), "its copies");
@@ -103,4 +114,12 @@ describe("CloudNativePG's resources", () => {
   ])("show the delay only of a replica cluster that follows the store (%#)", (replica, delay) => {
     expect(shown(cluster(), replica).delay).toBe(delay);
   });
+});
+
+it("a reduced copy of CloudNativePG's resources has no URL or credential of their backups", () => {
+  const source = { connectionParameters: { host: "user:hidden@db-rw", password: "hidden" } };
+  const store = { backup: { barmanObjectStore: { destinationPath: "s3://hidden" }, retentionPolicy: "7d" } };
+  const copy = JSON.stringify(reducedManifests(documentsOf([cluster(store), delayed("1h", source)])));
+  expect(copy).toContain("7d");
+  expect(copy).not.toContain("hidden");
 });

@@ -30,7 +30,7 @@ export const CLOUDNATIVEPG_CLUSTER: Operator = {
   group: GROUP,
   kind: "Cluster",
   fields: {
-    text: ["imageName selectorType disabledDefaultServices podAntiAffinityType dataDurability"],
+    text: ["imageName selectorType disabledDefaultServices podAntiAffinityType dataDurability minApplyDelay"],
     other: [
       "replica inheritedMetadata stopDelay managed services additional serviceTemplate enablePDB cluster",
       "pvcTemplate enablePodAntiAffinity additionalPodAffinity additionalPodAntiAffinity walStorage",

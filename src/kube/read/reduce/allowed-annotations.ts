@@ -28,7 +28,7 @@ const ANNOTATIONS: readonly (readonly [keys: RegExp, reduce: (text: string) => s
       "descheduler.alpha.kubernetes.io/(evict|prefer-no-eviction)",
       "scheduling.(k8s.io|volcano.sh)/group-name",
       "kueue.x-k8s.io/(job-min-parallelism|job-completions-equal-parallelism|admission-gated-by|podset-*-topology)",
-      "cnpg.io/(hibernation|reconciliationLoop)",
+      "cnpg.io/(hibernation|reconciliationLoop|skipWalArchiving)",
       "autoscaling.keda.sh/paused(-replicas)?|*.sigs.k8s.io/exclusive-topology",
       "rabbitmq.com/disable-default-topology-spread-constraints",
       "external-dns(.alpha)?.kubernetes.io/(ttl|cloudflare-proxied|hostname|target)",

@@ -11,6 +11,7 @@ import { withoutUserInfo } from "../../api/containers.js";
 import { preStopSeconds } from "../../api/pods.js";
 import { ANNOTATION_SNAPSHOT_TEMPLATE } from "../../api/well-known.js";
 import { groupOf } from "../api-groups.js";
+import { patched } from "../operators/manifest.js";
 import { OPERATORS } from "../operators/registry.js";
 import { templateStamp } from "../template-stamp.js";
 import { writeYaml } from "../yaml.js";
@@ -26,6 +27,7 @@ import {
   OPERATOR_TEXT_FIELDS,
   PLACEHOLDER_FIELDS,
 } from "./allowed-fields.js";
+import { backupSettings } from "./backup-settings.js";
 
 /** The first line of every file with reduced manifests. */
 export const REDUCED_NOTICE = "Do not deploy: these objects have only the fields that Seatrial simulates.";
@@ -42,22 +44,29 @@ interface Place {
 }
 
 export function reducedManifest(manifest: Mapping): Mapping {
-  return reducedObject(manifest, isReadByOperator(manifest));
+  return withBackupSettings(reducedObject(manifest, isReadByOperator(manifest)), manifest);
 }
 
-/** Reduces an object that is not simulated to what its warning needs. */
-export function stubOf({ apiVersion, kind, metadata, spec }: Mapping): Mapping {
+/** Reduces an object that is not simulated to what its warning needs, and to what it shows of backups. */
+export function stubOf(manifest: Mapping): Mapping {
+  const { apiVersion, kind, metadata, spec } = manifest;
   const { name, namespace } = isMapping(metadata) ? metadata : {};
   const updateMode =
     isMapping(spec) && isMapping(spec.updatePolicy) ? spec.updatePolicy.updateMode : undefined;
   // A VerticalPodAutoscaler evicts no pods in these modes. YAML 1.1 reads an unquoted Off as false.
   const isPassive = updateMode === "Initial" || updateMode === "Off" || updateMode === false;
-  return {
+  const stub = {
     apiVersion,
     kind,
     metadata: { ...(isScalar(name) && { name }), ...(isScalar(namespace) && { namespace }) },
     ...(isPassive && { spec: { updatePolicy: { updateMode } } }),
   };
+  return withBackupSettings(stub, manifest);
+}
+
+function withBackupSettings(reduced: Mapping, original: Mapping): Mapping {
+  const spec = backupSettings(original);
+  return spec === undefined ? reduced : { ...reduced, spec: patched(reduced.spec, spec) };
 }
 
 /** Reduces an operator's resource, also one that has no kind because it is an item of a typed list. */
