@@ -58,6 +58,11 @@ export function parseDuration(text: string): Micros | undefined {
   return negative ? -micros : micros;
 }
 
+/** Parses a duration as programs in Go do, which know no days or years. */
+export function parseGoDuration(text: string): Micros | undefined {
+  return /[dy]/.test(text) ? undefined : parseDuration(text);
+}
+
 /**
  * Writes a duration in the syntax that {@link parseDuration} reads: `1h30m`, `47.3s`, `250ms`, `0s`. From one second on
  * it is rounded to milliseconds. This is for files, flags and messages that quote them; results use `durationText`.

@@ -14,7 +14,15 @@
 
 import { max, pairs } from "d3-array";
 import { groupedBy } from "../../base/units/lists.js";
-import { DAY, HOUR, MILLISECOND, MINUTE, type Micros, parseDuration, SECOND } from "../../base/units/time.js";
+import {
+  DAY,
+  HOUR,
+  MILLISECOND,
+  MINUTE,
+  type Micros,
+  parseGoDuration,
+  SECOND,
+} from "../../base/units/time.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { groupOf } from "../../kube/read/api-groups.js";
 import { itemsOf } from "../../kube/read/api-rules/rule.js";
@@ -207,7 +215,7 @@ export function delayOf(cluster: Field): ShownSetting | undefined {
   const isReplica =
     replica.at("enabled").value ??
     (textIn(replica, "self") || nameIn(cluster)) !== textIn(replica, "primary");
-  const us = parseDuration(textIn(replica, "minApplyDelay")) ?? 0;
+  const us = parseGoDuration(textIn(replica, "minApplyDelay")) ?? 0;
   return isReplica === true && us > 0
     ? { us, source: `the minApplyDelay of Cluster ${nameIn(cluster)}`, field: replica.at("minApplyDelay") }
     : undefined;

@@ -123,4 +123,10 @@ describe("a backup that CloudNativePG schedules", () => {
     expect(warningsOf(withDelay("9h"))).toEqual([expect.stringContaining("makes it 8h")]);
     expect(withDelay("9h").model.applications?.[0]?.recovery?.delayedReplica?.delayUs).toBe(9 * HOUR);
   });
+
+  it.each(["30min", "1d"])("doubts a delayed replica whose minApplyDelay is %s", (written) => {
+    const delayedReplica = { in: "b", delay: "30m", restore: "1m" };
+    const scenario = compiled([cluster(), delayed(written, streams("db-rw"))], { delayedReplica });
+    expect(warningsOf(scenario)).toEqual([expect.stringContaining("minApplyDelay is not simulated")]);
+  });
 });

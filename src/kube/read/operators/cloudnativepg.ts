@@ -1,4 +1,5 @@
 /** CloudNativePG. Source: pkg/specs (pods.go, services.go, poddisruptionbudget.go, pgbouncer) of the operator. */
+import { parseGoDuration } from "../../../base/units/time.js";
 import type { Field } from "../field.js";
 import {
   addressSecret,
@@ -48,7 +49,10 @@ export const CLOUDNATIVEPG_CLUSTER: Operator = {
     const isHibernated = metadata.in("annotations", "cnpg.io/hibernation").value === "on";
     const instances = isHibernated ? 0 : spec.at("instances").integerOr(1, { ...COUNT, min: 1 });
     const selector = { "cnpg.io/cluster": name, "cnpg.io/podRole": "instance" };
-    const isSimulatedCopy = context.readsCopies && spec.in("replica", "minApplyDelay").present;
+    const delay = spec.in("replica", "minApplyDelay");
+    const isSimulatedCopy = context.readsCopies && delay.present;
+    if (isSimulatedCopy && parseGoDuration(String(delay.value)) === undefined)
+      context.warn(delay, "this minApplyDelay", 'the operator expects a duration such as "30m" or "24h"');
     if (spec.in("replica", "enabled").value === true && !isSimulatedCopy)
       context.warn(spec.at("replica"), "a replica cluster", "it is treated as a cluster that accepts writes");
     const pods = statefulSet({

@@ -1,5 +1,5 @@
 /** What Karpenter derives from a pod: its requirements, the order of its preferences, and whether it can move. */
-import { type Micros, parseDuration } from "../../../../base/units/time.js";
+import { type Micros, parseGoDuration } from "../../../../base/units/time.js";
 import type { NodeSelectorRequirement } from "../../../../kube/api/affinity.js";
 import { DO_NOT_DISRUPT, LABEL_CAPACITY_TYPE, LABEL_NODE_POOL } from "../../../../kube/api/karpenter.js";
 import type { PodSpec } from "../../../../kube/api/pods.js";
@@ -127,7 +127,6 @@ export function protectedUntilUs(
   const value = pod.annotations[DO_NOT_DISRUPT];
   if (value === undefined || !isActive(pod)) return Number.NEGATIVE_INFINITY;
   if (value === "true") return Number.POSITIVE_INFINITY;
-  // Go's durations have no days.
-  const durationUs = value.includes("d") ? 0 : (parseDuration(value) ?? 0);
+  const durationUs = parseGoDuration(value) ?? 0;
   return durationUs > 0 ? (pod.startedUs ?? Number.POSITIVE_INFINITY) + durationUs : Number.NEGATIVE_INFINITY;
 }
