@@ -16,6 +16,7 @@ import type { EvaluateFix } from "../../assessment/fixes/trials.js";
 import { measureWorkByHand } from "../../assessment/fixes/work-by-hand.js";
 import type { VersionResults } from "../../assessment/version-results.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
+import { markedAsIncomplete } from "../../experiments/input/incomplete-copies.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { ChangeSet } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
@@ -90,8 +91,14 @@ export async function tryFixes(
   return {
     improvements,
     ...(assessment && { assessed: [withSolvedRisks(assessment, improvements)] }),
-    ...(files && { fixFiles: files }),
+    ...(files && { fixFiles: withoutFalsePass(files, improvements) }),
   };
+}
+
+/** The search has simulated the whole manifests. If they pass, a PASS of an incomplete copy is true as well. */
+function withoutFalsePass(files: FixFiles, { solution }: Improvements): FixFiles {
+  if (files.isExact || solution?.label === "PASS") return files;
+  return { ...files, scenario: markedAsIncomplete(files.scenario) };
 }
 
 function missedFailures(results: VersionResults): string[] {

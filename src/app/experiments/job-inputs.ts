@@ -7,11 +7,11 @@ import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { ExperimentSource } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { withUnwritten } from "../../experiments/input/files.js";
+import { comparableModel } from "../../experiments/input/incomplete-copies.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
 import { policyFiles } from "../../experiments/input/provenance.js";
 import { portableScenario } from "../../experiments/input/scenario-file.js";
 import { portableText } from "../../experiments/results/portable-scenario.js";
-import { comparableModel } from "../../remedies/patch/fixed-scenario.js";
 import { topologyTermsOf } from "../../scenario/aliases.js";
 import { scenarioSchema } from "../../scenario/schema/scenario.js";
 

@@ -5,6 +5,7 @@
 
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { withFields } from "../../experiments/input/derived-scenario.js";
+import { markedIfIncomplete } from "../../experiments/input/incomplete-copies.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { portableScenario } from "../../experiments/input/scenario-file.js";
@@ -22,7 +23,8 @@ export function witnessBases(
 ): WitnessBases {
   const { parsed, options, policies } = opened;
   const scenario = (options.nodes ?? []).reduce(withPoolCount, parsed.scenario);
-  const base = portableScenario({ ...opened, parsed: { ...parsed, scenario } }, terms);
+  const original = { ...opened, parsed: { ...parsed, scenario } };
+  const base = markedIfIncomplete(portableScenario(original, terms), original);
   return Object.fromEntries(policies.map(({ name }) => [name, base]));
 }
 

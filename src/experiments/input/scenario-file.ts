@@ -26,6 +26,7 @@ import {
 } from "../../scenario/schema/scenario.js";
 import { type PortableScenario, portableText } from "../results/portable-scenario.js";
 import { withFields } from "./derived-scenario.js";
+import { markedIfIncomplete, withoutMissingSettings } from "./incomplete-copies.js";
 import type { OpenedScenario } from "./open-scenario.js";
 import { inlineCopies, manifestInputs, writtenSnapshot } from "./written-manifests.js";
 
@@ -35,7 +36,7 @@ export function scenarioText(
   folder: string,
   terms: TopologyTerms | undefined,
 ): string {
-  return portableText(portableScenario(opened, terms), folder);
+  return portableText(markedIfIncomplete(portableScenario(opened, terms), opened), folder);
 }
 
 /** It has copies of the charts and overlays that `isCopied` selects, and refers to the others. */
@@ -163,7 +164,11 @@ export function withWholeObjects(written: OpenedScenario, given: OpenedScenario)
   const { scenario } = written.parsed;
   const copied = { ...given.parsed, scenario: withCopiedSources(whole, given, maySetCredential) };
   const reduced = withoutCredentials({ ...given, parsed: copied }).workload?.objects ?? [];
-  if (reduced.length === 0 || !isDeepEqual(reduced, scenario.spec.workload?.objects)) return written;
+  const isCopy = isDeepEqual(
+    withoutMissingSettings(reduced),
+    withoutMissingSettings(scenario.spec.workload?.objects),
+  );
+  if (reduced.length === 0 || !isCopy) return written;
   const { workload } = mapPaths(scenarioSchema, whole, (path) =>
     relativePath(written.parsed.file, pathBeside(file, path)),
   ).spec;

@@ -7,7 +7,6 @@ import { readDocuments } from "../../kube/read/json-documents.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
 import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-document.js";
-import { SCENARIO_API_VERSION } from "../../scenario/api-version.js";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { pathBeside } from "../../scenario/paths.js";
 import {
@@ -18,6 +17,7 @@ import {
 } from "../../scenario/rendered-sources.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
+import { MISSING_SOURCE } from "./incomplete-copies.js";
 
 /** Maps each object of a valid scenario to its manifest as the author wrote it, in the order of the files. */
 export function writtenManifests(
@@ -63,7 +63,7 @@ export function manifestInputs(
 
 /**
  * Returns the items of `workload.objects` that take the place of `inputs`, whose `documents` may have been edited. A part
- * of a chart or an overlay that is missing becomes an object of an unknown kind, so that the copy gets no PASS either.
+ * of a chart or an overlay that is missing becomes {@link MISSING_SOURCE}, so that the copy gets no PASS either.
  */
 export function inlineCopies(
   inputs: readonly (string | Rendering)[],
@@ -79,11 +79,5 @@ export function inlineCopies(
     ...(itemOf && { apiVersion: itemOf.apiVersion, kind: itemOf.kind?.replace(/List$/, "") }),
     ...mappingAt(data),
   }));
-  return lacksPart ? [...copies, MISSING_PART] : copies;
+  return lacksPart ? [...copies, MISSING_SOURCE] : copies;
 }
-
-const MISSING_PART = {
-  apiVersion: SCENARIO_API_VERSION,
-  kind: "MissingSource",
-  metadata: { name: "remote-chart-or-base" },
-};

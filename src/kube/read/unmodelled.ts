@@ -53,6 +53,13 @@ const EFFECTS: Readonly<
   "keda.sh": {
     ScaledJob: "its triggers create no Jobs",
   },
+  // These stand for what a copy in a results folder lacks.
+  "seatrial.dev": {
+    MissingSource:
+      "it stands for a part of a chart or an overlay that is missing, such as a remote chart or base",
+    MissingSettings:
+      "it stands for variables or files that this copy lacks, and that change the simulation, so use your own scenario",
+  },
 };
 
 function eksctlEffect(config: Field): string | undefined {

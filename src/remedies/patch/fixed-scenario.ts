@@ -7,13 +7,11 @@ import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { isPiped } from "../../experiments/input/files.js";
-import { compileOpened, type OpenedScenario } from "../../experiments/input/open-scenario.js";
+import { comparableModel, modelOfCopy } from "../../experiments/input/incomplete-copies.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { portableScenario } from "../../experiments/input/scenario-file.js";
 import { inlineCopies, manifestInputs } from "../../experiments/input/written-manifests.js";
 import type { PortableScenario } from "../../experiments/results/portable-scenario.js";
-import { Problems } from "../../kube/read/problems.js";
-import { reducedModel } from "../../kube/read/reduce/reduce-model.js";
-import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { topologyTermsOf } from "../../scenario/aliases.js";
 import { relativePath } from "../../scenario/paths.js";
 import { withPoolCount } from "../../scenario/pool-counts.js";
@@ -41,10 +39,7 @@ export function fixedScenario(files: EditedFiles): FixedScenario {
       { ...opened, parsed: withNodes(withEditedManifests(files, which)) },
       terms,
     );
-    const model = comparableModel({
-      ...opened,
-      parsed: { ...parsed, scenario: portable.scenario, written: undefined },
-    });
+    const model = modelOfCopy(portable, { ...opened, parsed });
     const scenario = { ...portable.scenario, metadata: { name: fixedName(parsed.scenario.metadata.name) } };
     return { scenario: { ...portable, scenario }, isExact: isDeepEqual(model, simulated) };
   };
@@ -107,14 +102,6 @@ function editedWorkload(
     scenario.spec,
   );
   return { manifests: manifests.length > 0 ? manifests : undefined, objects: [...copies, ...inline] };
-}
-
-/** It leaves out the order of the objects, and their text that only a user's own policy can read. */
-export function comparableModel(opened: OpenedScenario): unknown {
-  const model = compileOpened({ ...opened, policies: [] }, [], new Problems())?.compiled.model;
-  return reducedModel(
-    model && { ...model, objects: Object.fromEntries(groupedBy(model.objects, subjectOf)) },
-  );
 }
 
 /** With the scenario's own name, a run would replace the results that the file belongs to. A name has 63 characters at most. */

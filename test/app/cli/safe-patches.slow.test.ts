@@ -11,7 +11,7 @@ import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
 import { simulateOneSeed } from "../../capacity/one-seed.js";
 import { app } from "../../outages/company.js";
 import { autoscaler, zonesOf } from "../../remedies/operated-clusters.js";
-import { apartFrom, selector } from "../../remedies/workload-scenarios.js";
+import { apartFrom, selector, spreadOf } from "../../remedies/workload-scenarios.js";
 import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
 
@@ -71,6 +71,20 @@ function topOfPatch(folder = "out"): string {
   ).toEqual([]);
   return top.replace(/\s*^#\s*/gm, " ");
 }
+
+it.each([
+  [1, "WARN"],
+  [2, "PASS"],
+])("with %i file servers that its copies do not name, fixed.yaml gets the promised %s", async (count, label) => {
+  const volumes = [{ name: "files", nfs: { server: "files.default.svc", path: "/" } }];
+  const containers = [{ name: "main", image: "nfs:1" }];
+  const files = app("files", count, { pod: { containers, ...spreadOf("files") } });
+  write([...server("web", 1, { volumes }), ...files], [2, 2], ["web"]);
+  expect((await search()).solution?.label).toBe(label);
+  expect(workspace.read("out/fixed.yaml")).toContain("its result can differ");
+  const { stdout } = await workspace.inFolder("run", "out/fixed.yaml");
+  expect(stdout.slice(0, 4)).toBe(label);
+});
 
 it("writes a second replica of a scheduler with --unsafe-fixes, and asks about every second replica", async () => {
   write([...server("web", 1), ...server("scheduler", 1)], [1, 1, 1], ["web", "scheduler"]);
