@@ -102,24 +102,56 @@ export function matchesOf(
 function checkCopies({ recovery = {} }: ApplicationModel, shown: ShownCopies, context: StoreContext): void {
   const { backups = [], delayedReplica } = recovery;
   const { of, place, problems } = context;
+  const matches = matchesOf(backups, shown.backups);
   const ask = (field: string, key: string, { us, source }: Timer): void => {
     const copy = `${field}: { ${key}: ${formatDuration(us)}, in: CENTRE, restore: DURATION }`;
     const missing = `${copy} for ${nameText(of)}, because ${source} shows neither where that copy is nor how long a restore takes`;
+    const mayBeListed = field === "backup" && matches.includes(undefined);
+    const otherwise = mayBeListed
+      ? `; if a listed backup is that copy, set its every to ${formatDuration(us)}`
+      : "";
     // Without any copy, all data would be lost, which the manifests contradict.
     const problem =
       backups.length === 0 && delayedReplica === undefined
         ? { message: `expected ${missing}` }
-        : ({ message: `a copy is not simulated; add ${missing}`, warning: "unlistedCopy" } as const);
+        : ({
+            message: `a copy is not simulated; add ${missing}${otherwise}`,
+            warning: "unlistedCopy",
+          } as const);
     addProblem(place, [], problem, problems);
   };
-  const matches = matchesOf(backups, shown.backups);
-  for (const backup of shown.backups) if (!matches.includes(backup)) ask("backup", "every", backup.every);
+  for (const unlisted of shown.backups.filter((backup) => !matches.includes(backup))) {
+    const index = backups.findIndex((backup, nth) => !matches[nth] && isBetterThan(backup, unlisted));
+    if (index < 0) ask("backup", "every", unlisted.every);
+    else reportOtherInterval(index, unlisted, context);
+  }
   const [idle] = shown.idleSchedules;
   if (idle !== undefined && shown.backups.length === 0 && backups.length > 0)
     reportContradiction(place, "backup", `the backup is simulated, but ${idle}`, context);
   if (shown.delay === undefined) return;
   if (delayedReplica === undefined) ask("delayedReplica", "delay", shown.delay);
   else compare(placeBelow(place, "delayedReplica"), "delay", delayedReplica.delayUs, shown.delay, context);
+}
+
+/** Whether the stated backup promises something that the scheduled one does not keep. */
+function isBetterThan(stated: BackupModel, { every, retention, archiveEvery }: ShownBackup): boolean {
+  return (
+    stated.everyUs < every.us ||
+    (stated.retentionUs ?? 0) > (retention?.us ?? Infinity) ||
+    (stated.pointInTime?.archiveEveryUs ?? Infinity) < (archiveEvery?.us ?? Infinity)
+  );
+}
+
+/** The stated backup may be a further one, or the scheduled one with a wrong interval. Only the user can tell. */
+function reportOtherInterval(index: number, { every, retention }: ShownBackup, context: StoreContext): void {
+  const interval = formatDuration(every.us);
+  const kept = retention ? `, and ${retention.source} keeps it for ${formatDuration(retention.us)}` : "";
+  const message = `this backup is not in the manifests, where ${every.source} makes a worse one every ${interval}${kept}; set every to ${interval} if they are the same, or else list both`;
+  reportContradiction(placeOfBackup(index, context), "every", message, context);
+}
+
+function placeOfBackup(index: number, { place, hasBackupList }: StoreContext): Place {
+  return placeBelow(place, "backup", ...(hasBackupList ? [index] : []));
 }
 
 function completed(
@@ -130,7 +162,7 @@ function completed(
 ): BackupModel {
   if (shown === undefined) return backup;
   const { of, problems, settingLines } = context;
-  const place = placeBelow(context.place, "backup", ...(context.hasBackupList ? [index] : []));
+  const place = placeOfBackup(index, context);
   const { every, retention, archiveEvery } = shown;
   let result = backup;
   compare(place, "every", backup.everyUs, every, context);

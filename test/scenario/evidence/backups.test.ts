@@ -86,6 +86,14 @@ describe("a backup that CloudNativePG schedules", () => {
     expect(retentionsOf(weekly)).toEqual([undefined]);
   });
 
+  it("leaves no doubt about a further backup that is kept for longer, once both are listed", () => {
+    const tape = { ...BACKUP, every: "7d", retention: "90d" };
+    const warningsWith = (backup: object) => warningsOf(compiled(SHOWN, { backup }));
+    expect(warningsWith([tape, { ...BACKUP, every: "2d" }])).toEqual([expect.stringContaining("list both")]);
+    expect(warningsWith([tape, BACKUP])).toEqual([]);
+    expect(warningsWith({ ...tape, retention: "7d" })).toEqual([]);
+  });
+
   it("is asked for if the scenario has no copy", () => {
     expect(() => compiled(SHOWN, {})).toThrow("backup: { every: 1d, in: CENTRE, restore: DURATION }");
   });
@@ -93,6 +101,8 @@ describe("a backup that CloudNativePG schedules", () => {
   it.each([
     [SHOWN, { every: "1h" }, "makes it 1d"],
     [SHOWN, { retention: "30d" }, "makes it 7d"],
+    [[cluster(barman("7d")), scheduled("0 2 * * *")], { retention: "30d" }, "set every to 1h"],
+    [SHOWN, { every: "2d", pointInTime: { ...LOG, archiveEvery: "1m" } }, "set every to 1d"],
     [SHOWN, { pointInTime: { ...LOG, archiveEvery: "1m" } }, "makes it 5m"],
     [[cluster(barman()), scheduled("@daily", { suspend: true })], {}, "is suspended"],
     [
