@@ -112,7 +112,10 @@ function stageEntry(
 ): Entry {
   if (step !== undefined) {
     const performed = steps.findLast(
-      (candidate) => candidate.runbook === runbook && candidate.step === step && candidate.fromSeconds < to,
+      (candidate) =>
+        candidate.runbook === runbook &&
+        candidate.step === step &&
+        (candidate.fromSeconds < to || candidate.fromSeconds === from),
     );
     return { kind: "step", from, to, text: step, isNotNeeded: performed?.isNotNeeded === true };
   }

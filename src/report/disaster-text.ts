@@ -23,6 +23,14 @@ export function wayBackRemedy(outcome: Pick<FailureOutcome, "timeline">): string
   return remedies.length === 0 ? undefined : remedies.map(({ text }) => text).join(" ");
 }
 
+/** Says how to correct a runbook that stopped at a step while another one ended the outage. Returns undefined if there is none. */
+export function needlessRunbookRemedy({ timeline }: Pick<FailureOutcome, "timeline">): string | undefined {
+  const helpers = new Set(timeline?.stages.flatMap(({ runbook }) => runbook ?? []));
+  const refused = timeline?.steps.find(({ refusal }) => refusal !== undefined);
+  if (refused === undefined || helpers.size === 0 || helpers.has(refused.runbook)) return undefined;
+  return `Give runbook "${refused.runbook}" a trigger that this failure does not meet, or remove the reason for which its step ${refused.kind} was refused.`;
+}
+
 /** Returns the sentences that follow a timeline, the most important first. */
 export function aftermathSentences(outcome: FailureOutcome): string[] {
   return [

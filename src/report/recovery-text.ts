@@ -108,6 +108,8 @@ export function storeNames(stores: readonly StoreOutcome[]): Map<string, string>
   return new Map(stores.map(({ store }, index) => [store, (isUnique && short[index]) || nameText(store)]));
 }
 
+export const UNDAMAGED = "undamaged";
+
 /** Under ransomware, an RPO of 0s would claim that the store withstands it, although the failure does not reach it. */
 export function storeCell(
   loss: Pick<RecoveryRow, "store" | "rpo">,
@@ -116,7 +118,7 @@ export function storeCell(
   const damaged = stores.flatMap(({ store, damage }) => (damage ? store : []));
   const isSpared =
     kind === "dataDamage" && damaged.length > 0 && damaged.every((store) => store !== loss.store);
-  return isSpared && loss.rpo?.value === 0 && !loss.rpo.censored ? "undamaged" : rpoCell(loss);
+  return isSpared && loss.rpo?.value === 0 && !loss.rpo.censored ? UNDAMAGED : rpoCell(loss);
 }
 
 export function rpoCell({ store, rpo }: Pick<RecoveryRow, "store" | "rpo">): string {

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
 import { recoveryCourse, wayBackCourse } from "../../src/report/course-text.js";
+import { needlessRunbookRemedy } from "../../src/report/disaster-text.js";
 import { courseSection } from "../../src/report/terminal/course.js";
 import { fittedLines } from "../../src/report/terminal/screen.js";
 import { inputOf, runOf } from "./hand-made-runs.js";
@@ -56,6 +57,27 @@ describe("the way back", () => {
       );
     expect(textsOf(2)).toEqual(["to fence", "to promote (not needed)"]);
     expect(textsOf(1)).toEqual(["to fence and promote (1 not needed)"]);
+  });
+
+  it("marks a stage of the recovery that was not needed, and so took no time", () => {
+    const skipped = { ...step("restore users", 60, 60), isStage: true, isNotNeeded: true } as const;
+    const stages = [{ ...skipped, stage: "step" }] as const;
+    const timeline = { ...present(outcome.timeline, "a timeline"), stages, steps: [skipped] };
+    expect(recoveryCourse({ ...outcome, timeline })?.rows[0]?.text).toContain("not needed");
+  });
+
+  it("advises on a refused step only if another runbook ended the outage", () => {
+    const restore = { ...step("restore", 0, 60), isStage: true };
+    const remedyWith = (runbook: string) =>
+      needlessRunbookRemedy({
+        timeline: {
+          ...present(outcome.timeline, "a timeline"),
+          stages: [{ ...restore, stage: "step" }],
+          steps: [restore, { ...step("promote", 60, 61), runbook, refusal: "replicaBehind" }],
+        },
+      });
+    expect(remedyWith("failover")).toContain('"failover" a trigger');
+    expect(remedyWith("disaster")).toBeUndefined();
   });
 
   it("does not name merged waits after a short last one", () => {

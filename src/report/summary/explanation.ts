@@ -25,7 +25,12 @@ import { quorumAdvice } from "../../remedies/list/quorum.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { recoveryCourse } from "../course-text.js";
 import { cleanCopySentences, restoreSentence } from "../damage-text.js";
-import { idleRunbookSentences, refusalSentences, wayBackRemedy } from "../disaster-text.js";
+import {
+  idleRunbookSentences,
+  needlessRunbookRemedy,
+  refusalSentences,
+  wayBackRemedy,
+} from "../disaster-text.js";
 import { riskClause, riskFixText } from "../risk-text.js";
 import { stateClause } from "../state-text.js";
 import { decidingStep, requiringStep } from "./deciding-step.js";
@@ -85,7 +90,7 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
     };
   const isAboutObjective = objective !== undefined && "metric" in reason;
   const deciding = isAboutObjective ? objectiveReason(reason, objective, judgement) : reason;
-  const stopped = stoppedWayBackExplanation(deciding, sources);
+  const stopped = refusedStepExplanation(deciding, sources);
   if (stopped) return stopped;
   const harm = harmKindOf(deciding);
   const causedBy = isAboutObjective ? objective.worst.causedBy : undefined;
@@ -104,11 +109,11 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   return { ...found, ...(step !== undefined && { decides: step }) };
 }
 
-/** If the verdict is about a refused step of the way back, the outage before the repair has no part in it. */
-function stoppedWayBackExplanation(reason: Reason, sources: FactSources): Explanation | undefined {
+/** If the verdict is about a refused step that the recovery did not need, as in the way back, the outage has no part in it. */
+function refusedStepExplanation(reason: Reason, sources: FactSources): Explanation | undefined {
   if (reason.kind !== "obstacle" || reason.condition !== "stepRefused") return undefined;
   const outcome = outcomeIn(under(reason.failure, sources));
-  const remedy = outcome && wayBackRemedy(outcome);
+  const remedy = outcome && (wayBackRemedy(outcome) ?? needlessRunbookRemedy(outcome));
   return outcome && remedy ? { cause: refusalSentences(outcome), remedy } : undefined;
 }
 

@@ -26,6 +26,7 @@ import {
   stepsText,
   storeCell,
   storeNames,
+  UNDAMAGED,
   yearlyCell,
   yearlySentences,
 } from "../recovery-text.js";
@@ -238,17 +239,19 @@ function storeColumns(failures: readonly FailureOutcome[]): Column[] {
     const [largest = worst] = losses.sort(moreLossFirst);
     // etcd's objects have a value only under the failures after which etcd was restored.
     const isMinor = isCache === true || (index > 0 && losses.length < failures.length);
+    const cellUnder = (outcome: FailureOutcome): string =>
+      storeCell(outcome.stores.find((one) => one.store === store) ?? { store, rpo: null }, outcome);
+    const isSpared = failures.every((outcome) => cellUnder(outcome) === UNDAMAGED);
     return {
       title: `RPO of ${name}`,
-      cell: ({ outcome }) =>
-        storeCell(outcome.stores.find((one) => one.store === store) ?? { store, rpo: null }, outcome),
+      cell: ({ outcome }) => cellUnder(outcome),
       ...(isMinor && objective === undefined
         ? { dispensable: Infinity }
         : index > 0 && { dispensable: 1 + index / stores.length }),
       note:
         isMinor && objective === undefined && (isCache || (largest.rpo?.value === 0 && !largest.rpo.censored))
           ? ""
-          : `Worst RPO of ${name}: ${rpoCell(largest)}.`,
+          : `Worst RPO of ${name}: ${isSpared ? UNDAMAGED : rpoCell(largest)}.`,
     };
   });
 }
