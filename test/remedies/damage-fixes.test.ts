@@ -133,6 +133,13 @@ describe("a fix for damaged data", () => {
       { backups: [DAILY] },
       byHand({ "data.0.backup.pointInTime": { archiveEvery: "5m", replay: "30m" } }),
     ],
+    // 10m to decide and 30m to restore leave 20m.
+    [
+      "archivedLog",
+      "a tight RTO",
+      { backups: [DAILY], rto: "1h" },
+      byHand({ "data.0.backup.pointInTime": { archiveEvery: "5m", replay: "15m" } }),
+    ],
     ["archivedLog", "Redis", { backups: [DAILY], objects: redis("") }, NOTHING],
     // A day of the log is replayed in 48m, so an hour takes 2m. The promotion takes 4m.
     [
@@ -342,9 +349,9 @@ describe("what no fix can reach", () => {
 });
 
 it("an archived log whose assumed replay would miss the RTO gets the limit of that replay instead", async () => {
-  // 10m to decide and 30m to restore leave 20m, and the assumed replay takes 30m.
-  const { fields, obstacles } = await proposed("archivedLog", { backups: [DAILY], rto: "1h" });
-  expect([fields, obstacles.join().match(/\d+[hm]/g)]).toEqual([{}, ["1h", "20m"]]);
+  // 10m to decide and 30m to restore leave 5m, and the shortest assumed replay takes a quarter of the restore.
+  const { fields, obstacles } = await proposed("archivedLog", { backups: [DAILY], rto: "45m" });
+  expect([fields, obstacles.join().match(/\d+[hm]/g)]).toEqual([{}, ["45m", "5m"]]);
 });
 
 it("no fix may change the damage, or a stated time of a restore", async () => {

@@ -4,12 +4,15 @@
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { DamageFacts, NoCleanCopy, RestoreStage } from "../../base/metrics/damage-facts.js";
+import { MINUTE } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { Root } from "../../outages/diagnosis/types.js";
 import { type FixName, fix, notSimulated, type Remedies, worded } from "./remedy.js";
 
 /** Each of these fixes can provide a copy that is newer or faster than the one that was restored. Only the search tries them. */
 const BETTER_COPIES: readonly FixName[] = ["longerRetention", "protectedBackup", "delayedReplica"];
+
+const RAISE_DELAY = "raise the delay of the delayed replica";
 
 const WITHOUT_CLEAN_COPY: Readonly<Record<NoCleanCopy, (of: string) => Remedies>> = {
   noBackup: (of) =>
@@ -31,7 +34,7 @@ const WITHOUT_CLEAN_COPY: Readonly<Record<NoCleanCopy, (of: string) => Remedies>
     ),
   delayPassed: (of) =>
     worded(
-      `raise the delay of the delayed replica of ${nameText(of)}, or keep a backup too`,
+      `${RAISE_DELAY} of ${nameText(of)}, or keep a backup too`,
       fixesOf(of, "delayedReplica", "backupAndRestore"),
     ),
   backupUnreachable: (of) =>
@@ -76,14 +79,13 @@ export function damageLossRemedies(of: string, facts: DamageFacts): Remedies {
     source.kind === "pointInTime"
       ? `archive the log of ${nameText(of)} more often (archiveEvery)`
       : `back up ${nameText(of)} more often, or archive its log if it has one (pointInTime)`;
-  const text = facts.unusable.some(({ cause }) => cause === "delayPassed")
-    ? `raise the delay of the delayed replica, or ${newerBackup}`
-    : newerBackup;
+  const text = hasDelayPassed(facts) ? `${RAISE_DELAY}, or ${newerBackup}` : newerBackup;
   return worded(text, [limits, fixesOf(of, "backupInterval", "archivedLog", ...BETTER_COPIES)]);
 }
 
 /** The advice is about the longest stage of the outage. */
-function soonerRestore(of: string, { copy, stages, destroysBackups, assumedCopy }: DamageFacts): Remedies {
+function soonerRestore(of: string, facts: DamageFacts): Remedies {
+  const { copy, stages, destroysBackups, assumedCopy } = facts;
   const name = nameText(of);
   // Only the last stage can lack its end.
   const lengthUs = ({ fromUs, untilUs }: RestoreStage): number => (untilUs ?? Infinity) - fromUs;
@@ -103,13 +105,29 @@ function soonerRestore(of: string, { copy, stages, destroysBackups, assumedCopy 
       fix("damageLimits", `start the restore of ${name} sooner, with a shorter decision`, of),
       writeAlone,
     ];
-  const faster = fix("damageLimits", `make the restore of ${name} faster, and measure it`, of);
+  const faster = `make the restore of ${name} faster, and measure it`;
   const canDelay = !destroysBackups && copy?.source.kind !== "delayedReplica";
-  const replica = "keep a replica that applies its log late, if it has a log (delayedReplica)";
-  return [
-    canDelay ? worded(`${faster.text}, or ${replica}`, [faster, fixesOf(of, "delayedReplica")]) : faster,
+  const replica = hasDelayPassed(facts)
+    ? RAISE_DELAY
+    : "keep a replica that applies its log late, if it has a log (delayedReplica)";
+  const alone = `let ${name} write without its replicas while they copy (relaxReplication)`;
+  const options = [...(waitsForReplica(facts) ? [alone] : []), faster, ...(canDelay ? [replica] : [])];
+  return worded(options.slice(0, 2).join(", or "), [
+    fixesOf(of, "damageLimits"),
+    canDelay ? fixesOf(of, "delayedReplica") : [],
     writeAlone,
-  ];
+  ]);
+}
+
+/** A shorter wait is only the start of the restored primary. */
+export function waitsForReplica({ stages }: DamageFacts): boolean {
+  return stages.some(
+    ({ stage, fromUs, untilUs }) => stage === "replica" && (untilUs ?? Infinity) - fromUs >= MINUTE,
+  );
+}
+
+function hasDelayPassed({ unusable }: DamageFacts): boolean {
+  return unusable.some(({ cause }) => cause === "delayPassed");
 }
 
 function fixesOf(of: string, ...names: readonly FixName[]): Remedies {

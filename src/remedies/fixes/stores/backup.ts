@@ -9,6 +9,7 @@ import { listText, nameText } from "../../../base/words.js";
 import { type ApplicationModel, canBeRestored } from "../../../cluster/applications/rules/model.js";
 import { storeOf, storeRulesOf } from "../../../cluster/applications/rules/places.js";
 import { canPerform } from "../../../cluster/applications/rules/recovery-steps.js";
+import { damagesOf } from "../../../cluster/model/failures.js";
 import { FENCE_TIME, withNewPods } from "../../../scenario/applications/runbook-steps.js";
 import { unmetNeed } from "../../../scenario/compile/data-steps.js";
 import { TIMES } from "../../../scenario/init/study/actors.js";
@@ -55,7 +56,13 @@ function backup(situation: Situation): ReturnType<Proposal> {
   const place = (damaged ? undefined : spared.find(({ site }) => !lostSites.includes(site))) ?? spared.at(-1);
   if (place === undefined)
     return { obstacle: `The scenario has no place for a backup of ${name} that survives the failure.` };
-  const retentionUs = damaged && retentionFor(damaged.facts.unnoticedUs + durationUs(BACKUP.every), damaged);
+  // A new backup outlasts the latest notice, so that no second change has to raise its retention.
+  const noticesUs = damagesOf(damaged?.store.name ?? subject, model.failures).map(
+    ({ unnoticedUs }) => unnoticedUs,
+  );
+  const retentionUs =
+    damaged &&
+    retentionFor(Math.max(damaged.facts.unnoticedUs, ...noticesUs) + durationUs(BACKUP.every), damaged);
   const isProtected = damaged?.facts.destroysBackups === true;
   const kept = retentionUs === undefined ? "" : `, kept for ${durationText(retentionUs)}`;
   const settings = {

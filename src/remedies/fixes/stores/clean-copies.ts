@@ -12,9 +12,10 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { DAY, formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
 import { newestCleanCopy, newestFirst } from "../../../cluster/applications/rules/clean-copies.js";
-import type { BackupModel } from "../../../cluster/applications/rules/model.js";
+import type { ApplicationModel, BackupModel } from "../../../cluster/applications/rules/model.js";
 import { TIMES } from "../../../scenario/init/study/actors.js";
 import { durationUs } from "../../../scenario/scalars.js";
+import type { EditedFiles } from "../files.js";
 import { fixOf, type Proposal, type Situation } from "../fix.js";
 import { backupField, pathOfCopy, pathOfStore, settingChange } from "./copy-settings.js";
 import {
@@ -32,6 +33,10 @@ const RETENTIONS_US = [2, 7, 14, 30, 90, 365].map((days) => days * DAY);
 const DELAYS_US = [1, 2, 4, 8, 12, 24, 48].map((hours) => hours * HOUR);
 /** The first is CloudNativePG's default, and the last is what PostgreSQL's manual calls reasonable for `archive_timeout`. */
 export const ARCHIVE_INTERVALS_US = [5 * MINUTE, 2 * MINUTE, MINUTE];
+/** The assumed times of a replay, as fractions of the time to restore the backup. */
+const REPLAY_FRACTIONS = [1, 1 / 2, 1 / 4];
+/** The longest retention of automated backups in RDS, Aurora and Azure, and of the log in Cloud SQL Enterprise Plus. */
+const MANAGED_RETENTION_MAX_US = 35 * DAY;
 
 export const LONGER_RETENTION = fixOf(ofDamage(longerRetention));
 export const PROTECTED_BACKUP = fixOf(ofDamage(protectedBackup));
@@ -49,9 +54,15 @@ function longerRetention(damaged: DamagedStore, { files, subject }: Situation): 
   const lost = bestLostBackup(damaged, "backupExpired");
   if (lost === undefined) return undefined;
   const { backup, index, copy } = lost;
-  const us = retentionFor(copy.ageUs, damaged);
+  const limitUs = backup.pointInTime && isManaged(store, files) ? MANAGED_RETENTION_MAX_US : Infinity;
+  const isOffered = copy.ageUs + damaged.waitedUs < limitUs;
+  const us = Math.min(retentionFor(copy.ageUs, damaged), isOffered ? limitUs : Infinity);
   if (backup.retentionUs !== undefined && backup.retentionUs >= us) return undefined;
   const [name, field, kept] = [nameText(store.name), backupField(store, index), durationText(us)];
+  if (!isOffered)
+    return {
+      obstacle: `A retention of ${kept} for ${name}, because its provider keeps a log for ${durationText(limitUs)} at most. Keep snapshots for longer, and list them as a further backup.`,
+    };
   const oldUs = restorableStore(files.original, subject)?.recovery?.backups?.[index]?.retentionUs;
   const action = `Keep the backups of ${name}${backup.pointInTime ? " and their log" : ""} for at least ${kept}`;
   return {
@@ -65,6 +76,11 @@ function longerRetention(damaged: DamagedStore, { files, subject }: Situation): 
     caveats: ["Older backups take more storage, and deleted ones do not come back."],
     questions: [{ text: `May the data of ${name} be kept for ${kept}?` }],
   };
+}
+
+function isManaged({ name }: ApplicationModel, files: EditedFiles): boolean {
+  const { external = [] } = files.edited().parsed.scenario.spec;
+  return external.some((server) => server.preset !== undefined && `external/${server.name}` === name);
 }
 
 /** An offline copy would take longer to restore, and the scenario does not say how much. */
@@ -90,8 +106,8 @@ function protectedBackup(damaged: DamagedStore, { files }: Situation): ReturnTyp
 }
 
 /**
- * The scenario has no time for the replay, so the fix assumes that it doubles the restore. If only that guess would miss the RTO,
- * the search would drop the usual remedy without a word, so the result says how long the replay may take instead.
+ * The scenario has no time for the replay, so the fix assumes the longest of {@link REPLAY_FRACTIONS} that meets the RTO, and asks
+ * whether that limit holds. If none meets it, the result says how long the replay may take instead.
  */
 function archivedLog(damaged: DamagedStore, { files }: Situation): ReturnType<Proposal> {
   const { store, facts, rpoUs, rtoUs, waitedUs } = damaged;
@@ -106,19 +122,26 @@ function archivedLog(damaged: DamagedStore, { files }: Situation): ReturnType<Pr
   if (everyUs === undefined) return undefined;
   const name = nameText(store.name);
   const spareUs = rtoUs - waitedUs - backup.restoreUs;
-  if (spareUs >= MINUTE && spareUs <= backup.restoreUs)
+  const replaysUs = REPLAY_FRACTIONS.map((fraction) => fraction * backup.restoreUs);
+  const fittingUs = replaysUs.find((us) => us < spareUs);
+  if (spareUs >= MINUTE && fittingUs === undefined)
     return {
       obstacle: `An archived log of ${name} (pointInTime), because only a test can show how long its replay takes. For an RTO of ${durationText(rtoUs)}, that must be less than ${durationText(spareUs)}.`,
     };
-  const pointInTime = { archiveEvery: formatDuration(everyUs), replay: formatDuration(backup.restoreUs) };
+  const replayUs = fittingUs ?? backup.restoreUs;
+  const pointInTime = { archiveEvery: formatDuration(everyUs), replay: formatDuration(replayUs) };
+  const limit = { text: `Does a test show that the replay takes less than ${durationText(spareUs)}?` };
   return {
     of: name,
     summary: `a log that is archived every ${durationText(everyUs)}, for restores to a point in time`,
     edits: files.set(path, { pointInTime }),
     isWorkByHand: true,
-    assumes: `the replay takes another ${durationText(backup.restoreUs)}`,
+    assumes: `the replay takes another ${durationText(replayUs)}`,
     caveats: ["The log takes storage, and its replay lengthens every restore."],
-    questions: [{ text: `Can people find the moment at which the damage of ${name} began?` }],
+    questions: [
+      ...(replayUs < backup.restoreUs ? [limit] : []),
+      { text: `Can people find the moment at which the damage of ${name} began?` },
+    ],
     manualSteps: [`Archive the log of ${name} beside its backups, and measure a restore to a point in time.`],
   };
 }

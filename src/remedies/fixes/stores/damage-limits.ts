@@ -7,6 +7,7 @@
 import { durationText } from "../../../base/units/duration-text.js";
 import { MINUTE } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
+import { waitsForReplica } from "../../list/damage.js";
 import { fixOf } from "../fix.js";
 import { type DamagedStore, ofDamage } from "./damage.js";
 
@@ -30,10 +31,7 @@ function slowRestore({ store, facts, waitedUs, rtoUs }: DamagedStore): string | 
   if (waitedUs + restoreUs <= rtoUs) return undefined;
   const takes = `The restore of ${nameText(store.name)} takes ${durationText(restoreUs)}${copy.replayUs > 0 ? " with its replay" : ""}`;
   const rto = `an RTO of ${durationText(rtoUs)}`;
-  const waitsForReplica = facts.stages.some(
-    ({ stage, fromUs, untilUs }) => stage === "replica" && (untilUs ?? Infinity) - fromUs >= MINUTE,
-  );
-  const even = waitsForReplica ? ", even without a wait for a replica" : "";
+  const even = waitsForReplica(facts) ? ", even without a wait for a replica" : "";
   if (rtoUs - restoreUs >= MINUTE)
     return `A shorter decision, because only a drill can show one. ${takes}, so for ${rto} it must start within ${durationText(rtoUs - restoreUs)} of the notice instead of ${durationText(waitedUs)}${even}.`;
   const replica = destroysBackups ? ", and a delayed replica would be destroyed too" : "";
