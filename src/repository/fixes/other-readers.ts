@@ -3,7 +3,7 @@
  *
  * The writer edits no base and no earlier values file of a source that the user names. Three cases are left, which only a search
  * of the repository shows:
- * - A chart without values has only its values.yaml, on which values-staging.yaml builds.
+ * - A chart without further values has only its values.yaml, on which values-staging.yaml builds.
  * - The kustomization that the scenario names is itself the base of another environment.
  * - Flux or Argo CD sends one folder to several clusters.
  */
@@ -25,7 +25,7 @@ export async function otherReadersOf(
 ): Promise<Map<string, string>> {
   const defaults = defaultsOf(given.source);
   const hasDeployers = releases.some(({ deployer }) => deployer !== undefined);
-  if (!hasDeployers && valuesFilesIn(given.source).length > 0) return new Map();
+  if (!hasDeployers && valuesFilesIn(given.source).some((file) => file !== defaults)) return new Map();
   const scanned = scan([checkout.root], checkout.from);
   const readers = new Map<string, string>();
   const chart = scanned.charts.find(({ folder }) => posix.join(folder, "values.yaml") === defaults);
