@@ -185,6 +185,7 @@ function merged(made: readonly MadeChange[]): ShownChange {
     ...(whyByHand !== "" && { whyByHand }),
     summary: current.map(({ summary }) => summary).join(", "),
     edits: all.flatMap(({ edits }) => edits),
+    sourceFiles: [...new Set(all.flatMap(({ sourceFiles = [] }) => sourceFiles))],
     caveats: [...new Set(current.flatMap(({ caveats }) => caveats))],
     // An objection to an earlier step holds for the steps that build on it.
     questions: distinctQuestions(

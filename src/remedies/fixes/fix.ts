@@ -36,6 +36,8 @@ export interface Change {
   readonly whyByHand?: string;
   /** Set if a chart or an overlay was rendered with it (revisions.ts). A chart makes the `sideEffects` among its edits by itself. */
   readonly revised?: { readonly key: string; readonly sideEffects: readonly Edit[] };
+  /** The values files and overlays in which the patch makes it. Each cluster that has the object can have its own. */
+  readonly sourceFiles?: readonly string[];
   /** Set if it is made only because the other changes would block this operation. */
   readonly unblocks?: Operation | undefined;
   /** A value that Seatrial had to choose, as a clause such as "forceNewCluster takes 10m". */

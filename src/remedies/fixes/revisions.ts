@@ -22,6 +22,7 @@ export interface Revision {
   readonly budgets?: readonly Edit[];
   /** Where the patch makes the change. */
   readonly place?: Location | undefined;
+  readonly sourceFiles?: readonly string[];
   /** Set if the patch makes it in the `set` of the scenario, which is not deployed. */
   readonly isInSet?: boolean;
   /** Why no patch can make it, and what to change instead, in full sentences. */
@@ -41,7 +42,7 @@ export function revisedChange(proposed: Change, revisions: Revisions, files: Edi
   const key = revisionKey(proposed);
   const revision = revisions.get(key);
   if (revision === undefined) return proposed;
-  const { form, budgets = [], place, isInSet, obstacle } = revision;
+  const { form, budgets = [], place, sourceFiles = [], isInSet, obstacle } = revision;
   if (obstacle !== undefined)
     return { ...proposed, isWorkByHand: true, whyByHand: obstacle, revised: { key, sideEffects: [] } };
   const change = { ...proposed, ...form };
@@ -58,6 +59,7 @@ export function revisedChange(proposed: Change, revisions: Revisions, files: Edi
     ...change,
     summary: budgets.length > 0 ? `${change.summary}, with the chart's PodDisruptionBudget` : change.summary,
     edits: [...placed(change.edits), ...revised.sideEffects],
+    sourceFiles,
     ...(isInSet && { manualSteps: [...(change.manualSteps ?? []), SET_STEP] }),
     revised,
   };

@@ -1,5 +1,6 @@
 /** Turns changes into the plain data that results, screens and the top of a patch share. */
 import { isDeepEqual } from "../../base/units/plain-data.js";
+import { listText } from "../../base/words.js";
 import { changeText } from "../fixes/change-set.js";
 import type { EditedFiles } from "../fixes/files.js";
 import type { Change } from "../fixes/fix.js";
@@ -13,9 +14,13 @@ export function describedChanges(changes: readonly Change[], files: EditedFiles)
     // The patched scenario would pass although nothing real has changed.
     const lacksStep =
       !change.isWorkByHand && manualSteps.length === 0 && fields.every(({ object }) => object === null);
+    // A change is shown with the place of its first edit.
+    const otherFiles = (change.sourceFiles ?? []).filter((file) => file !== fields[0]?.file);
+    const alsoChanged =
+      otherFiles.length > 0 ? [`The patch changes ${listText(otherFiles, Infinity)} too.`] : [];
     return {
       text: changeText(change),
-      costs: change.caveats,
+      costs: [...alsoChanged, ...change.caveats],
       edits: fields,
       questions,
       manualSteps: lacksStep ? [scenarioOnlyStep("Make this change in the real system")] : manualSteps,

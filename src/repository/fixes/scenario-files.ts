@@ -87,7 +87,7 @@ export class EditableSources {
     const edited = this.all.flatMap((source) => source.objects.changes(source.editsAmong(simulated)));
     // In an overlay, an object can have another name than when it is rendered.
     const names = writes.map((write) => {
-      if (write.op === "patch") return write.target;
+      if (write.op === "patch") return [write.target, write.before.apiVersion];
       return write.op === "append" ? write.value : textAt(write.value, "metadata", "name");
     });
     const words = [

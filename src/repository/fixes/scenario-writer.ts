@@ -103,6 +103,7 @@ function revisionOf(
   const common = {
     budgets: [...new Map(budgets.map((edit) => [edit.object, edit])).values()],
     place: routes[0]?.places[0],
+    sourceFiles: routes.flatMap(({ places }) => places.map(({ file }) => file)),
     isInSet: parts.some(({ source }) => files.includes(source.setFile)),
   };
   const reformed = outcomes.flatMap(({ wish }) =>

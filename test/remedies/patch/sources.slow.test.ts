@@ -1,10 +1,12 @@
 /** Each test writes changes into a chart or an overlay, applies the patch with Git, and compares the rendered result with the simulated one. */
+
 import { execSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { ChangeSet } from "../../../src/remedies/fixes/change-set.js";
 import type { Change, DiagnosedNeed } from "../../../src/remedies/fixes/fix.js";
 import { FIXES } from "../../../src/remedies/fixes/table.js";
+import { describedChanges } from "../../../src/remedies/improvements/described-changes.js";
 import { type Edit, keyOfManifest, manifestKey } from "../../../src/remedies/manifests/edits.js";
 import { fixFiles } from "../../../src/remedies/patch/fix-files.js";
 import { asRendered, sourcePatchOf } from "../../../src/repository/fixes/scenario-writer.js";
@@ -56,7 +58,8 @@ async function fix(project: Project, ...proposed: (Edit[] | Pick<Change, "edits"
   expect(fixes.patch + project.read("results/x/fixed.yaml")).not.toContain(PASSWORD);
   const files = Array.from(fixes.patch.matchAll(/^\+\+\+ b\/(.*)/gm), ([, file]) => file);
   const byHand = changes.shown().flatMap(({ whyByHand }) => whyByHand ?? []);
-  return { fixes, files, byHand, shown: changes.shown() };
+  const shown = changes.shown();
+  return { fixes, files, byHand, shown, described: describedChanges(shown, changes.files) };
 }
 
 describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
@@ -116,10 +119,12 @@ describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
     expect((await fix(chart("{ chart: web }"), replicas(2))).files).toEqual(["web/values.yaml"]);
     const withPassword = chart(`{ chart: web, set: { dsn: ${PASSWORD} } }`);
     expect((await fix(withPassword, replicas(2))).files).toEqual(["web/values.yaml"]);
-    const project = chart("{ chart: web }", { "values/web-staging.yaml": "image: {tag: next}\n" });
-    project.write("web/values-staging.yaml", "image: {tag: next}\n");
-    const { fixes } = await fix(project, replicas(2));
-    expect(changedLines(fixes).at(-1)).toContain("set: {replicaCount: 2}");
+    for (const entry of ["{ chart: web }", "{ chart: web, values: [web/values.yaml] }"]) {
+      const project = chart(entry, { "values/web-staging.yaml": "image: {tag: next}\n" });
+      project.write("web/values-staging.yaml", "image: {tag: next}\n");
+      const { fixes } = await fix(project, replicas(2));
+      expect(changedLines(fixes).at(-1)).toContain("set: {replicaCount: 2}");
+    }
   });
 
   it("edits the set that decides the value, unless its line has a credential", async () => {
@@ -155,8 +160,7 @@ spec: {minAvailable: {{ sub .Values.replicaCount 1 }}, selector: {matchLabels: {
   });
 
   it("edits the HelmRelease of the simulated cluster", async () => {
-    const project = chart("{ manifests: [release.yaml] }", {
-      "release.yaml": `apiVersion: source.toolkit.fluxcd.io/v1
+    const release = `apiVersion: source.toolkit.fluxcd.io/v1
 kind: GitRepository
 metadata: {name: work, namespace: default}
 spec: {url: "https://example.org/shop/work"}
@@ -167,9 +171,16 @@ metadata: {name: web, namespace: default}
 spec:
   chart: {spec: {chart: ./web, sourceRef: {kind: GitRepository, name: work}}}
   values:
-${VALUES.replaceAll(/^(?=.)/gm, "    ")}`,
-    });
+${VALUES.replaceAll(/^(?=.)/gm, "    ")}`;
+    const project = chart("{ manifests: [release.yaml] }", { "release.yaml": release });
     expect((await fix(project, replicas(2), tolerations)).files).toEqual(["release.yaml"]);
+
+    const inOverlay = chart("{ kustomization: prod }", {
+      "base/release.yaml": release,
+      "base/kustomization.yaml": "resources: [release.yaml]\n",
+      "prod/kustomization.yaml": "resources: [../base]\n",
+    });
+    expect((await fix(inOverlay, replicas(2))).files).toEqual(["prod/kustomization.yaml"]);
   });
 });
 
@@ -245,9 +256,12 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("the patch for a
       "a/kustomization.yaml": overlay("replicas: [{name: web, count: 5}]\n"),
       "b/kustomization.yaml": overlay(),
     });
-    expect((await fix(project, replicas(3), tolerations)).files).toEqual(
-      ["b/kustomization.yaml", "a/kustomization.yaml"].toSorted(),
-    );
+    const { files, described } = await fix(project, replicas(3), tolerations);
+    expect(files).toEqual(["a/kustomization.yaml", "b/kustomization.yaml"]);
+    expect(described.map(({ edits, costs }) => [edits[0]?.file, ...costs])).toEqual([
+      ["b/kustomization.yaml"],
+      ["a/kustomization.yaml", expect.stringContaining("b/kustomization.yaml too")],
+    ]);
     expect(
       ["a", "b"].map((name) => parse(project.read(`${name}/kustomization.yaml`)).replicas[0].count),
     ).toEqual([5, 3]);
