@@ -214,6 +214,10 @@ function placementOf(
 function withoutAssumedObjectives(scenario: Scenario): Scenario {
   const { spec } = scenario;
   if (!hasAssumedObjectives(spec)) return scenario;
-  const assumptions = spec.assumptions?.filter(({ field, ignores }) => field === "plan" || ignores) ?? [];
+  const kept = spec.assumptions?.filter(({ field, ignores }) => field === "plan" || ignores) ?? [];
+  const assumptions = [
+    { text: "the objective of init does not count until you edit its bound", field: "plan" },
+    ...kept,
+  ];
   return { ...scenario, spec: { ...spec, objectives: [], assumptions } };
 }

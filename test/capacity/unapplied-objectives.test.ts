@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { setUpPlan } from "../../src/capacity/setup.js";
 import { unappliedObjectivesOf } from "../../src/capacity/unapplied-objectives.js";
 import { withoutFailureNames } from "../../src/capacity/variant.js";
 import type { Survival } from "../../src/outages/survivals.js";
@@ -79,4 +80,18 @@ it("keeps the loss of a rack with one node a loss of a rack", async () => {
   const { opened } = await openedOf(spec, false);
   expect(await unappliedObjectivesOf(opened, [])).toEqual(onMetric("podsPendingAtEnd", "anyRack"));
   expect((await withoutFailureNames(opened)).map(({ under }) => under)).toEqual([undefined, ["anyRack"]]);
+});
+
+it.each([
+  ["2m", 0, true],
+  ["3m", 1, false],
+])("a plan says whether it leaves out the objective of init, with a bound of %s", async (atMost, count, isSaid) => {
+  const text = "objective of recovery within 2m in the worst run";
+  const spec = specOf(app("web", 1), {
+    objectives: [{ metric: "rto", of: "*", atMost, over: "worst" }],
+    assumptions: [{ text, field: "objectives[].atMost", placeholder: "2m" }],
+  });
+  const { opened } = await setUpPlan((await openedOf(spec, false)).opened);
+  const { objectives, assumptions = [] } = opened.parsed.scenario.spec;
+  expect([objectives?.length, assumptions.some(({ field }) => field === "plan")]).toEqual([count, isSaid]);
 });
