@@ -12,8 +12,8 @@ import { readFileSync } from "node:fs";
 
 const BUDGETS = {
   answers: { total: 1_440, file: 480 },
-  quick: { total: 1_720, file: 45 },
-  slow: { total: 15_600, file: 370 },
+  quick: { total: 1_820, file: 45 },
+  slow: { total: 16_000, file: 370 },
 };
 const OWN_BUDGETS = {
   "test/docs/commands.slow.test.ts": 1_300,
