@@ -14,6 +14,7 @@ import { openCheckout } from "../repository/checkout.js";
 import { textAt } from "../repository/deployers/context.js";
 import { valuesFilesIn } from "../repository/discovery/chart-roots.js";
 import { normalised, type Scan, scan } from "../repository/discovery/scan.js";
+import { withValuesElsewhere } from "../repository/discovery/scenario-search.js";
 import { isInside } from "../repository/discovery/walk.js";
 import { isWorkloadKind, sourceFolder } from "../repository/environments.js";
 import { hasMixedPaths } from "../repository/exclusions.js";
@@ -52,6 +53,8 @@ export interface OpenOptions extends SourceOptions {
   readonly config: CheckConfig;
   /** The programs render these texts in place of the files on the disk. `from` must show them too. */
   readonly edited?: EditedTexts | undefined;
+  /** Set by `seatrial init`, whose search must not miss production (discovery/scenario-search.ts). */
+  readonly isForScenario?: boolean;
   readonly warn: Warn;
 }
 
@@ -83,7 +86,7 @@ export async function openEnvironments(
   from: FileSource,
   options: OpenOptions,
 ): Promise<OpenedEnvironments> {
-  const { name, config, strict = false, warn, edited = new Map() } = options;
+  const { name, config, strict = false, warn, edited = new Map(), isForScenario } = options;
   const inputs = paths.length === 0 ? [""] : paths;
   const folders = inputs.filter((input) => input !== "-").map((input) => folderOf(input, from));
   const version = config.settings.cluster.kubernetesVersion;
@@ -147,7 +150,8 @@ export async function openEnvironments(
       completed.push({ ...one, source: await withNeededPlaceholders(one.source, render, warn) });
     const repository = await renderRepository({
       checkout,
-      scanned,
+      scanned:
+        isForScenario && given.length === 0 ? withValuesElsewhere(scanned, folders, checkout) : scanned,
       folders,
       inputs: inputs.map(normalised),
       given: completed,
@@ -159,6 +163,7 @@ export async function openEnvironments(
       dividesEnvironments: excludesFromAll(config),
       isProductionChosen:
         (config.production !== undefined && given.length === 0) || (options.environment ?? []).length > 0,
+      isForScenario,
     });
     options.signal?.throwIfAborted();
     const others = accountsForAll ? unreadIn(repository, scanned, inputs, checkout.from) : repository.unused;

@@ -7,6 +7,7 @@ import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { discover, filesOfRelease } from "./discovery/discover.js";
 import { type MissedProduction, missedProduction } from "./discovery/missed-production.js";
 import type { Scan } from "./discovery/scan.js";
+import { includedProductionTrees } from "./discovery/scenario-search.js";
 import { withoutTestData } from "./discovery/test-data.js";
 import { remarkOn, unlistedSources, unusedFiles, unusedPart } from "./discovery/unused.js";
 import { isInside } from "./discovery/walk.js";
@@ -36,7 +37,8 @@ export interface RepositoryOptions {
   readonly dividesEnvironments: boolean;
   /** Whether the user has said which environments are production. */
   readonly isProductionChosen: boolean;
-  readonly isForScenario?: boolean;
+  /** A scenario also gets the overlays of production that others include, and the releases that lack some values. */
+  readonly isForScenario?: boolean | undefined;
 }
 
 export interface RenderedRepository extends Repository {
@@ -71,10 +73,13 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
     })),
   );
   const rest = unusedPart(kept, usageOf(listed, root).isUsed);
-  const found = options.searches
-    ? await discover(rest, from, (source) => treeOf(rootName(source, root), source))
+  const expandFound = (source: Source): Promise<Tree> => treeOf(rootName(source, root), source);
+  const found = options.searches ? await discover(rest, from, expandFound) : [];
+  const findsIncluded = options.searches && isForScenario === true;
+  const included = findsIncluded
+    ? await includedProductionTrees(kept, [...listed, ...found], root, expandFound)
     : [];
-  const trees = [...listed, ...found];
+  const trees = [...listed, ...found, ...included];
   const { blocked, read, isUsed } = usageOf(trees, root);
   const renderEdited = async (
     edited: EditedTexts,
@@ -109,7 +114,12 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
       : one;
   const isDivided = given.length === 0 || options.dividesEnvironments;
   const stated = new Set(trees.flatMap((tree) => (tree.environment === undefined ? [] : tree.releases)));
-  const unused = accountsForAll ? [...unusedFiles(kept, trees, isUsed, from).map(marked), ...testData] : [];
+  const bases = kept.includedOverlays.filter(
+    (folder) => !(findsIncluded && kept.includedProduction.includes(folder)),
+  );
+  const unused = accountsForAll
+    ? [...unusedFiles({ ...kept, includedOverlays: bases }, trees, isUsed, from).map(marked), ...testData]
+    : [];
   const unlisted = options.searches
     ? []
     : unlistedSources(accountsForAll ? rest : unusedPart(scanned, isUsed), from)

@@ -1,5 +1,6 @@
 /** Sorts the files below the checked paths into charts, kustomizations, values files and other manifests. */
 import { posix } from "node:path";
+import { PRODUCTION } from "../../base/check/production-name.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { expandPaths, kustomizationsAt } from "../../kube/read/files.js";
@@ -9,6 +10,7 @@ import { ignoredFolderOf } from "../../scenario/init/manifests.js";
 import { parseValues, textAt, withStrings } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
 import { isOfEnvironment, isOverlayOfStage, isValuesFile, testFolderOf } from "./names.js";
+import { isProductionStage } from "./stages.js";
 import { filesIn, foldersAbove } from "./walk.js";
 
 export interface FoundFolder {
@@ -32,6 +34,8 @@ export interface Scan {
   readonly settings: readonly string[];
   /** The kustomizations that are named after an environment, although another one includes them. */
   readonly includedOverlays: readonly string[];
+  /** The included kustomizations whose names say that they are production. */
+  readonly includedProduction: readonly string[];
   /** The files of all charts, and those that any kustomization names. */
   readonly accounted: readonly string[];
   /** The folders that were skipped because of their names, although they have YAML files. */
@@ -94,6 +98,10 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
         hasNoKind(file),
     ),
     includedOverlays: included.filter(isOverlayOfStage),
+    includedProduction: included.filter((folder) => {
+      const name = posix.basename(folder);
+      return isProductionStage(name) || (isOverlayOfStage(folder) && PRODUCTION.test(name));
+    }),
     accounted: [...named, ...charts.flatMap(({ files }) => files)],
     ignoredFolders: [...byIgnored].flatMap(
       ([folder, files]) => (files.some((file) => /\.ya?ml$/.test(file)) && folder) || [],

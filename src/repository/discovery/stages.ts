@@ -9,6 +9,7 @@ import { ENVIRONMENTS_FOLDER } from "./names.js";
 const STAGE = /^(?:dev(?:el(?:opment)?)?|stag(?:e|ing)|stg|test(?:ing)?|qa|uat|e2e|preprod|minikube)$/;
 /** These are also names of applications, so they count only where an environment is expected. */
 const POSSIBLE_STAGE = /^(?:integration|sandbox|preview|review|acceptance|tst|ci|lint|smoke|kind|local)$/;
+const LOAD_TEST = /^(?:load|perf(?:ormance)?|stress|soak|bench(?:mark)?)(?:test(?:s|ing)?)?$/;
 /** What may follow a stage: a number, a region or a provider. */
 const QUALIFIER =
   /^(?:[a-z]|us|eu|uk|ap|ca|asia|europe|(?:north|south)?(?:east|west)?|central|aws|eks|gcp|gke|azure|aks|k8s|cluster|env|region)$/;
@@ -27,6 +28,16 @@ export function isOtherStage(name: string, isCluster = false): boolean {
       (word) => STAGE.test(word) || (POSSIBLE_STAGE.test(word) && !(isCluster && word === "local")),
     )
   );
+}
+
+/** For names such as `prod-eu` and `shop-production`, but not `production-tools` or `prod-base`. */
+export function isProductionStage(name: string): boolean {
+  return PRODUCTION.test(name) && PRODUCTION.test(wordsOf(name).at(-1) ?? "");
+}
+
+/** A check judges such an environment like production, because one more does no harm there. A scenario has only one. */
+export function isLoadTest(name: string): boolean {
+  return !PRODUCTION.test(name) && LOAD_TEST.test(wordsOf(name).at(-1) ?? "");
 }
 
 /** Whether a folder or file of the path plainly stands for such a stage, and not for an application. */

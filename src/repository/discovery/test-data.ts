@@ -23,6 +23,7 @@ export function withoutTestData(
     values: scanned.values.filter(keeps),
     settings: scanned.settings.filter(keeps),
     includedOverlays: scanned.includedOverlays.filter(keeps),
+    includedProduction: scanned.includedProduction.filter(keeps),
   };
   const isEmpty = kept.charts.length + kept.kustomizations.length + kept.manifests.length === 0;
   return isEmpty ? { kept: scanned, skipped: [] } : { kept, skipped: [...skipped] };

@@ -41,6 +41,11 @@ function overlays(...names: string[]): Files {
   };
 }
 
+/** `folder` is two levels below the root. */
+function including(folder: string, included: string): Files {
+  return { [`${folder}/kustomization.yaml`]: `resources: [../../${included}]\n` };
+}
+
 function argoApplication(name: string, source: string): string {
   return `apiVersion: argoproj.io/v1alpha1
 kind: Application
@@ -90,6 +95,45 @@ describe("A repository", () => {
     );
     expect(await initIn(files, ["."], { environment: "dev" }).manifests()).toBe(
       '- { kustomization: "../overlays/dev" }',
+    );
+  });
+
+  it.each([
+    ["overlays/staging", "overlays/production"],
+    ["overlays/loadtest", "overlays/production"],
+    ["k8s/staging", "k8s/prod-eu"],
+  ])("gives production although %s includes %s", async (other, production) => {
+    const files = { ...overlays(), ...including(production, "base"), ...including(other, production) };
+    for (const options of [{}, { environment: production.endsWith("eu") ? "prod" : "production" }]) {
+      const { manifests, warnings } = initIn(files, ["."], options);
+      expect(await manifests()).toBe(`- { kustomization: "../${production}" }`);
+      expect(warnings).toEqual([]);
+    }
+  });
+
+  it("needs --environment if one production overlay includes another", async () => {
+    const files = {
+      ...overlays("production"),
+      ...including("overlays/production-eu", "overlays/production"),
+    };
+    await expect(initIn(files, ["."]).result).rejects.toThrow("found production and production-eu");
+  });
+
+  it("gives the cluster that wraps the overlay of its own environment", async () => {
+    const files = { ...overlays("production"), ...including("clusters/prod", "overlays/production") };
+    expect(await initIn(files, ["."]).manifests()).toBe('- { kustomization: "../clusters/prod" }');
+  });
+
+  it.each([
+    { folder: "overlays/staging", path: ".", stated: ["is staging,"] },
+    { folder: "overlays/dev", path: "overlays/dev", stated: ["is dev,"] },
+    { folder: "k8s/loadtest", path: ".", stated: ["is loadtest,"] },
+    { folder: "overlays/production", path: ".", stated: [] },
+    { folder: "overlays/eu", path: ".", stated: [] },
+  ])("with only $folder states $stated beside each verdict", async ({ folder, path, stated }) => {
+    const { assumptions } = await initIn({ ...overlays(), ...including(folder, "base") }, [path]).result;
+    expect(assumptions.filter(({ text }) => text.includes("environment"))).toMatchObject(
+      stated.map((words) => ({ text: expect.stringContaining(words), decidesResult: true })),
     );
   });
 

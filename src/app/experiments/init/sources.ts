@@ -2,15 +2,16 @@
  * Finds the charts and overlays among the paths of `seatrial init`, and renders them as the scenario will.
  *
  * A check judges every environment of a repository, but a scenario is about one cluster. Each path is therefore searched as
- * `seatrial check` searches it, and must have one production environment, unless `--environment` chooses. The paths that the
- * user names together run together. A path with nothing to render is read as plain manifests, and so is one that has
- * readable manifests but cannot be rendered.
+ * `seatrial check` searches it, with the additions in discovery/scenario-search.ts, and must have one production environment,
+ * unless `--environment` chooses. The paths that the user names together run together. A path with nothing to render is read as
+ * plain manifests, and so is one that has readable manifests but cannot be rendered.
  *
  * For example, `deploy` has the overlays `dev` and `production`, and `db.yaml` is a manifest. The scenario gets the entry
  * `{ kustomization: deploy/overlays/production }` and the path `db.yaml`.
  */
 import { posix } from "node:path";
 import { present } from "../../../base/assert.js";
+import { PRODUCTION } from "../../../base/check/production-name.js";
 import { listText } from "../../../base/words.js";
 import { type CheckConfig, NO_CONFIG } from "../../../check/config.js";
 import { type GuessedSource, guessSources } from "../../../check/init/sources.js";
@@ -22,13 +23,15 @@ import type { FileSource } from "../../../kube/read/file-source.js";
 import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
 import { blockedInto, hasWorkloads } from "../../../repository/deployed.js";
 import { readerOf } from "../../../repository/deployers/registry.js";
-import { isOtherJson, normalised, scan } from "../../../repository/discovery/scan.js";
-import { sourceFolder } from "../../../repository/environments.js";
+import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
+import { chartField, isOtherJson, normalised, scan } from "../../../repository/discovery/scan.js";
+import { isLoadTest, isOtherStage } from "../../../repository/discovery/stages.js";
+import { nameOf, sourceFolder, sourcePath } from "../../../repository/environments.js";
 import { rootOf } from "../../../repository/fixes/verify.js";
 import { isAmong } from "../../../repository/given-sources.js";
 import type { RenderedRepository } from "../../../repository/repository.js";
 import { renderScenarioSource } from "../../../repository/scenario-sources.js";
-import type { Release } from "../../../repository/types.js";
+import type { Release, Source } from "../../../repository/types.js";
 import { findManifests } from "../../../scenario/init/manifests.js";
 import type { Guess } from "../../../scenario/init/part.js";
 import type { InitRequest, ReferencedSources } from "../../../scenario/init/source.js";
@@ -163,7 +166,7 @@ async function contentOf(
     return { paths: [input] };
   };
   // The objects' warnings are given when the scenario reads them.
-  const options = { name, config, values, set, warn: () => {} };
+  const options = { name, config, values, set, isForScenario: true, warn: () => {} };
   const opened = await openEnvironments([input], from, options).catch((error: unknown) => {
     if (error instanceof BadInput) return error;
     throw error;
@@ -203,10 +206,7 @@ async function contentOf(
     const guessed = await guessSources({ ...repository, environments: [{ ...chosen, releases }] }, around);
     const isDivided = (root: Release): boolean =>
       environments.filter(({ releases }) => releases.some((release) => rootOf(release) === root)).length > 1;
-    const choice: Guess[] =
-      environments.length > 1 && named.length === 0
-        ? [{ text: `the environment to study is ${chosen.name} (--environment)`, field: FIELD }]
-        : [];
+    const choice = choiceOf(chosen, repository.root, environments.length > 1 && named.length === 0);
     for (const { subject, message, affectsVerdict } of repository.unused)
       if (affectsVerdict) warn(`${subject}: warning: ${message}`);
     const content = contentOfSources(guessed, from, search, (root) =>
@@ -231,18 +231,39 @@ async function contentOf(
   }
 }
 
-/** Leaves out an environment that only holds Applications which deploy to another one and could not be followed. */
+/**
+ * Leaves out an environment that only holds Applications which deploy to another one and could not be followed, and a load
+ * test beside an environment that is named after production.
+ */
 function productionAmong(
   environments: readonly EnvironmentInput[],
   { blocked }: RenderedRepository,
 ): EnvironmentInput[] {
-  const production = environments.filter(({ isProduction }) => isProduction);
+  const rated = environments.filter(({ isProduction }) => isProduction);
+  const isNamed = rated.some(({ name }) => PRODUCTION.test(name));
+  const production = rated.filter(({ name }) => !(isNamed && isLoadTest(name)));
   const senders = production
     .flatMap(({ releases }) => blockedInto(releases, blocked))
     .map(({ parent }) => parent);
   return production.filter(
     ({ releases }) => hasWorkloads(releases, blocked) || !senders.some((sender) => releases.includes(sender)),
   );
+}
+
+/** A result for another stage is easily taken for one of production, so that choice is stated beside each verdict. */
+function choiceOf({ name, releases }: EnvironmentInput, root: string, isGuessed: boolean): Guess[] {
+  // A folder such as k8s/loadtest gives its environment no name.
+  const stages = releases.flatMap((release) => {
+    const { source, deployer } = release;
+    const isOverlay = source.kind === "kustomization" && deployer === undefined;
+    return nameOf(release, root) ?? (isOverlay ? posix.basename(sourcePath(source, root)) : []);
+  });
+  const [stage] = stages;
+  if (stage !== undefined && stages.every((other) => isOtherStage(other, true) || isLoadTest(other))) {
+    const text = `the environment to study is ${stage}, which does not look like production`;
+    return [{ text, field: FIELD, decidesResult: true }];
+  }
+  return isGuessed ? [{ text: `the environment to study is ${name} (--environment)`, field: FIELD }] : [];
 }
 
 /** Each chart is an environment of its own. Earlier releases read the manifests, and skipped the charts. */
@@ -283,6 +304,7 @@ function contentOfSources(
       assumptions.push({ text, field: FIELD, decidesResult: true });
     } else {
       const set = source.kind === "chart" ? valuesToWrite(source, placeholders, from, warn) : {};
+      assumptions.push(...defaultValuesOf(source, Object.keys(set).length > 0, from));
       const environment = hasDeployers(root) ? environmentOf(root) : undefined;
       entries.push({
         ...entry,
@@ -292,6 +314,15 @@ function contentOfSources(
     }
   }
   return { paths, entries, assumptions };
+}
+
+/** Production seldom runs a chart's defaults, and they often have other replicas. */
+function defaultValuesOf(source: Source, hasSet: boolean, from: FileSource): Guess[] {
+  if (source.kind !== "chart" || typeof source.chart !== "string" || valuesFilesIn(source).length > 0)
+    return [];
+  const name = chartField(source.chart, "name", from);
+  const text = `the chart ${name} runs with its default values${hasSet ? ", apart from those under set" : ""}`;
+  return [{ text, field: FIELD, decidesResult: true }];
 }
 
 /** The facts come from the entries as they are written, so that they are those of a run. */

@@ -1,0 +1,45 @@
+/** Tests the values with which `initScenario` and its scenario render a chart. */
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
+import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.js";
+import { chart, type Files } from "../../check/repository/in-memory.js";
+import { isOnPath } from "../../real-api-server.js";
+import { repository, shareProgramRuns } from "../../repository/render/support.js";
+
+shareProgramRuns();
+
+async function study(files: Files, path: string, options: Partial<InitOptions> = {}) {
+  const root = repository({ ".git/HEAD": "", ...chart("charts/web", "replicas: 3\n"), ...files });
+  const { assumptions } = await initScenario([join(root, path)], { out: root, warn: () => {}, ...options });
+  const { compiled } = await compileAndValidate(await openScenario(join(root, "scenario.yaml"), {}, "first"));
+  return {
+    replicas: compiled.model.objects.flatMap((found) =>
+      found.kind === "Deployment" ? `${found.metadata.namespace} ${found.replicas}` : [],
+    ),
+    stated: assumptions.flatMap(({ text, decidesResult }) => (decidesResult ? text : [])),
+    missing: (compiled.unmodelled ?? []).map(({ message }) => message),
+  };
+}
+
+describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
+  const PRODUCTION = { "environments/production/values.yaml": "replicas: 1\n" };
+
+  it("gets the values of production from elsewhere in its repository", async () => {
+    const files = { ...PRODUCTION, "environments/staging/values.yaml": "replicas: 2\n" };
+    expect(await study(files, "charts/web")).toEqual({ replicas: ["default 1"], stated: [], missing: [] });
+  });
+
+  it("needs --environment if there are several of those", async () => {
+    const files = { ...PRODUCTION, "environments/prod-eu/values.yaml": "replicas: 2\n" };
+    await expect(study(files, "charts/web")).rejects.toThrow("found prod-eu and production");
+  });
+
+  it("states its default values without a warning, if the values may be for another chart", async () => {
+    expect(await study({ ...PRODUCTION, ...chart("charts/cart") }, "charts/web")).toEqual({
+      replicas: ["default 3"],
+      stated: [expect.stringMatching(/chart web .* default values/)],
+      missing: [],
+    });
+  });
+});
