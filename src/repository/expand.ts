@@ -5,6 +5,7 @@ import { Field } from "../kube/read/field.js";
 import { omissionAt } from "../kube/read/omissions.js";
 import { Problems } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
+import { completedValues } from "./completed-values.js";
 import {
   type DeployerContext,
   type Deployment,
@@ -16,7 +17,7 @@ import {
 import { unappliedFields } from "./deployers/fields.js";
 import { readerOf } from "./deployers/registry.js";
 import { isInside } from "./discovery/walk.js";
-import type { Release, Rendered, Source } from "./types.js";
+import type { Release, Render, Rendered, Source } from "./types.js";
 
 /** A chart can generate a new Application for itself each time it is rendered, so the tree needs an end. */
 const RELEASES_MAX = 5_000;
@@ -139,27 +140,37 @@ function readDeployer(
   return { results, lacksObject };
 }
 
+/** What a chart requires and lacks is most likely among the unknown values, which all others override. */
+async function withRequiredValues(source: Source, render: Render): Promise<Source> {
+  if (source.kind !== "chart") return source;
+  const { placeholders: data } = await completedValues(source, render);
+  if (Object.keys(data).length === 0) return source;
+  return { ...source, values: [{ type: "inline", data }, ...source.values] };
+}
+
 async function childOf(
   { document, parent }: Waiting,
   {
     name: part,
-    source,
+    source: named,
     cluster = parent.cluster,
     finish = (one) => one,
     whySkipped,
     remarks = [],
+    unknownValues = [],
   }: Deployment,
   render: (source: Source) => Promise<Rendered>,
 ): Promise<Release> {
   const kind = textAt(document.data, "kind");
   const name = `${namespaceOf(document.data)}/${textAt(document.data, "metadata", "name")}`;
+  const source = unknownValues.length > 0 ? await withRequiredValues(named, render) : named;
   const rendered = await render(source);
   const { file } = document;
   const remark = (about: YamlDocument, reason: string): Omission => ({
     ...uncheckedDeployer(about, reason),
     affectsVerdict: false,
   });
-  const gaps = [...rendered.gaps, ...remarks.map((reason) => remark(document, reason))];
+  const gaps = [...rendered.gaps, ...unknownValues, ...remarks.map((reason) => remark(document, reason))];
   const unapplied = unappliedFields(
     mappingAt(document.data, "spec"),
     readerOf(document.data)?.fields ?? {},

@@ -24,6 +24,7 @@ import type { WrittenSource } from "../scenario/schema/check-sources.js";
 import { isUnrelatedAddOn } from "./add-ons.js";
 import { openCheckout } from "./checkout.js";
 import { blockedInto, deployedBy, hasWorkloads } from "./deployed.js";
+import { adviceOnRemoteChart, textAt } from "./deployers/context.js";
 import { readerOf } from "./deployers/registry.js";
 import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { filesOfRelease } from "./discovery/discover.js";
@@ -112,7 +113,7 @@ export async function renderScenarioSource(
   const warnings = [
     ...placeholderWarnings(source),
     ...[...gaps, ...replaced].map(
-      (gap) => remoteChartWarning(gap, releases, documents) ?? warningOf(gap, checkout.root),
+      (gap) => remoteChartWarning(gap, releases, documents) ?? warningOf(gap, releases, checkout.root),
     ),
   ];
   const files = [...new Set(releases.flatMap(lineageOf).flatMap((release) => inputsOf(release, from)))];
@@ -221,7 +222,8 @@ function errorOf(
 }
 
 /** The results store the message, so a path in it does not depend on where the command was started. */
-function warningOf({ subject, kind, message, affectsVerdict }: Omission, root: string): RenderingProblem {
+function warningOf(gap: Omission, releases: readonly Release[], root: string): RenderingProblem {
+  const { subject, kind, message, affectsVerdict } = gap;
   const isPath =
     kind === undefined &&
     !isRemoteReference(subject) &&
@@ -229,13 +231,24 @@ function warningOf({ subject, kind, message, affectsVerdict }: Omission, root: s
     isInside(subject, root);
   const name = isPath ? posix.relative(root, subject) || "." : subject;
   return affectsVerdict
-    ? missingPart(name, `is not fully simulated: ${message}`)
+    ? missingPart(name, `is not ${isLeftOut(gap, releases) ? "" : "fully "}simulated: ${message}`)
     : { below: [], message: `${name}: ${message}`, warning: "harmlessSource" };
+}
+
+/** Whether the gap is an object of which nothing is simulated, such as a deployer none of whose sources was rendered. */
+function isLeftOut({ subject, kind }: Omission, releases: readonly Release[]): boolean {
+  const simulated = releases.flatMap(({ deployer, failure, documents }) => [
+    ...(deployer !== undefined && failure === undefined ? [deployer.document] : []),
+    ...documents.filter(({ data }) => readerOf(data) === undefined),
+  ]);
+  const isSubject = (document: YamlDocument): boolean =>
+    textAt(document.data, "kind") === kind && uncheckedDeployer(document, "").subject === subject;
+  return kind !== undefined && !simulated.some(isSubject);
 }
 
 /** A deployer would still name the remote chart after a download, so the renderer's advice does not apply. */
 function remoteChartWarning(
-  { subject }: Omission,
+  { subject, kind = "" }: Omission,
   releases: readonly Release[],
   documents: readonly YamlDocument[],
 ): RenderingProblem | undefined {
@@ -248,13 +261,14 @@ function remoteChartWarning(
   );
   if (remote.length === 0 || remote.length < failed.length) return undefined;
   const isAddOn = remote.every((source) => isUnrelatedAddOn(source, documents));
-  const clause = "is not simulated: its chart is remote; if it matters, list a copy in workload.manifests";
+  const clause = `is not simulated: its chart is remote; ${adviceOnRemoteChart(kind)}`;
   return { ...missingPart(subject, clause), ...(isAddOn && { isAddOn }) };
 }
 
 function missingPart(part: string, clause: string): RenderingProblem {
-  const message = `${part} ${clause}. To end this warning, add { text: ..., ignores: [${part}] } to spec.assumptions`;
-  return { below: [], message, warning: "missingSource", part };
+  const reason = `${part} ${clause}`;
+  const message = `${reason}. To end this warning, add { text: ..., ignores: [${part}] } to spec.assumptions`;
+  return { below: [], message, warning: "missingSource", part, reason };
 }
 
 function placeholderWarnings(source: Source): RenderingProblem[] {

@@ -7,6 +7,7 @@ import { listText } from "../../base/words.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
+import { completedValues } from "../../repository/completed-values.js";
 import { valuesFilesIn } from "../../repository/discovery/chart-roots.js";
 import { environmentOfPath } from "../../repository/discovery/names.js";
 import { isOtherJson, normalised } from "../../repository/discovery/scan.js";
@@ -16,7 +17,6 @@ import { rootOf } from "../../repository/fixes/verify.js";
 import { isAmong } from "../../repository/given-sources.js";
 import type { Release, Rendered, Repository, Source } from "../../repository/types.js";
 import type { WrittenSource } from "../../scenario/schema/check-sources.js";
-import { completedValues } from "./values.js";
 
 export interface GuessedSource {
   readonly root: Release;

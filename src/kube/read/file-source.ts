@@ -57,6 +57,8 @@ export interface RenderingProblem {
   readonly warning?: WarningKind;
   /** The name of the part that is missing, as `ignores` in `spec.assumptions` has it. */
   readonly part?: string;
+  /** Why that part is missing, without the advice to ignore it, which needs a scenario. */
+  readonly reason?: string;
   /** Set if that part is an add-on that nothing seems to need. */
   readonly isAddOn?: true;
 }

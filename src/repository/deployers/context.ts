@@ -1,5 +1,6 @@
 /** What the readers of Flux's and Argo CD's objects are given, and what they return. */
 import { posix } from "node:path";
+import type { Omission } from "../../base/problem.js";
 import { isMapping, listAt, mappingAt, valueAt } from "../../base/units/plain-data.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
@@ -17,13 +18,22 @@ export interface RepositoryLayout {
   readonly names: readonly string[];
   /** True if a deployer has a URL with the name of this repository, so that it is no fork under another name. */
   readonly isRecognised: boolean;
-  /** Whether a scenario names the source. It changes only the advice, because a scenario has no `--fetch`. */
+  /** Whether a scenario names the source. It has no `--fetch`, and it needs a release even if some of its values are unknown. */
   readonly isForScenario?: boolean | undefined;
 }
 
 /** Where the user can list a source that a deployer leaves open. */
 export function listOfSources({ isForScenario }: Pick<RepositoryLayout, "isForScenario">): string {
   return isForScenario ? "workload.manifests" : "seatrial.yaml";
+}
+
+/** A copy that is listed beside the deployer would get neither its values nor its namespace. */
+export function adviceOnRemoteChart(deployerKind: string): string {
+  const edit =
+    deployerKind === "HelmRelease"
+      ? "set its spec.chart.spec to { chart: ./FOLDER, sourceRef: { kind: GitRepository, name: flux-system } }, without a chartRef"
+      : "give its source this repository as repoURL, and path: FOLDER in place of chart";
+  return `to simulate it with its values, put the chart into a FOLDER of the repository (helm pull --untar), and in your working copy ${edit}`;
 }
 
 export interface DeployerContext extends RepositoryLayout {
@@ -47,6 +57,8 @@ export interface Deployment {
   readonly whySkipped?: (manifest: unknown) => string | undefined;
   /** Clauses about what it is rendered without, although that is unlikely to matter. */
   readonly remarks?: readonly string[];
+  /** The Secrets and ConfigMaps whose values the chart is rendered without, although they may matter. */
+  readonly unknownValues?: readonly Omission[];
 }
 
 /** A source that cannot be rendered. */

@@ -1,11 +1,14 @@
 /** Flux's HelmRelease (https://fluxcd.io/flux/components/helm/helmreleases/). */
 import { posix } from "node:path";
+import type { Omission } from "../../base/problem.js";
 import { listAt, mappingAt, valueAt } from "../../base/units/plain-data.js";
+import { omittedPath } from "../../kube/read/omissions.js";
 import { isEncryptedValue } from "../../kube/read/sops.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { mayDecideFindings, PLACEHOLDER } from "../render/placeholders.js";
 import type { ChartSource, Values } from "../types.js";
 import {
+  adviceOnRemoteChart,
   type DeployerContext,
   type DeployerReader,
   fieldsOf,
@@ -48,6 +51,9 @@ export const readHelmRelease: DeployerReader = (document, context) => {
   const skipsSchema = ["install", "upgrade"].some(
     (key) => mappingAt(data, "spec", key).disableSchemaValidation === true,
   );
+  const unknownValues = stored.flatMap(({ unknown }) =>
+    unknown === undefined ? [] : { ...omittedPath(document.file, unknown.message), ...unknown },
+  );
   const source: ChartSource = {
     kind: "chart",
     chart,
@@ -57,14 +63,15 @@ export const readHelmRelease: DeployerReader = (document, context) => {
     ...(overrides.length > 0 && { overrides }),
     options: {
       caller: "flux",
-      // A schema may reject a placeholder.
-      skipsSchema: skipsSchema || stored.some(({ isPlaceholder }) => isPlaceholder),
+      // A schema may reject a placeholder, or require a value that is unknown.
+      skipsSchema:
+        skipsSchema || unknownValues.length > 0 || stored.some(({ isPlaceholder }) => isPlaceholder),
       skipsDefaults: valuesFiles.length > 0 && !valuesFiles.some((file) => isDefaults(file, chart, context)),
     },
   };
   const remarks = stored.flatMap(({ remark }) => remark ?? []);
   const finish = (one: YamlDocument): YamlDocument => withCommonMetadata(one, data);
-  return [{ name: "", source, cluster: remoteClusterOf(data), remarks, finish }];
+  return [{ name: "", source, cluster: remoteClusterOf(data), remarks, unknownValues, finish }];
 };
 
 function isDefaults(file: string, chart: ChartSource["chart"], context: DeployerContext): boolean {
@@ -119,7 +126,7 @@ function localChart(
 function missingSource(reference: unknown, { isForScenario }: DeployerContext): Obstacle {
   const kind = textAt(reference, "kind");
   const wayOut = isForScenario
-    ? "copy the chart into the repository"
+    ? adviceOnRemoteChart("HelmRelease")
     : "check the whole repository with --fetch";
   return { reason: `its chart is remote, and its ${kind} is not among the checked files; ${wayOut}` };
 }
@@ -139,6 +146,8 @@ interface StoredValues {
   readonly values?: Values | Obstacle;
   readonly remark?: string;
   readonly isPlaceholder?: true;
+  /** Set if the release is rendered without these values. */
+  readonly unknown?: Pick<Omission, "subject" | "kind" | "message">;
 }
 
 /** Follows `ChartValuesFromReferences` in fluxcd/pkg/chartutil/values.go. */
@@ -162,7 +171,10 @@ function storedValues(reference: unknown, owner: unknown, context: DeployerConte
   const target = textAt(reference, "targetPath");
   const lacksKey = document !== undefined && !isEncrypted;
   if (target === "" || lacksKey || mayDecideFindings(target.replace(/\[\d+\]/g, "").split(".")))
-    return { values: valuesObstacle(reference, state, context) };
+    // Flux does not install a release whose key is missing either.
+    return context.isForScenario && !lacksKey
+      ? { unknown: unknownHolder(reference, owner, state) }
+      : { values: valuesObstacle(reference, state, context) };
   return {
     values: { type: "set-string", assignment: `${target}=${PLACEHOLDER}` },
     remark: `it is checked with a placeholder for ${target}, because ${holderOf(reference)} ${state}`,
@@ -197,12 +209,28 @@ function valuesIn(
   };
 }
 
+/** The missing part is the Secret or ConfigMap. A scenario that ignores it must still be warned if the whole release is lost. */
+function unknownHolder(
+  reference: unknown,
+  owner: unknown,
+  state: string,
+): NonNullable<StoredValues["unknown"]> {
+  const [kind, namespace] = [textAt(reference, "kind"), namespaceOf(owner)];
+  const release = `HelmRelease ${namespace}/${textAt(owner, "metadata", "name")}`;
+  return {
+    subject: `${kind.toLowerCase()}/${namespace}/${textAt(reference, "name")}`,
+    kind,
+    message: `it ${state}, so ${release} is rendered without its values`,
+  };
+}
+
 function holderOf(reference: unknown): string {
   return `${textAt(reference, "kind")} ${textAt(reference, "name")}`;
 }
 
 function valuesObstacle(reference: unknown, state: string, context: DeployerContext): Obstacle {
-  return {
-    reason: `it takes values from ${holderOf(reference)}, which ${state}; list the chart in ${listOfSources(context)} with the values to use`,
-  };
+  const wayOut = context.isForScenario
+    ? "correct that, because Flux cannot install it either"
+    : "list the chart in seatrial.yaml with the values to use";
+  return { reason: `it takes values from ${holderOf(reference)}, which ${state}; ${wayOut}` };
 }

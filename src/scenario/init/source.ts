@@ -2,6 +2,7 @@
 
 import { posix, relative } from "node:path";
 import type { InputMessage } from "../../base/problem.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
 import { Field } from "../../kube/read/field.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { NodeGroupReader } from "../../kube/read/node-groups.js";
@@ -113,7 +114,7 @@ function readManifests(
   const found = findManifests(searchPaths, from, reading, rendered);
   if (found.renderedErrors.length > 0) return { errors: found.renderedErrors };
   if (isPiped && !found.files.includes("-")) return { errors: found.errors };
-  if (!found.objects.some((object) => object.kind === "Pod" || object.kind === "Node" || isWorkload(object)))
+  if (!found.objects.some(canBeStudied))
     return withoutManifests(referenced?.inputs ?? paths, name, found, from);
   const gaps = [...found.errors, ...found.strictErrors];
   if (strict === true && gaps.length > 0) return { errors: gaps };
@@ -165,6 +166,11 @@ function readManifests(
     nodeGroups,
     describedProvider,
   };
+}
+
+/** An input needs at least one such object. */
+export function canBeStudied(object: KubernetesObject): boolean {
+  return object.kind === "Pod" || object.kind === "Node" || isWorkload(object);
 }
 
 function describesNodeGroups(document: YamlDocument): boolean {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
 import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { chart, type Files } from "../../check/repository/in-memory.js";
+import { chart, type Files, object } from "../../check/repository/in-memory.js";
 import { isOnPath } from "../../real-api-server.js";
 import { repository, shareProgramRuns } from "../../repository/render/support.js";
 
@@ -41,5 +41,32 @@ describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
       stated: [expect.stringMatching(/chart web .* default values/)],
       missing: [],
     });
+  });
+});
+
+describe.skipIf(!isOnPath("helm"))("A HelmRelease whose Secret is not in the repository", () => {
+  const release = object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web", {
+    spec: {
+      chart: { spec: { chart: "./charts/web", sourceRef: { kind: "GitRepository", name: "flux-system" } } },
+      values: { replicas: 2 },
+      valuesFrom: [{ kind: "Secret", name: "private" }],
+    },
+  });
+
+  it.each([
+    ["nothing", ""],
+    ["a password", '# {{ required "password is required" .Values.password }}'],
+  ])("has its known values if the chart requires %s, and lacks only the Secret", async (_, template) => {
+    const files = { "flux/web.yaml": release, "charts/web/templates/secret.yaml": template };
+    expect(await study(files, ".")).toEqual({
+      replicas: ["ops 2"],
+      stated: [],
+      missing: [expect.stringMatching(/is not simulated: .* ignores: \[secret\/ops\/private\]/)],
+    });
+  });
+
+  it("is itself the missing part if its chart fails", async () => {
+    const files = { "flux/web.yaml": release, "charts/web/templates/secret.yaml": '{{ fail "no" }}' };
+    await expect(study(files, ".")).rejects.toThrow("helmrelease/ops/web is not simulated: helm failed");
   });
 });

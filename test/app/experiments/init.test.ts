@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
 import { validateFiles } from "../../../src/app/experiments/validate.js";
 import { application } from "../../check/fixes/applications.js";
+import { object } from "../../check/repository/in-memory.js";
 import { type Files, repository } from "../../repository/render/support.js";
 
 const NODE_POOL = `apiVersion: karpenter.sh/v1
@@ -174,6 +175,22 @@ describe("A repository", () => {
     expect(readFileSync(file, "utf8").includes("ignores: [application/argocd/tool]")).toBe(row.isIgnored);
     expect(readFileSync(file, "utf8").includes("but keep")).toBe(row.isIgnored);
     expect(problems.some(({ isUnmodelled }) => isUnmodelled)).toBe(!row.isIgnored);
+  });
+
+  it("with only remote charts gives advice that needs no scenario", async () => {
+    const flux = object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web", {
+      spec: { chart: { spec: { chart: "web", sourceRef: { kind: "HelmRepository", name: "charts" } } } },
+    });
+    const argo = argoApplication("web", '{ repoURL: "https://charts.example", chart: web }');
+    for (const [deployer, field] of [
+      [flux, "spec.chart.spec"],
+      [argo, "repoURL"],
+    ] as const) {
+      const { result, warnings } = initIn({ "apps.yaml": deployer }, ["."]);
+      await expect(result).rejects.toThrow(field);
+      await expect(result).rejects.not.toThrow(/workload\.manifests|spec\.assumptions/);
+      expect(warnings).toEqual([]);
+    }
   });
 
   it.each(["argocd/web", "other/cart"])("names an Application of another repository in %s", async (path) => {

@@ -19,7 +19,7 @@ import { openCheckFiles } from "../../../check/open-check.js";
 import { type EnvironmentInput, openEnvironments } from "../../../check/open-environments.js";
 import { BadInput, unknownValue, type Warn } from "../../../experiments/input/bad-input.js";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
-import type { FileSource } from "../../../kube/read/file-source.js";
+import type { FileSource, RenderingProblem } from "../../../kube/read/file-source.js";
 import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
 import { blockedInto, hasWorkloads } from "../../../repository/deployed.js";
 import { readerOf } from "../../../repository/deployers/registry.js";
@@ -34,7 +34,7 @@ import { renderScenarioSource } from "../../../repository/scenario-sources.js";
 import type { Release, Source } from "../../../repository/types.js";
 import { findManifests } from "../../../scenario/init/manifests.js";
 import type { Guess } from "../../../scenario/init/part.js";
-import type { InitRequest, ReferencedSources } from "../../../scenario/init/source.js";
+import { canBeStudied, type InitRequest, type ReferencedSources } from "../../../scenario/init/source.js";
 import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
 import { mapPaths } from "../../../scenario/paths.js";
 import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.js";
@@ -115,7 +115,7 @@ export async function withReferencedSources(
   );
   const entries = contents.flatMap((content) => content.entries ?? []);
   const assumptions = contents.flatMap((content) => content.assumptions ?? []);
-  const { documents, assumptions: ofAddOns } = await renderEntries(entries, from, search);
+  const { documents, assumptions: ofAddOns } = await renderEntries(entries, remaining, from, search);
   return {
     paths: remaining,
     referenced: { inputs, entries, assumptions: [...assumptions, ...ofAddOns], documents },
@@ -328,13 +328,13 @@ function defaultValuesOf(source: Source, hasSet: boolean, from: FileSource): Gue
 /** The facts come from the entries as they are written, so that they are those of a run. */
 async function renderEntries(
   entries: readonly WrittenSource[],
+  plainPaths: readonly string[],
   from: FileSource,
   { out, strict, warn }: Search,
 ): Promise<Pick<ReferencedSources, "documents" | "assumptions">> {
   const document = generatedDocument(posix.join(normalised(out), SCENARIO_FILE));
   const documents: YamlDocument[] = [];
-  const errors: string[] = [];
-  const addOns = new Set<string>();
+  const problems: RenderingProblem[] = [];
   for (const entry of entries) {
     const rendering = await renderScenarioSource(
       entry,
@@ -343,13 +343,30 @@ async function renderEntries(
       DEFAULT_KUBERNETES_VERSION,
     );
     documents.push(...rendering.documents);
-    for (const { message, warning, part, isAddOn } of rendering.problems)
-      if (warning === undefined || (strict && warning === "missingSource")) errors.push(message);
-      else if (isAddOn) addOns.add(present(part, "an add-on has a name"));
-      else warn(`warning: ${message}`);
+    problems.push(...rendering.problems);
   }
-  if (errors.length > 0) throw new BadInput(errors);
+  const missing = problems.filter(({ warning }) => warning === "missingSource");
+  // Without a workload no scenario is written, so the missing parts are the cause, and nothing can ignore them.
+  const isEmpty = missing.length > 0 && plainPaths.length === 0 && lacksWorkloads(documents, from);
+  const errors = problems.filter(
+    (problem) => problem.warning === undefined || ((strict || isEmpty) && missing.includes(problem)),
+  );
+  const addOns = new Set<string>();
+  for (const { message, part, isAddOn } of problems.filter((problem) => !errors.includes(problem)))
+    if (isAddOn) addOns.add(present(part, "an add-on has a name"));
+    else warn(`warning: ${message}`);
+  if (errors.length > 0)
+    throw new BadInput([
+      ...errors.map(({ reason, message }) => reason ?? message),
+      ...(isEmpty ? ["expected at least one workload, found none without these parts"] : []),
+    ]);
   const ignores = [...addOns];
   const text = `the remote add-ons (${listText(ignores)}) take no capacity and serve no request`;
   return { documents, assumptions: ignores.length === 0 ? [] : [{ text, ignores }] };
+}
+
+/** An invalid object may well be a workload, and its own error says more. */
+function lacksWorkloads(documents: readonly YamlDocument[], from: FileSource): boolean {
+  const { objects, renderedErrors } = findManifests([], from, undefined, documents);
+  return renderedErrors.length === 0 && !objects.some(canBeStudied);
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { completedValues } from "../../../src/check/init/values.js";
-import type { ChartSource, Rendered } from "../../../src/repository/types.js";
-import { partly } from "../../hand-made.js";
+import { completedValues } from "../../src/repository/completed-values.js";
+import type { ChartSource, Rendered } from "../../src/repository/types.js";
+import { partly } from "../hand-made.js";
 
 const TEXT = expect.any(String);
 
