@@ -1,5 +1,7 @@
 /** Reads the name of an environment from the conventions of paths, such as overlays/production or values-prod.yaml. */
+
 import { posix } from "node:path";
+import { PRODUCTION } from "../../base/check/production-name.js";
 import { isInside } from "./walk.js";
 
 /** The folders whose sub-folders are environments. */
@@ -64,4 +66,9 @@ export function testFolderOf(path: string, checked: readonly string[]): string |
   if (match === null || ENVIRONMENTS_FOLDER.test(posix.basename(below.slice(0, match.index))))
     return undefined;
   return posix.join(start, below.slice(0, match.index + match[0].length));
+}
+
+/** `prod` and `production` are one environment. */
+export function isSameEnvironment(a = "", b = ""): boolean {
+  return a === b || [a, b].every((name) => isStageName(name) && PRODUCTION.test(name));
 }

@@ -7,13 +7,12 @@
  * - The user names charts/shop, whose values are in environments/production/values.yaml.
  */
 import { posix } from "node:path";
-import { PRODUCTION } from "../../base/check/production-name.js";
 import { nameOf, sourceFolder } from "../environments.js";
 import type { Tree } from "../expand.js";
 import type { Checkout } from "../in-memory.js";
 import type { Release, Source } from "../types.js";
 import { valuesFilesOf } from "./chart-roots.js";
-import { environmentOfPath, isStageName } from "./names.js";
+import { environmentOfPath, isSameEnvironment } from "./names.js";
 import { type Scan, scan } from "./scan.js";
 import { isLoadTest, isOtherStage } from "./stages.js";
 import { withoutTestData } from "./test-data.js";
@@ -49,7 +48,7 @@ function standsFor(release: Release, overlay: string, root: string): boolean {
   // Overlays beside each other are alternatives, even if their paths give the same name.
   if (posix.dirname(folder) === posix.dirname(overlay)) return false;
   const included = environmentOfPath(posix.relative(root, overlay)) ?? posix.basename(overlay);
-  return name === included || [name, included].every((stage) => isStageName(stage) && PRODUCTION.test(stage));
+  return isSameEnvironment(name, included);
 }
 
 /** Adds the values files that a search of the whole repository pairs with the scanned charts. */

@@ -8,10 +8,9 @@
  * - Flux or Argo CD sends one folder to several clusters.
  */
 import { posix } from "node:path";
-import { PRODUCTION } from "../../base/check/production-name.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.js";
-import { environmentOfPath, isStageName } from "../discovery/names.js";
+import { environmentOfPath, isSameEnvironment } from "../discovery/names.js";
 import { scan } from "../discovery/scan.js";
 import { renderRepository } from "../repository.js";
 import type { ScenarioSource } from "../scenario-sources.js";
@@ -53,6 +52,7 @@ export async function otherReadersOf(
     accountsForAll: false,
     dividesEnvironments: false,
     isProductionChosen: true,
+    isForScenario: true,
   });
   const simulated = all.flatMap((source) => source.releases.flatMap(lineageOf));
   for (const release of environments.flatMap((environment) => environment.releases)) {
@@ -68,10 +68,6 @@ export function defaultsOf(source: Source): string | undefined {
   return source.kind === "chart" && typeof source.chart === "string"
     ? posix.join(source.chart, "values.yaml")
     : undefined;
-}
-
-function isSameEnvironment(a = "", b = ""): boolean {
-  return a === b || [a, b].every((name) => isStageName(name) && PRODUCTION.test(name));
 }
 
 /** The search finds the simulated releases again, possibly below a further root, which gives them other ids. */
