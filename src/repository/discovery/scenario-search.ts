@@ -45,6 +45,8 @@ function standsFor(release: Release, overlay: string, root: string): boolean {
   const folder = sourceFolder(release.source);
   const name = nameOf(release, root) ?? "";
   if (release.deployer !== undefined) return folder === overlay || !(isOtherStage(name) || isLoadTest(name));
+  // A kustomization above the overlay is the entry point of its repository.
+  if (folder !== overlay && isInside(overlay, folder)) return true;
   // Overlays beside each other are alternatives, even if their paths give the same name.
   if (posix.dirname(folder) === posix.dirname(overlay)) return false;
   const included = environmentOfPath(posix.relative(root, overlay)) ?? posix.basename(overlay);

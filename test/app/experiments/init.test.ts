@@ -125,6 +125,14 @@ describe("A repository", () => {
     expect(await initIn(files, ["."]).manifests()).toBe('- { kustomization: "../clusters/prod" }');
   });
 
+  it("gives the kustomization at its root if that wraps production", async () => {
+    const files = {
+      ...overlays("dev", "production"),
+      "kustomization.yaml": "resources: [overlays/production]\n",
+    };
+    expect(await initIn(files, ["."]).manifests()).toBe('- { kustomization: ".." }');
+  });
+
   it.each([
     { folder: "overlays/staging", path: ".", stated: ["is staging,"] },
     { folder: "overlays/dev", path: "overlays/dev", stated: ["is dev,"] },
