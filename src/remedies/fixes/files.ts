@@ -19,7 +19,7 @@ import { pathInData } from "../../scenario/aliases.js";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { inlineDocuments, manifestDocuments } from "../../scenario/compile/objects.js";
 import { clusterFacts } from "../../scenario/init/facts.js";
-import { shownPath } from "../../scenario/paths.js";
+import { relativePath, shownPath } from "../../scenario/paths.js";
 import { validateScenario } from "../../scenario/scenario.js";
 import { scenarioSchema } from "../../scenario/schema/scenario.js";
 import type { FieldEdit } from "../improvements/types.js";
@@ -205,6 +205,11 @@ export class EditedFiles {
     return fields.filter((one, index) => fields.findIndex((other) => isDeepEqual(one, other)) === index);
   }
 
+  /** A values file or a kustomization keeps its folder, because those of other environments have the same name. */
+  sourcePath(file: string): string {
+    return relativePath(this.opened.parsed.document.file, file);
+  }
+
   /** An edit applies to the object as the user wrote it, also after an earlier one has changed its kind. */
   #ofWrittenObjects(edits: readonly Edit[]): Edit[] {
     const { renames } = this;
@@ -220,7 +225,8 @@ export class EditedFiles {
   #locate(edit: Edit): Pick<FieldEdit, "file" | "line"> {
     const { document } = this.opened.parsed;
     const creation = this.#edits.find(({ op, object }) => op === "create" && object === edit.object);
-    const place = edit.place ?? new WrittenObjects([document, ...this.#documents]).locate(creation ?? edit);
+    if (edit.place !== undefined) return { file: this.sourcePath(edit.place.file), line: edit.place.line };
+    const place = new WrittenObjects([document, ...this.#documents]).locate(creation ?? edit);
     const { file, line } = present(place, "an edited object has a position");
     return { file: shownPath(document, file), line };
   }

@@ -15,7 +15,9 @@ export function describedChanges(changes: readonly Change[], files: EditedFiles)
     const lacksStep =
       !change.isWorkByHand && manualSteps.length === 0 && fields.every(({ object }) => object === null);
     // A change is shown with the place of its first edit.
-    const otherFiles = (change.sourceFiles ?? []).filter((file) => file !== fields[0]?.file);
+    const otherFiles = (change.sourceFiles ?? [])
+      .map((file) => files.sourcePath(file))
+      .filter((file) => file !== fields[0]?.file);
     const alsoChanged =
       otherFiles.length > 0 ? [`The patch changes ${listText(otherFiles, Infinity)} too.`] : [];
     return {

@@ -247,6 +247,21 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("the patch for a
     expect(changedLines(fixes)).toContain('+        "replicas": 3,');
   });
 
+  it("names the folder of an overlay that is outside that of the scenario", async () => {
+    const project = projectWith("", {
+      ...BASE,
+      "prod/kustomization.yaml": overlay(),
+      "study/scenario.yaml": scenario("  workload: { manifests: [{ kustomization: ../prod }] }\n"),
+    });
+    const proposed = new ChangeSet(await project.open("study/scenario.yaml")).with(WANTED, [
+      () => ({ summary: "more replicas", caveats: [], edits: replicas(3) }),
+    ]);
+    const changes = await asRendered(proposed ?? expect.unreachable());
+    expect(describedChanges(changes.shown(), changes.files)).toMatchObject([
+      { edits: [{ file: "../prod/kustomization.yaml" }], costs: [] },
+    ]);
+  });
+
   it("gives each cluster the edit in its overlay, and lowers no replicas", async () => {
     const cluster = (name: string) =>
       `    - { name: in-${name}, centres: [${name}], workload: { manifests: [{ kustomization: ${name} }] } }\n`;
