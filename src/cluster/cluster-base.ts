@@ -174,15 +174,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
 }
 
 type ServiceName =
-  | "network"
-  | "api"
-  | "etcd"
-  | "observer"
-  | "webhooks"
-  | "cores"
-  | "roles"
-  | "provider"
-  | "storage";
+  "network" | "api" | "etcd" | "observer" | "webhooks" | "cores" | "roles" | "provider" | "storage";
 
 /**
  * A service is null until it has been built. An optional service that the scenario does not use is undefined.

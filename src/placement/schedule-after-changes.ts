@@ -24,7 +24,7 @@ export function scheduleAfterChanges(
   const placements = new Map<string, Placement>();
   const evicted = new Map<string, string>();
   const replaced = new Set<string>();
-  for (let progress = true; progress; ) {
+  for (let progress = true; progress;) {
     const result = schedulePending(cluster);
     for (const placement of result.placements) placements.set(placement.pod, placement);
     for (const [pod, node] of result.evicted) evicted.set(pod, node);

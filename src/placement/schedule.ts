@@ -80,7 +80,7 @@ class Scheduling {
       const { info } = this.#cluster.pod(key);
       this.#cluster.framework(info)?.preEnqueue(info);
     }
-    for (let done = false; !done; ) {
+    for (let done = false; !done;) {
       waiting = this.#placeAll(waiting);
       const incomplete = this.#rejectIncompleteGroups();
       done = incomplete.size === 0;
@@ -94,7 +94,7 @@ class Scheduling {
    */
   #placeAll(pods: readonly string[]): string[] {
     let waiting = [...pods];
-    for (let progress = true; progress && waiting.length > 0; ) {
+    for (let progress = true; progress && waiting.length > 0;) {
       // A pod that names its node does not wait in the scheduler's queue.
       const isQueued = (key: string): boolean => this.#cluster.pod(key).object.requestedNode === undefined;
       const [direct, queued] = [waiting.filter((key) => !isQueued(key)), waiting.filter(isQueued)];

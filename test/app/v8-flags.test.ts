@@ -14,24 +14,23 @@ describe("the V8 flags of the command line", () => {
     expect([status, String(stderr)]).toEqual([0, ""]);
   });
 
-  it.each([
-    "11.8.172.17-node.20",
-    "11.30.1.1",
-    "14.1.146.11-node.13",
-  ])("are not set on V8 %s, which was not measured", (version) => {
-    expect(v8FlagsFor(version, "")).toEqual([]);
-  });
+  it.each(["11.8.172.17-node.20", "11.30.1.1", "14.1.146.11-node.13"])(
+    "are not set on V8 %s, which was not measured",
+    (version) => {
+      expect(v8FlagsFor(version, "")).toEqual([]);
+    },
+  );
 
-  it.each([
-    "--interrupt-budget=1000",
-    "--enable-source-maps -interrupt_budget=1000",
-  ])("give way to the user's %s", (options) => {
-    expect(v8FlagsFor(NODE_20, "")).toHaveLength(3);
-    expect(v8FlagsFor(NODE_20, options)).toEqual([
-      "--max-inlined-bytecode-size-cumulative=300",
-      "--wasm-tiering-budget=1000000000",
-    ]);
-  });
+  it.each(["--interrupt-budget=1000", "--enable-source-maps -interrupt_budget=1000"])(
+    "give way to the user's %s",
+    (options) => {
+      expect(v8FlagsFor(NODE_20, "")).toHaveLength(3);
+      expect(v8FlagsFor(NODE_20, options)).toEqual([
+        "--max-inlined-bytecode-size-cumulative=300",
+        "--wasm-tiering-budget=1000000000",
+      ]);
+    },
+  );
 
   it("are not set if the user has frozen the flags", () => {
     expect(v8FlagsFor(NODE_20, "--freeze-flags-after-init")).toEqual([]);

@@ -15,10 +15,9 @@ it("no source file or guide starts Seatrial through npx", () => {
   ).toEqual([]);
 });
 
-it.each([
-  "npx seatrial run",
-  "npx --yes seatrial@1",
-  '["npx", "seatrial"]',
-])("the search finds %s", (text) => {
-  expect(text).toMatch(THROUGH_NPX);
-});
+it.each(["npx seatrial run", "npx --yes seatrial@1", '["npx", "seatrial"]'])(
+  "the search finds %s",
+  (text) => {
+    expect(text).toMatch(THROUGH_NPX);
+  },
+);

@@ -26,16 +26,14 @@ function loadedWith(name: string): string[] {
 }
 
 describe("the start-up of a command", () => {
-  it.each([
-    "app/cli/main",
-    "app/cli/commands/check",
-    "app/cli/commands/run",
-    "app/cli/commands/compare",
-  ])("%s does not load the scenario reader, so that a worker can start first", (name) => {
-    const loaded = loadedWith(name);
-    expect(loaded).toContain("commander");
-    expect(loaded.filter((path) => /^(zod|yaml|src\/(policies|cluster)\/)/.test(path))).toEqual([]);
-  });
+  it.each(["app/cli/main", "app/cli/commands/check", "app/cli/commands/run", "app/cli/commands/compare"])(
+    "%s does not load the scenario reader, so that a worker can start first",
+    (name) => {
+      const loaded = loadedWith(name);
+      expect(loaded).toContain("commander");
+      expect(loaded.filter((path) => /^(zod|yaml|src\/(policies|cluster)\/)/.test(path))).toEqual([]);
+    },
+  );
 
   it.each(["app/experiments/open", "app/cli/commands/validate"])("%s does not load the simulator", (name) => {
     expect(loadedWith(name)).toContain("src/scenario/compile/compile.ts");

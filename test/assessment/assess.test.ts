@@ -135,9 +135,8 @@ describe("an error during a challenge", () => {
     expect(policyErrorOf(new PolicyRunError("mine.ts", [3], new Error("no zone")), policy)).toBe("no zone");
   });
 
-  it.each([
-    new FailedTrial("Error: broken\n    at cluster/store.ts:3"),
-    new TypeError("broken"),
-  ])("is otherwise ours, and stops the command: %s", (error) =>
-    expect(() => policyErrorOf(error, policy)).toThrow(error));
+  it.each([new FailedTrial("Error: broken\n    at cluster/store.ts:3"), new TypeError("broken")])(
+    "is otherwise ours, and stops the command: %s",
+    (error) => expect(() => policyErrorOf(error, policy)).toThrow(error),
+  );
 });

@@ -30,15 +30,19 @@ describe("a plan with an admission webhook", () => {
     webhook({ clientConfig: { service: { namespace: "default", name: "guard" } }, ...fields }),
   ];
 
-  it.each([
-    "Deployment",
-    "StatefulSet",
-  ])("proposes no nodes if a %s cannot replace its only pod", async (kind) => {
-    const { plan, hopeless } = await planOf(workspace, cluster(workload(kind, "guard", 1, app())), SIMULATED);
-    expect(plan.search.counts).toBeNull();
-    expect(hopeless).toContain("the admission webhook guard.example.com");
-    expect(hopeless).toContain(`the only pod of ${kind.toLowerCase()}/default/guard`);
-  });
+  it.each(["Deployment", "StatefulSet"])(
+    "proposes no nodes if a %s cannot replace its only pod",
+    async (kind) => {
+      const { plan, hopeless } = await planOf(
+        workspace,
+        cluster(workload(kind, "guard", 1, app())),
+        SIMULATED,
+      );
+      expect(plan.search.counts).toBeNull();
+      expect(hopeless).toContain("the admission webhook guard.example.com");
+      expect(hopeless).toContain(`the only pod of ${kind.toLowerCase()}/default/guard`);
+    },
+  );
 
   it("is confirmed if the webhook exempts its only pod", async () => {
     const objectSelector = { matchLabels: { app: "web" } };

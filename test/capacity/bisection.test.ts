@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type CapacityResult, findCapacity } from "../../src/capacity/bisection.js";
 
@@ -26,7 +26,7 @@ async function search(
 describe("the capacity search", () => {
   it("finds the same count as a linear scan, with the evaluations on both sides of it", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 0, max: 40 }),
         fc.integer({ min: 0, max: 60 }),
         fc.integer({ min: -5, max: 120 }),

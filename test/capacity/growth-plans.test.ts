@@ -86,19 +86,22 @@ describe("a plan for growth", () => {
     ["owned", "2mo", "3+0 3+0 3+0 3+1 3+2", undefined],
     ["rented", undefined, "3+0 0+3 0+4 0+4 0+5", 1],
     ["rented", "2mo", "3+0 3+0 3+0 0+4 0+5", 3],
-  ])("turns to a cheaper kind of %s node, with a lead time of %s: %s", async (ownership, leadTime, expected, replacesIn) => {
-    const procurement = { ownership, leadTime };
-    const pools = {
-      a: [nodePool("old", 3, { price: 2, procurement }), nodePool("new", 0, { price: 1, procurement })],
-    };
-    const plan = await monthsOf(pools, EIGHT_PODS, GROWTH);
-    expect([countsIn(plan), plan.replacesIn, plan.costsIfKept?.length, plan.lasts]).toEqual([
-      expected,
-      replacesIn,
-      replacesIn && 4,
-      1,
-    ]);
-  });
+  ])(
+    "turns to a cheaper kind of %s node, with a lead time of %s: %s",
+    async (ownership, leadTime, expected, replacesIn) => {
+      const procurement = { ownership, leadTime };
+      const pools = {
+        a: [nodePool("old", 3, { price: 2, procurement }), nodePool("new", 0, { price: 1, procurement })],
+      };
+      const plan = await monthsOf(pools, EIGHT_PODS, GROWTH);
+      expect([countsIn(plan), plan.replacesIn, plan.costsIfKept?.length, plan.lasts]).toEqual([
+        expected,
+        replacesIn,
+        replacesIn && 4,
+        1,
+      ]);
+    },
+  );
 
   it("names the workloads that do not simply get more pods", async () => {
     const bare = (namespace: string) => ({

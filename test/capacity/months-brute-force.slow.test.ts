@@ -122,36 +122,37 @@ function scenarioOf({ pools, sizes, replicas }: Case): string {
   });
 }
 
-it.each(
-  range(CASES),
-)("costs what the cheapest schedule costs, or states a bound below that (seed %i)", async (seed) => {
-  const one = caseOf(seed);
-  const forecast = ["month,load", ...one.replicas.map((count, month) => `${month},${count}`)].join("\n");
-  const { code, stdout, stderr } = await workspace.inProcess(
-    ...["plan", workspace.write("scenario.yaml", scenarioOf(one)), "--survive", "anyNode", "--no-simulate"],
-    ...[
-      "--forecast",
-      workspace.write("forecast.csv", forecast),
-      "--start",
-      "2027-01",
-      "--max",
-      String(NODES_MAX),
-    ],
-    ...["--out", "out"],
-  );
-  expect(code, stdout + stderr).toBe(0);
-  const report = JSON.parse(workspace.read("out/plan.json")) as MultiPoolReport;
-  const { months, bound } = present(report.byMonth, "months were asked for");
-  const [total, cheapest] = [sum(months.slice(1), ({ cost }) => cost), cheapestOf(one)];
-  for (const { month, counts } of months.slice(1))
-    expect(fits(one, Object.values(counts), one.replicas[month] ?? 0), `month ${month}`).toBe(true);
-  if (one.sizes.length === 1) expect(bound).toBeCloseTo(cheapest, 6);
-  // With both kinds, the plan may rent for more, instead of buying a machine that would be idle after the last month.
-  if (one.sizes.length === 1 && one.pools[0]?.isOwned === one.pools[1]?.isOwned)
-    expect(total).toBeCloseTo(cheapest, 6);
-  expect(total).toBeGreaterThan(cheapest - 1e-6);
-  expect(bound).toBeLessThan(cheapest + 1e-6);
-  expect(stdout).toMatch(
-    total < (bound ?? 0) + 1e-6 ? /No plan .*costs less/ : /The cost is .* above a lower bound/,
-  );
-});
+it.each(range(CASES))(
+  "costs what the cheapest schedule costs, or states a bound below that (seed %i)",
+  async (seed) => {
+    const one = caseOf(seed);
+    const forecast = ["month,load", ...one.replicas.map((count, month) => `${month},${count}`)].join("\n");
+    const { code, stdout, stderr } = await workspace.inProcess(
+      ...["plan", workspace.write("scenario.yaml", scenarioOf(one)), "--survive", "anyNode", "--no-simulate"],
+      ...[
+        "--forecast",
+        workspace.write("forecast.csv", forecast),
+        "--start",
+        "2027-01",
+        "--max",
+        String(NODES_MAX),
+      ],
+      ...["--out", "out"],
+    );
+    expect(code, stdout + stderr).toBe(0);
+    const report = JSON.parse(workspace.read("out/plan.json")) as MultiPoolReport;
+    const { months, bound } = present(report.byMonth, "months were asked for");
+    const [total, cheapest] = [sum(months.slice(1), ({ cost }) => cost), cheapestOf(one)];
+    for (const { month, counts } of months.slice(1))
+      expect(fits(one, Object.values(counts), one.replicas[month] ?? 0), `month ${month}`).toBe(true);
+    if (one.sizes.length === 1) expect(bound).toBeCloseTo(cheapest, 6);
+    // With both kinds, the plan may rent for more, instead of buying a machine that would be idle after the last month.
+    if (one.sizes.length === 1 && one.pools[0]?.isOwned === one.pools[1]?.isOwned)
+      expect(total).toBeCloseTo(cheapest, 6);
+    expect(total).toBeGreaterThan(cheapest - 1e-6);
+    expect(bound).toBeLessThan(cheapest + 1e-6);
+    expect(stdout).toMatch(
+      total < (bound ?? 0) + 1e-6 ? /No plan .*costs less/ : /The cost is .* above a lower bound/,
+    );
+  },
+);

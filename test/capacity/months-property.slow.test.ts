@@ -130,56 +130,57 @@ async function schedule(context: string, ...args: string[]): Promise<Placement[]
   return (JSON.parse(stdout) as { placements: Placement[] }).placements;
 }
 
-it.each(
-  Array.from({ length: CASES }, (_, seed) => seed),
-)("holds each month's pods after each loss when seatrial schedule places them (seed %i)", async (seed) => {
-  const { pools, work, survive } = caseOf(seed);
-  const spec = {
-    horizon: "15m",
-    controlPlane: { managed: true },
-    topology: { regions: [{ name: "r", zones: ZONES.map((name) => ({ name, nodePools: pools })) }] },
-    workload: { objects: work.map((one) => deploymentOf(one, 0)) },
-  };
-  const scenario = {
-    apiVersion: "seatrial.dev/v1alpha1",
-    kind: "Scenario",
-    metadata: { name: "random" },
-    spec,
-  };
-  const { code, stderr } = await workspace.inProcess(
-    ...["plan", workspace.write("scenario.yaml", JSON.stringify(scenario)), "--survive", survive],
-    ...["--growth-of", ...work.map(({ name, percent }) => `default/${name}=${percent}%`)],
-    ...["--months", String(MONTHS), "--no-simulate", "--out", "out"],
-  );
-  expect(code, stderr).toBe(0);
-  const months = nodesByMonth(workspace.read("out/plan.csv"));
-  expect(months).toHaveLength(1 + MONTHS);
-  for (const [month, nodes] of [...months.entries()].slice(1)) {
-    const earlier = month === 1 ? [] : (months[month - 1] ?? []);
-    expect(nodes, `month ${month} keeps the earlier nodes`).toEqual(expect.arrayContaining(earlier));
-    const deployments = work.map((one) => deploymentOf(one, month));
-    const placed = await schedule(
-      `month ${month}`,
-      ...[
-        "--snapshot",
-        listFile("nodes.json", nodes.map(nodeOf)),
-        "--add",
-        listFile("apps.json", deployments),
-      ],
+it.each(Array.from({ length: CASES }, (_, seed) => seed))(
+  "holds each month's pods after each loss when seatrial schedule places them (seed %i)",
+  async (seed) => {
+    const { pools, work, survive } = caseOf(seed);
+    const spec = {
+      horizon: "15m",
+      controlPlane: { managed: true },
+      topology: { regions: [{ name: "r", zones: ZONES.map((name) => ({ name, nodePools: pools })) }] },
+      workload: { objects: work.map((one) => deploymentOf(one, 0)) },
+    };
+    const scenario = {
+      apiVersion: "seatrial.dev/v1alpha1",
+      kind: "Scenario",
+      metadata: { name: "random" },
+      spec,
+    };
+    const { code, stderr } = await workspace.inProcess(
+      ...["plan", workspace.write("scenario.yaml", JSON.stringify(scenario)), "--survive", survive],
+      ...["--growth-of", ...work.map(({ name, percent }) => `default/${name}=${percent}%`)],
+      ...["--months", String(MONTHS), "--no-simulate", "--out", "out"],
     );
-    expect(placed).toHaveLength(deployments.reduce((sum, one) => sum + one.spec.replicas, 0));
-    const snapshot = listFile("running.json", [
-      ...nodes.map(nodeOf),
-      ...deployments.map((one) => ({ ...one, kind: "ReplicaSet" })),
-      ...placed.map((pod) => podOf(pod, work)),
-    ]);
-    const losses =
-      survive === "anyNode" ? nodes.map(({ name }) => name) : new Set(nodes.map(({ zone }) => zone));
-    for (const lost of losses) {
-      const flag = survive === "anyNode" ? "--drain" : "--without-zone";
-      const moved = await schedule(`month ${month} without ${lost}`, "--snapshot", snapshot, flag, lost);
-      const displaced = placed.filter(({ node }) => node === lost || node.startsWith(`${lost}-cores`));
-      expect(moved).toHaveLength(displaced.length);
+    expect(code, stderr).toBe(0);
+    const months = nodesByMonth(workspace.read("out/plan.csv"));
+    expect(months).toHaveLength(1 + MONTHS);
+    for (const [month, nodes] of [...months.entries()].slice(1)) {
+      const earlier = month === 1 ? [] : (months[month - 1] ?? []);
+      expect(nodes, `month ${month} keeps the earlier nodes`).toEqual(expect.arrayContaining(earlier));
+      const deployments = work.map((one) => deploymentOf(one, month));
+      const placed = await schedule(
+        `month ${month}`,
+        ...[
+          "--snapshot",
+          listFile("nodes.json", nodes.map(nodeOf)),
+          "--add",
+          listFile("apps.json", deployments),
+        ],
+      );
+      expect(placed).toHaveLength(deployments.reduce((sum, one) => sum + one.spec.replicas, 0));
+      const snapshot = listFile("running.json", [
+        ...nodes.map(nodeOf),
+        ...deployments.map((one) => ({ ...one, kind: "ReplicaSet" })),
+        ...placed.map((pod) => podOf(pod, work)),
+      ]);
+      const losses =
+        survive === "anyNode" ? nodes.map(({ name }) => name) : new Set(nodes.map(({ zone }) => zone));
+      for (const lost of losses) {
+        const flag = survive === "anyNode" ? "--drain" : "--without-zone";
+        const moved = await schedule(`month ${month} without ${lost}`, "--snapshot", snapshot, flag, lost);
+        const displaced = placed.filter(({ node }) => node === lost || node.startsWith(`${lost}-cores`));
+        expect(moved).toHaveLength(displaced.length);
+      }
     }
-  }
-});
+  },
+);

@@ -48,19 +48,22 @@ describe("planned.yaml", () => {
     [{ daily: { peak: 3, at: "5h" } }, 3],
     [{ daily: { peak: 3, at: "12h" } }, 3],
     [{ series: "rates.csv" }, 9],
-  ])("has the peak of %j from the loss to the end, even if that is beyond the horizon", async (shape, peak) => {
-    write("rates.csv", "seconds,requests\n0,100\n3600,300\n3660,100\n90000,900\n");
-    for (const drained of [0, 1]) {
-      const { load, failures, horizonUs } = await plannedOf(shopOf(shape), {
-        ...DRAINED,
-        drained,
-        horizon: 6 * HOUR,
-      });
-      const { occurrence } = present(failures[0], "there is a loss");
-      for (const atUs of [...(occurrence.kind === "at" ? occurrence.timesUs : [0]), horizonUs])
-        expect(demandAt(load?.users.get("default/web")?.demand ?? {}, atUs)).toBeCloseTo(peak);
-    }
-  });
+  ])(
+    "has the peak of %j from the loss to the end, even if that is beyond the horizon",
+    async (shape, peak) => {
+      write("rates.csv", "seconds,requests\n0,100\n3600,300\n3660,100\n90000,900\n");
+      for (const drained of [0, 1]) {
+        const { load, failures, horizonUs } = await plannedOf(shopOf(shape), {
+          ...DRAINED,
+          drained,
+          horizon: 6 * HOUR,
+        });
+        const { occurrence } = present(failures[0], "there is a loss");
+        for (const atUs of [...(occurrence.kind === "at" ? occurrence.timesUs : [0]), horizonUs])
+          expect(demandAt(load?.users.get("default/web")?.demand ?? {}, atUs)).toBeCloseTo(peak);
+      }
+    },
+  );
 
   it("holds all traffic at the moment with the most CPU work", async () => {
     const objects = ["day", "night"].flatMap((name) => [

@@ -109,22 +109,25 @@ describe("the placement for one pool", () => {
     [{ recoverFrom: ["anyNode"] }, [], false],
     [{ capacity: "50%" }, [], false],
     [{ except: [{ of: "*", harms: ["pending"] }] }, [], false],
-  ])("with the requirements %j and the objectives %j needs a node for every pod: %s", async (requirements, objectives, isStrict) => {
-    const placement = await poolPlacement(
-      company(1, OBJECTS, { failures: [LOSS], requirements }),
-      objectives,
-    );
-    expect(placement?.all.losses({})).toMatchObject([{ name: "centre a", nodes: ["a-w-0"] }]);
-    expect(placement?.strict.losses({})).toHaveLength(Number(isStrict));
-  });
+  ])(
+    "with the requirements %j and the objectives %j needs a node for every pod: %s",
+    async (requirements, objectives, isStrict) => {
+      const placement = await poolPlacement(
+        company(1, OBJECTS, { failures: [LOSS], requirements }),
+        objectives,
+      );
+      expect(placement?.all.losses({})).toMatchObject([{ name: "centre a", nodes: ["a-w-0"] }]);
+      expect(placement?.strict.losses({})).toHaveLength(Number(isStrict));
+    },
+  );
 
-  it.each([
-    { for: "1m" },
-    { kind: "isolate" },
-  ])("takes a failure with %j for no lasting loss", async (fields) => {
-    const placement = await poolPlacement(company(1, OBJECTS, { failures: [{ ...LOSS, ...fields }] }), []);
-    expect(placement?.all.losses({})).toEqual([]);
-  });
+  it.each([{ for: "1m" }, { kind: "isolate" }])(
+    "takes a failure with %j for no lasting loss",
+    async (fields) => {
+      const placement = await poolPlacement(company(1, OBJECTS, { failures: [{ ...LOSS, ...fields }] }), []);
+      expect(placement?.all.losses({})).toEqual([]);
+    },
+  );
 
   it.each<Partly<Model>>([
     { actors: [{}] },

@@ -178,9 +178,12 @@ describe("the machine types of a plan", () => {
       ],
     ],
     ["g5.xlarge", ["eu-1a/web 0-0 1 none", "eu-1a/web-g4dn-xlarge 0-Infinity 4 hourly"]],
-  ])("are added next to a pool of %s if they have a price and match its GPUs, and replace a pool without a price", (instanceType, expected) => {
-    expect(candidatesFor({ instanceType }, ["m5.*,g4dn.xlarge"], PRICES).pools).toEqual(expected);
-  });
+  ])(
+    "are added next to a pool of %s if they have a price and match its GPUs, and replace a pool without a price",
+    (instanceType, expected) => {
+      expect(candidatesFor({ instanceType }, ["m5.*,g4dn.xlarge"], PRICES).pools).toEqual(expected);
+    },
+  );
 
   it("keep the role, the disk and the extra reservation of their pool", () => {
     const labels = {

@@ -135,23 +135,26 @@ describe("the requirements", () => {
     ["centre", 2, false, ["0+1+0 >= 1", "1+0+0 >= 1", "1+1+0 >= 2"]],
     ["centre", 1, false, []],
     ["centre", 2, true, ["0+1+0 less one >= 1", "1+0+0 less one >= 1", "1+1+0 less one >= 2"]],
-  ])("keep replicas that use so many domains today apart: %s, %d, drained %s", (scope, size, isDrained, expected) => {
-    const today = [
-      partly<RuleExposure>({
-        scope,
-        isDrained,
-        rule: { of: WEB, workloads: [WEB], keeps: "spread", size },
-        samples: [{ severity: 0 }],
-      }),
-    ];
-    const input = inputOf([{ ...podsOf("web", 3, 2, [4, 4, 0]), isMovedByDrain: true }], { today }, [
-      "a/web",
-      "b/web",
-      "c/web",
-    ]);
-    const apart = textsOf(requirementsOf(input)).filter((text) => text.includes("apart"));
-    expect(apart.map((text) => text.split(":")[0]).sort()).toEqual(expected);
-  });
+  ])(
+    "keep replicas that use so many domains today apart: %s, %d, drained %s",
+    (scope, size, isDrained, expected) => {
+      const today = [
+        partly<RuleExposure>({
+          scope,
+          isDrained,
+          rule: { of: WEB, workloads: [WEB], keeps: "spread", size },
+          samples: [{ severity: 0 }],
+        }),
+      ];
+      const input = inputOf([{ ...podsOf("web", 3, 2, [4, 4, 0]), isMovedByDrain: true }], { today }, [
+        "a/web",
+        "b/web",
+        "c/web",
+      ]);
+      const apart = textsOf(requirementsOf(input)).filter((text) => text.includes("apart"));
+      expect(apart.map((text) => text.split(":")[0]).sort()).toEqual(expected);
+    },
+  );
 });
 
 describe("the repair of counts that leave two pods Pending", () => {

@@ -205,16 +205,19 @@ describe("the search", () => {
   it.each([
     [10, { proven: false, bound: 2 }],
     [100, { proven: true, bound: 8 }],
-  ])("with a budget of %d checks for the cheaper counts, 12 of them uneven, ends with %j", async (triesMax, proof) => {
-    const result = await cheapest({
-      ...spaceOf(ZONES.pools.slice(0, 2), [needs([1, 1], 2)]),
-      equalZones: [[[0], [1]]],
-      triesMax,
-      known: [{ "a/web": 4, "b/web": 4 }],
-      isEnough: ({ "a/web": inA = 0, "b/web": inB = 0 }) => inA + inB >= 8,
-    });
-    expect(result).toMatchObject({ cost: 8, ...proof });
-  });
+  ])(
+    "with a budget of %d checks for the cheaper counts, 12 of them uneven, ends with %j",
+    async (triesMax, proof) => {
+      const result = await cheapest({
+        ...spaceOf(ZONES.pools.slice(0, 2), [needs([1, 1], 2)]),
+        equalZones: [[[0], [1]]],
+        triesMax,
+        known: [{ "a/web": 4, "b/web": 4 }],
+        isEnough: ({ "a/web": inA = 0, "b/web": inB = 0 }) => inA + inB >= 8,
+      });
+      expect(result).toMatchObject({ cost: 8, ...proof });
+    },
+  );
 
   it("reports three of the larger counts that fail", async () => {
     const known = [9, 8, 7, 6, 3].map((count) => ({ "a/web": count }));

@@ -62,15 +62,10 @@ describe("a forecast's column", () => {
     expect(generalColumn(header.split(","), known)).toBe(header.split(",")[0]);
   });
 
-  it.each([
-    "shop",
-    "shpo",
-    "web",
-    "shop/api",
-    "growth",
-    "orders,users",
-    "shop,bank",
-  ])("is not in %s", (header) => {
-    expect(generalColumn(header.split(","), known)).toBeUndefined();
-  });
+  it.each(["shop", "shpo", "web", "shop/api", "growth", "orders,users", "shop,bank"])(
+    "is not in %s",
+    (header) => {
+      expect(generalColumn(header.split(","), known)).toBeUndefined();
+    },
+  );
 });

@@ -34,19 +34,20 @@ describe("a plan of a snapshot", () => {
     ],
   ] as const;
 
-  it.each(
-    NAMING_RULES,
-  )("counts a Deployment whose %s names a node, in that node's zone, and says so beside the verdict", async (_, rule) => {
-    const cache = workload("Deployment", "cache", 1, app(1500, rule));
-    const items = [node("m"), node("n", "b"), cache, workload("Deployment", "web", 1, app(1000))];
-    const { nodes, plan, text, decidingAssumptions } = await planOf(workspace, items);
-    expect(nodes).toBe(2);
-    expect(
-      Object.entries(plan.search.counts ?? {}).find(([pool]) => pool.startsWith("b"))?.[1],
-    ).toBeGreaterThan(0);
-    expect(decidingAssumptions).toEqual([expect.stringContaining("default/cache")]);
-    expect(sentencesWith(text.split("\n\n")[1] ?? "", "default/cache")).toMatchSnapshot();
-  });
+  it.each(NAMING_RULES)(
+    "counts a Deployment whose %s names a node, in that node's zone, and says so beside the verdict",
+    async (_, rule) => {
+      const cache = workload("Deployment", "cache", 1, app(1500, rule));
+      const items = [node("m"), node("n", "b"), cache, workload("Deployment", "web", 1, app(1000))];
+      const { nodes, plan, text, decidingAssumptions } = await planOf(workspace, items);
+      expect(nodes).toBe(2);
+      expect(
+        Object.entries(plan.search.counts ?? {}).find(([pool]) => pool.startsWith("b"))?.[1],
+      ).toBeGreaterThan(0);
+      expect(decidingAssumptions).toEqual([expect.stringContaining("default/cache")]);
+      expect(sentencesWith(text.split("\n\n")[1] ?? "", "default/cache")).toMatchSnapshot();
+    },
+  );
 
   it.each(NAMING_RULES)("counts a DaemonSet whose %s names a node", async (_, rule) => {
     const cache = workload("DaemonSet", "cache", undefined, app(1500, rule));

@@ -36,19 +36,22 @@ async function plan(out: string, options: PlanOptions, stopAfter = Number.POSITI
 it.each([
   ["pool", {}, 3, "nodes-6/manifest.json"],
   ["months", BY_MONTH, 1, "plan.json"],
-])("a stopped plan (%s) writes beside a complete one, and resumes without repeating a run", async (out, options, done, partial) => {
-  await plan(out, { ...options, seed: "earlier" });
-  const before = workspace.allTexts(out);
-  expect((await plan(out, options, done)).text).toMatch(
-    /are in \S+stopped; the complete .* unchanged\.\n.*--resume/,
-  );
-  expect(workspace.allTexts(out)).toMatchObject(before);
-  expect(workspace.has(`${out}/stopped/${partial}`)).toBe(true);
-  const { runs } = await plan(`${out}-whole`, options);
-  expect((await plan(out, { ...options, resume: true })).runs).toBe(runs - done);
-  for (const file of ["plan.json", "planned.yaml"])
-    expect(workspace.read(`${out}/${file}`)).toBe(workspace.read(`${out}-whole/${file}`));
-});
+])(
+  "a stopped plan (%s) writes beside a complete one, and resumes without repeating a run",
+  async (out, options, done, partial) => {
+    await plan(out, { ...options, seed: "earlier" });
+    const before = workspace.allTexts(out);
+    expect((await plan(out, options, done)).text).toMatch(
+      /are in \S+stopped; the complete .* unchanged\.\n.*--resume/,
+    );
+    expect(workspace.allTexts(out)).toMatchObject(before);
+    expect(workspace.has(`${out}/stopped/${partial}`)).toBe(true);
+    const { runs } = await plan(`${out}-whole`, options);
+    expect((await plan(out, { ...options, resume: true })).runs).toBe(runs - done);
+    for (const file of ["plan.json", "planned.yaml"])
+      expect(workspace.read(`${out}/${file}`)).toBe(workspace.read(`${out}-whole/${file}`));
+  },
+);
 
 it("a plan that is stopped in its second answer keeps the earlier patch", async () => {
   const file = writePlanWithSecondAnswer(workspace);

@@ -41,9 +41,12 @@ it.each<[object, Survival[], object | undefined]>([
   [{ ...RPO, under: "site-fire" }, [], undefined],
   [{ ...RPO, under: ["site-fire", "site-blackout"] }, ["anyCentre"], BLACKOUT],
   [{ ...RPO, under: "site-*" }, ["anyCentre"], BLACKOUT],
-])("of a file with failures, a plan for %j that survives %j omits %j", async (objective, survive, expected) => {
-  expect(await unapplied(objective, survive, FAILURES)).toEqual(expected);
-});
+])(
+  "of a file with failures, a plan for %j that survives %j omits %j",
+  async (objective, survive, expected) => {
+    expect(await unapplied(objective, survive, FAILURES)).toEqual(expected);
+  },
+);
 
 it.each<[object, object | undefined]>([
   [RPO, onMetric("rpo", "anyNode")],
@@ -85,13 +88,16 @@ it("keeps the loss of a rack with one node a loss of a rack", async () => {
 it.each([
   ["2m", 0, true],
   ["3m", 1, false],
-])("a plan says whether it leaves out the objective of init, with a bound of %s", async (atMost, count, isSaid) => {
-  const text = "objective of recovery within 2m in the worst run";
-  const spec = specOf(app("web", 1), {
-    objectives: [{ metric: "rto", of: "*", atMost, over: "worst" }],
-    assumptions: [{ text, field: "objectives[].atMost", placeholder: "2m" }],
-  });
-  const { opened } = await setUpPlan((await openedOf(spec, false)).opened);
-  const { objectives, assumptions = [] } = opened.parsed.scenario.spec;
-  expect([objectives?.length, assumptions.some(({ field }) => field === "plan")]).toEqual([count, isSaid]);
-});
+])(
+  "a plan says whether it leaves out the objective of init, with a bound of %s",
+  async (atMost, count, isSaid) => {
+    const text = "objective of recovery within 2m in the worst run";
+    const spec = specOf(app("web", 1), {
+      objectives: [{ metric: "rto", of: "*", atMost, over: "worst" }],
+      assumptions: [{ text, field: "objectives[].atMost", placeholder: "2m" }],
+    });
+    const { opened } = await setUpPlan((await openedOf(spec, false)).opened);
+    const { objectives, assumptions = [] } = opened.parsed.scenario.spec;
+    expect([objectives?.length, assumptions.some(({ field }) => field === "plan")]).toEqual([count, isSaid]);
+  },
+);

@@ -211,12 +211,15 @@ describe("the findings of a plan's runs", () => {
     ],
     [{ conditions: [refused(null)], pods: [pod("web-0"), pod("web-1")] }, 1000, /rejects new pods$/, false],
     [{ conditions: [refused(500), refused(null, DB)] }, 1000, /^$/, false],
-  ])("say why pods are not replaced, and whether more nodes could help, in case %#", (run, horizon, text, expected) => {
-    const { cause = "", isHopeless } = findingsFor({ failures: [lacking(1)], ...run }, [], [], horizon);
-    expect(cause).toMatch(text);
-    expect(isHopeless).toBe(expected);
-    if (cause !== "") expect(cause).toMatchSnapshot();
-  });
+  ])(
+    "say why pods are not replaced, and whether more nodes could help, in case %#",
+    (run, horizon, text, expected) => {
+      const { cause = "", isHopeless } = findingsFor({ failures: [lacking(1)], ...run }, [], [], horizon);
+      expect(cause).toMatch(text);
+      expect(isHopeless).toBe(expected);
+      if (cause !== "") expect(cause).toMatchSnapshot();
+    },
+  );
 
   it.each<[Partly<Replication>, string[]]>([
     [{ failures: [failureRow()], metrics: [measurement("rpo", DB, 5)] }, []],

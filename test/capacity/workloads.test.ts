@@ -70,9 +70,12 @@ describe("a workload under more load", () => {
     [10, 1.15, 12, 12],
     [1, 0.1, 1, 1],
     [0, 2, 0, 0],
-  ])("with %d replicas at %d times the load gets %d, or %d with an autoscaler", (replicas, factor, ...expected) => {
-    expect(sizesOf(scaled([...web(replicas), ...autoscaled("api", replicas)], factor))).toEqual(expected);
-  });
+  ])(
+    "with %d replicas at %d times the load gets %d, or %d with an autoscaler",
+    (replicas, factor, ...expected) => {
+      expect(sizesOf(scaled([...web(replicas), ...autoscaled("api", replicas)], factor))).toEqual(expected);
+    },
+  );
 
   it("gets larger pods if it holds data, more completions if it is a Job, and nothing if it is a DaemonSet", () => {
     const job = workload(

@@ -69,12 +69,13 @@ describe("the input of a check", () => {
     });
   });
 
-  it.each([
-    "k8s/vendor",
-    "k8s/vendor/",
-    "k8s/vendor/b.yaml",
-    "k8s/vendor/*.yaml",
-  ])("reads %s if it is named", (path) => {
-    expect(read(["k8s", path], files)).toEqual({ files: ["k8s/a.yaml", "k8s/vendor/b.yaml"], warnings: [] });
-  });
+  it.each(["k8s/vendor", "k8s/vendor/", "k8s/vendor/b.yaml", "k8s/vendor/*.yaml"])(
+    "reads %s if it is named",
+    (path) => {
+      expect(read(["k8s", path], files)).toEqual({
+        files: ["k8s/a.yaml", "k8s/vendor/b.yaml"],
+        warnings: [],
+      });
+    },
+  );
 });

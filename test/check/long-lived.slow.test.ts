@@ -67,13 +67,12 @@ function clientsOf(manifests: Mapping[], settings: Partial<CheckSettings> = {}) 
 }
 
 describe("long-lived connections", () => {
-  it.each([
-    { name: "grpc-api" },
-    { name: "api", appProtocol: "kubernetes.io/h2c" },
-    { targetPort: 50_051 },
-  ])("are assumed for the port %j", (port) => {
-    expect(clientsOf(api(port))).toMatchObject([{ service: SERVICE, port: 0 }]);
-  });
+  it.each([{ name: "grpc-api" }, { name: "api", appProtocol: "kubernetes.io/h2c" }, { targetPort: 50_051 }])(
+    "are assumed for the port %j",
+    (port) => {
+      expect(clientsOf(api(port))).toMatchObject([{ service: SERVICE, port: 0 }]);
+    },
+  );
 
   it("keep a third of the requests failing until TCP gives up", async () => {
     const { finding, isAssumed } = await outcomeOfWholeCheck(api({ name: "grpc" }));

@@ -22,21 +22,21 @@ spec: { selector: { app: meta }, ports: [{ port: 80 }] }
 }
 
 describe("a claim whose volume is not in the input", () => {
-  it.each([
-    "storageClassName: block, volumeName: disk",
-    'storageClassName: ""',
-  ])("gets a placeholder with %s", async (fields) => {
-    const claim = `{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: d }, spec: { ${fields}, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }`;
-    const pods = workload(
-      "Deployment",
-      1,
-      "",
-      "volumes: [{ name: d, persistentVolumeClaim: { claimName: d } }]",
-    );
-    const result = await assessed(`${pods}---\n${claim}\n`);
-    expect(verdicts(result).join()).toContain("critical single-volume");
-    expectAssumed(result.assumptions, "PersistentVolumes");
-  });
+  it.each(["storageClassName: block, volumeName: disk", 'storageClassName: ""'])(
+    "gets a placeholder with %s",
+    async (fields) => {
+      const claim = `{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: d }, spec: { ${fields}, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }`;
+      const pods = workload(
+        "Deployment",
+        1,
+        "",
+        "volumes: [{ name: d, persistentVolumeClaim: { claimName: d } }]",
+      );
+      const result = await assessed(`${pods}---\n${claim}\n`);
+      expect(verdicts(result).join()).toContain("critical single-volume");
+      expectAssumed(result.assumptions, "PersistentVolumes");
+    },
+  );
 });
 
 describe("a volume without a nodeAffinity", () => {

@@ -21,12 +21,15 @@ describe("a zone outage", () => {
     ["a zone-redundant disk", [storageClass("skuName: Premium_ZRS")], {}, false],
     ["a regional disk", [storageClass("replication-type: regional-pd")], {}, false],
     ["a built-in class of AKS", [], { provider: "aks" }, false],
-  ])("keeps the pod of a zonal disk Pending, and makes any other wait for the detach: %s", async (_, classes, cluster, isZonal) => {
-    const { findings } = await assessed([...APP, ...classes].join("\n---\n"), { cluster });
-    const { why } = findings.find(({ trial }) => trial.kind === "zoneOutage") ?? {};
-    expect(why).toContain(isZonal ? "mounted" : "attached");
-    expect(why).toMatchSnapshot();
-  });
+  ])(
+    "keeps the pod of a zonal disk Pending, and makes any other wait for the detach: %s",
+    async (_, classes, cluster, isZonal) => {
+      const { findings } = await assessed([...APP, ...classes].join("\n---\n"), { cluster });
+      const { why } = findings.find(({ trial }) => trial.kind === "zoneOutage") ?? {};
+      expect(why).toContain(isZonal ? "mounted" : "attached");
+      expect(why).toMatchSnapshot();
+    },
+  );
 });
 
 describe("a replicated disk", () => {

@@ -114,32 +114,33 @@ describe("the shape of a group", () => {
     for (const { job, original } of jobs) expect(job()).toBe(original);
   });
 
-  it.each(
-    sized<WeaknessName[]>(["sharedClaim"], ["sharedClaim", "recreate"]),
-  )("changes with every field of %s that the trials read", (weakness) => {
-    const timings = [{ of: "deployment/shop/web", listen: "4s" }];
-    const input = { manifests: named("web", weakness), cluster: { workload: { timings } } };
-    const before = jobFor(input.manifests, { cluster: input.cluster });
-    const results = runTrials(before.job(), 0);
-    const counts = { changed: 0, unchanged: 0 };
-    const shapes: KnownShapes = new Map();
-    for (const [path, edited] of leafEdits(input)) {
-      const { manifests, cluster } = edited as typeof input;
-      try {
-        const [after] = jobsFor(manifests, { cluster });
-        const [remembered] = jobsFor(manifests, { cluster }, shapes);
-        expect.soft(remembered?.key, path).toBe(after?.key);
-        expect.soft(remembered?.restored(results), path).toEqual(after?.restored(results));
-        counts[after?.key === before.key ? "unchanged" : "changed"]++;
-        if (after?.key === before.key)
-          expect.soft(after.restored(results), path).toEqual(unshared(after.original));
-      } catch (error) {
-        if (!(error instanceof BadInput)) throw error;
+  it.each(sized<WeaknessName[]>(["sharedClaim"], ["sharedClaim", "recreate"]))(
+    "changes with every field of %s that the trials read",
+    (weakness) => {
+      const timings = [{ of: "deployment/shop/web", listen: "4s" }];
+      const input = { manifests: named("web", weakness), cluster: { workload: { timings } } };
+      const before = jobFor(input.manifests, { cluster: input.cluster });
+      const results = runTrials(before.job(), 0);
+      const counts = { changed: 0, unchanged: 0 };
+      const shapes: KnownShapes = new Map();
+      for (const [path, edited] of leafEdits(input)) {
+        const { manifests, cluster } = edited as typeof input;
+        try {
+          const [after] = jobsFor(manifests, { cluster });
+          const [remembered] = jobsFor(manifests, { cluster }, shapes);
+          expect.soft(remembered?.key, path).toBe(after?.key);
+          expect.soft(remembered?.restored(results), path).toEqual(after?.restored(results));
+          counts[after?.key === before.key ? "unchanged" : "changed"]++;
+          if (after?.key === before.key)
+            expect.soft(after.restored(results), path).toEqual(unshared(after.original));
+        } catch (error) {
+          if (!(error instanceof BadInput)) throw error;
+        }
       }
-    }
-    expect(counts.changed).toBeGreaterThan(5);
-    expect(counts.unchanged).toBeGreaterThan(3);
-  });
+      expect(counts.changed).toBeGreaterThan(5);
+      expect(counts.unchanged).toBeGreaterThan(3);
+    },
+  );
 
   it("gives each of several equal groups the findings and replays that it has alone", async () => {
     const names = ["web", "web-1", "cart"];

@@ -87,32 +87,29 @@ describe("a cluster", () => {
     expect(optional.filter((component) => component !== undefined)).toEqual([]);
   });
 
-  it.each([
-    "api",
-    "etcd",
-    "observer",
-    "webhooks",
-    "cores",
-  ] as const)("rejects a use of core.%s before it is built", (name) => {
-    class NetworkOnly extends ClusterBase<ClusterStore> {
-      declare readonly recorder: never;
-      declare readonly actors: never;
-      declare readonly earlyEnd: never;
-      readonly network = this.provide("network", new NetworkState(this.core));
+  it.each(["api", "etcd", "observer", "webhooks", "cores"] as const)(
+    "rejects a use of core.%s before it is built",
+    (name) => {
+      class NetworkOnly extends ClusterBase<ClusterStore> {
+        declare readonly recorder: never;
+        declare readonly actors: never;
+        declare readonly earlyEnd: never;
+        readonly network = this.provide("network", new NetworkState(this.core));
 
-      protected createStore(): ClusterStore {
-        return new ClusterStore();
+        protected createStore(): ClusterStore {
+          return new ClusterStore();
+        }
       }
-    }
-    const policy = { name: "none", profiles: [] };
-    const { core, network } = new NetworkOnly(
-      compiled.model,
-      policy,
-      new Map(),
-      new RandomStreams("test"),
-      {},
-    );
-    expect(core.network).toBe(network);
-    expect(() => core[name]).toThrow(`core.${name}`);
-  });
+      const policy = { name: "none", profiles: [] };
+      const { core, network } = new NetworkOnly(
+        compiled.model,
+        policy,
+        new Map(),
+        new RandomStreams("test"),
+        {},
+      );
+      expect(core.network).toBe(network);
+      expect(() => core[name]).toThrow(`core.${name}`);
+    },
+  );
 });

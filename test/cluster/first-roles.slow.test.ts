@@ -5,17 +5,14 @@ import { DB, run, withVolumes } from "./applications/harness.js";
 import { A, B, C, exact, lost, ruled, SPREAD, SYNC, stateAt } from "./exact-placement-support.js";
 
 describe.each(["0s", "2m"])("the first roles, with a warm-up of %s,", (warmUp) => {
-  it.each([
-    "patroni",
-    "cloudnativepg",
-    "etcd",
-    "mongodb",
-    "postgresql-replication",
-  ])("override primaryIn for %s", (profile) => {
-    const spec = { warmUp, ...ruled(profile, { primaryIn: ["b"] }) };
-    const placement = [exact(DB, [A, B, C], { primaryOn: [C] })];
-    expect(stateAt(150, company(1, [SPREAD], spec, { placement })).roles).toEqual([C]);
-  });
+  it.each(["patroni", "cloudnativepg", "etcd", "mongodb", "postgresql-replication"])(
+    "override primaryIn for %s",
+    (profile) => {
+      const spec = { warmUp, ...ruled(profile, { primaryIn: ["b"] }) };
+      const placement = [exact(DB, [A, B, C], { primaryOn: [C] })];
+      expect(stateAt(150, company(1, [SPREAD], spec, { placement })).roles).toEqual([C]);
+    },
+  );
 
   it.each([
     [A, C],

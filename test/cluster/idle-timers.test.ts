@@ -9,23 +9,22 @@ describe("idle fast-forward of leader election, monitor passes and pod garbage c
 
   const controlPlane = { apiServers: { a: 1, b: 1, c: 1 }, etcd: { external: true } };
 
-  it.each([
-    "60s",
-    "61s",
-    "62s",
-  ])("keeps the order of two leaders that lose their leases together after %s", (at) => {
-    const failures = ["a", "b", "c"].map((centre) => ({
-      kind: "crash",
-      scope: { apiServer: `kube-apiserver-${centre}-0` },
-      at,
-      for: "1m",
-    }));
-    const scenario = smallCluster({ horizon: "5m", controlPlane, failures });
-    const [fast, reference] = [traced(scenario, "fast"), traced(scenario, "reference")];
-    expect(fast.sequence).toEqual(reference.sequence);
-    expect(fast.sequence.filter((event) => event.includes("elector-restart"))).toHaveLength(2);
-    expect(fast.run).toEqual(reference.run);
-  });
+  it.each(["60s", "61s", "62s"])(
+    "keeps the order of two leaders that lose their leases together after %s",
+    (at) => {
+      const failures = ["a", "b", "c"].map((centre) => ({
+        kind: "crash",
+        scope: { apiServer: `kube-apiserver-${centre}-0` },
+        at,
+        for: "1m",
+      }));
+      const scenario = smallCluster({ horizon: "5m", controlPlane, failures });
+      const [fast, reference] = [traced(scenario, "fast"), traced(scenario, "reference")];
+      expect(fast.sequence).toEqual(reference.sequence);
+      expect(fast.sequence.filter((event) => event.includes("elector-restart"))).toHaveLength(2);
+      expect(fast.run).toEqual(reference.run);
+    },
+  );
 
   const from10m = (kind: string, scope: object) => [{ kind, scope, at: "10m" }];
   it.each([

@@ -31,16 +31,19 @@ it.each([
   [{ needs: "primary" }, { shards: { pods: [[], []] } }, 90],
   [{ needs: "primary", name: "other" }, {}, 45],
   [{ endpoints: "replicaLabel" }, {}, 60],
-] as const)("of 180 calls to a Service with %j of a store with %j, a pod gets %d", (service, store, perPod) => {
-  const applications = [
-    {
-      members: [{ workload: DB, role: "member", replicas: 4 }],
-      services: [{ namespace: "shop", name: "db", ...service }],
-      ...store,
-    },
-  ] as const;
-  expect(ratesOf(DB, { applications })).toEqual([180, perPod]);
-});
+] as const)(
+  "of 180 calls to a Service with %j of a store with %j, a pod gets %d",
+  (service, store, perPod) => {
+    const applications = [
+      {
+        members: [{ workload: DB, role: "member", replicas: 4 }],
+        services: [{ namespace: "shop", name: "db", ...service }],
+        ...store,
+      },
+    ] as const;
+    expect(ratesOf(DB, { applications })).toEqual([180, perPod]);
+  },
+);
 
 it("a cycle of calls adds up to its limit", () => {
   expect(ratesOf(WEB, { discovery: { calls: [{ ...TO_DB, service: "web", times: 1 }] } })).toEqual([

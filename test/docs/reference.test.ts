@@ -55,15 +55,16 @@ const PAGES: Record<string, () => Sections | Promise<Sections>> = {
 const readPage = (page: string): string => readFileSync(`docs/reference/${page}`, "utf8");
 
 describe("the reference", () => {
-  it.each(
-    Object.entries(PAGES),
-  )("has an up-to-date %s (if not, run npm run docs)", async (page, generate) => {
-    const updated = Object.entries(await generate()).reduce(
-      (text, [name, section]) => withGenerated(text, name, section),
-      readPage(page),
-    );
-    await expect(updated).toMatchFileSnapshot(`../../docs/reference/${page}`);
-  });
+  it.each(Object.entries(PAGES))(
+    "has an up-to-date %s (if not, run npm run docs)",
+    async (page, generate) => {
+      const updated = Object.entries(await generate()).reduce(
+        (text, [name, section]) => withGenerated(text, name, section),
+        readPage(page),
+      );
+      await expect(updated).toMatchFileSnapshot(`../../docs/reference/${page}`);
+    },
+  );
 
   it("has an up-to-date page for every rule of seatrial check, and for no other", async () => {
     const rules = RULE_NAMES;

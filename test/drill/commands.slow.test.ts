@@ -157,25 +157,23 @@ describe.skipIf(!hasApiServer)("the commands for kubectl", () => {
     expect([await podsOn("n3"), await nodeSpec("n3")]).toEqual(["db", "{}"]);
   });
 
-  it.each([
-    "deployment",
-    "statefulset",
-    "replicaset",
-    "replicationcontroller",
-  ])("scale changes a %s, and changes it back", async (kind) => {
-    const labels = { app: kind };
-    const [api, selector] =
-      kind === "replicationcontroller" ? ["api", labels] : ["apis/apps", { matchLabels: labels }];
-    const collection = `/${api}/v1/namespaces/default/${kind}s`;
-    await server.call("POST", collection, {
-      metadata: { name: "shop" },
-      spec: { replicas: 2, selector, template: { metadata: { labels }, spec: { containers } } },
-    });
-    for (const replicas of [5, 2]) {
-      await succeeds(command("scale", `${kind}/shop`, "default", replicas));
-      expect(await specOf(`${collection}/shop`)).toMatchObject({ replicas });
-    }
-  });
+  it.each(["deployment", "statefulset", "replicaset", "replicationcontroller"])(
+    "scale changes a %s, and changes it back",
+    async (kind) => {
+      const labels = { app: kind };
+      const [api, selector] =
+        kind === "replicationcontroller" ? ["api", labels] : ["apis/apps", { matchLabels: labels }];
+      const collection = `/${api}/v1/namespaces/default/${kind}s`;
+      await server.call("POST", collection, {
+        metadata: { name: "shop" },
+        spec: { replicas: 2, selector, template: { metadata: { labels }, spec: { containers } } },
+      });
+      for (const replicas of [5, 2]) {
+        await succeeds(command("scale", `${kind}/shop`, "default", replicas));
+        expect(await specOf(`${collection}/shop`)).toMatchObject({ replicas });
+      }
+    },
+  );
 
   it("rollout restart changes the template of each workload", async () => {
     const kinds = ["deployment", "statefulset", "daemonset"];

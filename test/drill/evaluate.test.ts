@@ -116,14 +116,15 @@ describe("the records of a drill", () => {
     expect(() => recordsOf(drill)).toThrowErrorMatchingSnapshot();
   });
 
-  it.each([
-    59, 3599, 3600,
-  ])("may have a --began that is %is after the sheet's, as in another time zone", (time) => {
-    expect(recordsOf({ sheet, began: clock(time) })).toMatchObject({
-      failure: "lost",
-      beganUs: BEGAN_US + time * SECOND,
-    });
-  });
+  it.each([59, 3599, 3600])(
+    "may have a --began that is %is after the sheet's, as in another time zone",
+    (time) => {
+      expect(recordsOf({ sheet, began: clock(time) })).toMatchObject({
+        failure: "lost",
+        beganUs: BEGAN_US + time * SECOND,
+      });
+    },
+  );
 
   it("need no date without events", () => {
     expect(recordsOf({ began: "08:00" }).began?.dayUs).toBe(8 * 3600 * SECOND);

@@ -108,14 +108,17 @@ describe("the manual stages", () => {
     [0, 101, "other", true],
     [5, 100, "other", true],
     [5, 101, "dr", false],
-  ])("with a delay of %is, an alert at %is and the first actor %s have a trigger: %s", (delay, at, firstActor, expected) => {
-    const { stages } = reduced(
-      [{ runbooks: [runbook("dr", at, step(at, 150))] }],
-      { ...OUTAGE, firstActor },
-      { actors: [{ name: "dr", trigger: { kind: "outage", forUs: seconds(delay) } }] },
-    );
-    expect([...stages.keys()]).toEqual(expected ? ["trigger/dr", "step/dr#1"] : ["step/dr#1"]);
-  });
+  ])(
+    "with a delay of %is, an alert at %is and the first actor %s have a trigger: %s",
+    (delay, at, firstActor, expected) => {
+      const { stages } = reduced(
+        [{ runbooks: [runbook("dr", at, step(at, 150))] }],
+        { ...OUTAGE, firstActor },
+        { actors: [{ name: "dr", trigger: { kind: "outage", forUs: seconds(delay) } }] },
+      );
+      expect([...stages.keys()]).toEqual(expected ? ["trigger/dr", "step/dr#1"] : ["step/dr#1"]);
+    },
+  );
 
   it("count a runbook with a fixed time from what ended last", () => {
     const run = {

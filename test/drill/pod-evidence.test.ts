@@ -46,21 +46,24 @@ describe("the files of a cluster", () => {
     ["Running", "True", 0, {}, ["ready 9", "listedAfter"]],
     ["Running", "False", 1, {}, ["failing 5", "unhealthy 9", "listedAfter"]],
     ["Pending", "False", 0, { deletionTimestamp: at(50), deletionGracePeriodSeconds: 30 }, ["evicted 20"]],
-  ])("show a %s pod whose Ready is %s, with %i restarts and %j, as %j", (phase, ready, restartCount, metadata, expected) => {
-    const one = {
-      ...pod("web", "web", "n1"),
-      metadata: { name: "web", creationTimestamp: at(1), ...metadata },
-      status: {
-        phase,
-        conditions: [condition("PodScheduled", "True", 2), condition("Ready", ready, 9)],
-        containerStatuses: [{ name: "main", restartCount, state: { running: { startedAt: at(5) } } }],
-      },
-    };
-    expect(read(readLaterSnapshot, listOf(one))).toMatchObject({
-      errors: 0,
-      changes: ["created 1", "scheduled 2", "started 5", ...expected],
-    });
-  });
+  ])(
+    "show a %s pod whose Ready is %s, with %i restarts and %j, as %j",
+    (phase, ready, restartCount, metadata, expected) => {
+      const one = {
+        ...pod("web", "web", "n1"),
+        metadata: { name: "web", creationTimestamp: at(1), ...metadata },
+        status: {
+          phase,
+          conditions: [condition("PodScheduled", "True", 2), condition("Ready", ready, 9)],
+          containerStatuses: [{ name: "main", restartCount, state: { running: { startedAt: at(5) } } }],
+        },
+      };
+      expect(read(readLaterSnapshot, listOf(one))).toMatchObject({
+        errors: 0,
+        changes: ["created 1", "scheduled 2", "started 5", ...expected],
+      });
+    },
+  );
 
   it.each([
     ["True", "ready 40"],

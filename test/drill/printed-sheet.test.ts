@@ -115,10 +115,16 @@ describe("the rows of a sheet", () => {
     [60.4, 90, "50s", "1m"],
     [60.4, 60, "51s", "1m 01s"],
     [59.6, 60, "50s", "1m"],
-  ])("of an outage of %fs with an objective of %is add up on its side of the objective", (time, bound, expected, endsAt) => {
-    const stages = [stage("decision", "dr", 9.6), stage("recovery", SERVICE, time, { after: "decision/dr" })];
-    expect(sheet(stages, rtoOf(bound)).rows[2]).toMatchObject({ since: "row 2", expected, endsAt });
-  });
+  ])(
+    "of an outage of %fs with an objective of %is add up on its side of the objective",
+    (time, bound, expected, endsAt) => {
+      const stages = [
+        stage("decision", "dr", 9.6),
+        stage("recovery", SERVICE, time, { after: "decision/dr" }),
+      ];
+      expect(sheet(stages, rtoOf(bound)).rows[2]).toMatchObject({ since: "row 2", expected, endsAt });
+    },
+  );
 
   it("have the times of the run of the given rank, and keep a loss of less than a second", () => {
     const runs = [
@@ -432,22 +438,25 @@ describe("the instructions", () => {
     ["promoteReplica", 1, "ha_multi_dc.rst"],
     ["switchover", undefined, "rest_api.rst"],
     ["switchover", 1, "patronictl.rst"],
-  ] as const)("for %s to cluster 0, with Patroni's primary in cluster %s, link to %s", (kind, primary, page) => {
-    const procedures = { promoteReplica: {}, promoteCluster: {}, switchover: {}, switchoverCluster: {} };
-    const store = {
-      name: "db",
-      members: [{ workload: DB }],
-      profile: "patroni",
-      procedures,
-      ...(primary !== undefined && { acrossClusters: { primary } }),
-    };
-    const printed = sheetOfSteps([{ kind, of: DB, centres: [0] }], {
-      applications: [{ name: WEB, members: [] }, store],
-    });
-    expect(sheetHtml(printed, "", "")).toContain(
-      `<a href="https://github.com/patroni/patroni/blob/HEAD/docs/${page}">`,
-    );
-  });
+  ] as const)(
+    "for %s to cluster 0, with Patroni's primary in cluster %s, link to %s",
+    (kind, primary, page) => {
+      const procedures = { promoteReplica: {}, promoteCluster: {}, switchover: {}, switchoverCluster: {} };
+      const store = {
+        name: "db",
+        members: [{ workload: DB }],
+        profile: "patroni",
+        procedures,
+        ...(primary !== undefined && { acrossClusters: { primary } }),
+      };
+      const printed = sheetOfSteps([{ kind, of: DB, centres: [0] }], {
+        applications: [{ name: WEB, members: [] }, store],
+      });
+      expect(sheetHtml(printed, "", "")).toContain(
+        `<a href="https://github.com/patroni/patroni/blob/HEAD/docs/${page}">`,
+      );
+    },
+  );
 
   it.each([
     ["promoteReplica", 2, "API_FailoverGlobalCluster"],

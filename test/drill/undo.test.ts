@@ -117,16 +117,16 @@ it.each([
   [916, undefined, [16, true]],
   [40, undefined, [40, false]],
   [916, 20, [20, false]],
-])("a late outage that ended at %is and lasted %ss has the total %j", (end, length, [
-  time = 0,
-  isLowerBound,
-]) => {
-  const late = { beginsUs: seconds(900) };
-  const stages = [stage("recovery", SERVICE, 916, late), stage("outage", SERVICE, 16, late)];
-  expect(held(stages, [end, length], 900, stage("repair", "", 900)).totals).toMatchObject([
-    { us: seconds(Number(time)), isLowerBound },
-  ]);
-});
+])(
+  "a late outage that ended at %is and lasted %ss has the total %j",
+  (end, length, [time = 0, isLowerBound]) => {
+    const late = { beginsUs: seconds(900) };
+    const stages = [stage("recovery", SERVICE, 916, late), stage("outage", SERVICE, 16, late)];
+    expect(held(stages, [end, length], 900, stage("repair", "", 900)).totals).toMatchObject([
+      { us: seconds(Number(time)), isLowerBound },
+    ]);
+  },
+);
 
 it.each([
   [150, 150],

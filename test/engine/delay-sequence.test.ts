@@ -14,7 +14,7 @@ describe("DelaySequence", () => {
     const streams = new RandomStreams("delays");
     const [stream, random] = [streams.counted("line"), streams.stream("changes")];
     const sequence = new DelaySequence((nth) => stream.bits(nth, 3));
-    for (let nth = 0; nth < 5_000; ) {
+    for (let nth = 0; nth < 5_000;) {
       const variate = VARIATES[random.below(VARIATES.length)] as Variate;
       for (let remaining = random.below(100); remaining > 0; remaining--, nth++)
         expect(sequence.nextUs(variate)).toBe(

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RunDigest } from "../../src/engine/digest.js";
 import { SlotTable } from "../../src/engine/slots.js";
@@ -28,8 +28,8 @@ describe("RunDigest", () => {
     expect(digestOf(Number.NaN)).toBe(digestOf(0 / 0));
   });
 
-  it("changes when one number in a sequence changes", () => {
-    fc.assert(
+  it("changes when one number in a sequence changes", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.double(), { minLength: 1 }), fc.nat(), fc.double(), (numbers, at, other) => {
         const index = at % numbers.length;
         fc.pre(!Object.is(numbers[index], other) && numbers[index] !== other);
@@ -55,8 +55,8 @@ describe("RunDigest", () => {
 });
 
 describe("SlotTable", () => {
-  it("returns each value once for its handle, in any order", () => {
-    fc.assert(
+  it("returns each value once for its handle, in any order", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 20 })), (steps) => {
         const table = new SlotTable<string>();
         const held = new Map<number, string>();

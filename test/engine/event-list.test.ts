@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventList, type PoppedEvent } from "../../src/engine/event-list.js";
 
@@ -34,7 +34,7 @@ function popped(list: EventList): PoppedEvent {
 }
 
 describe("EventList", () => {
-  it("behaves like a sorted list for any sequence of pushes and pops", () => {
+  it("behaves like a sorted list for any sequence of pushes and pops", async () => {
     const operation = fc.oneof(
       {
         weight: 3,
@@ -45,7 +45,7 @@ describe("EventList", () => {
       },
       { weight: 2, arbitrary: fc.constant("pop" as const) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 300, size: "max" }), (operations) => {
         const list = new EventList();
         const reference = new SortedList();
@@ -64,12 +64,12 @@ describe("EventList", () => {
     );
   });
 
-  it("finds the same earliest non-ignored event as a full scan", () => {
+  it("finds the same earliest non-ignored event as a full scan", async () => {
     const events = fc.array(fc.record({ time: fc.nat(50), kind: fc.nat(3), subject: fc.nat(5) }), {
       maxLength: 200,
       size: "max",
     });
-    fc.assert(
+    await fc.assert(
       fc.property(events, fc.nat(3), fc.nat(5), (all, kind, subject) => {
         const list = new EventList();
         for (const event of all) list.push(event.time, event.kind, event.subject, 0);

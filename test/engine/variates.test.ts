@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RunDigest } from "../../src/engine/digest.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -98,22 +98,23 @@ describe("variates", () => {
     expect(Math.abs(sum / intervals - m)).toBeLessThanOrEqual(0.002 * Math.sqrt(v) + 1e-9);
   });
 
-  it.each(
-    named,
-  )("%s has a non-decreasing quantile function that is finite at both ends", (_name, variate) => {
-    const uniform = fc.integer({ min: 0, max: 2 ** 32 - 1 }).map((k) => k / 2 ** 32);
-    fc.assert(
-      fc.property(uniform, uniform, (a, b) => {
-        expect(quantile(variate, Math.min(a, b))).toBeLessThanOrEqual(quantile(variate, Math.max(a, b)));
-      }),
-    );
-    for (const u of [0, 1 - 2 ** -32]) expect(Number.isFinite(quantile(variate, u))).toBe(true);
-    expect(quantile(variate, 0)).toBeLessThanOrEqual(mean(variate));
-  });
+  it.each(named)(
+    "%s has a non-decreasing quantile function that is finite at both ends",
+    async (_name, variate) => {
+      const uniform = fc.integer({ min: 0, max: 2 ** 32 - 1 }).map((k) => k / 2 ** 32);
+      await fc.assert(
+        fc.property(uniform, uniform, (a, b) => {
+          expect(quantile(variate, Math.min(a, b))).toBeLessThanOrEqual(quantile(variate, Math.max(a, b)));
+        }),
+      );
+      for (const u of [0, 1 - 2 ** -32]) expect(Number.isFinite(quantile(variate, u))).toBe(true);
+      expect(quantile(variate, 0)).toBeLessThanOrEqual(mean(variate));
+    },
+  );
 
-  it.each(named)("%s never exceeds its upper bound", (_name, variate) => {
+  it.each(named)("%s never exceeds its upper bound", async (_name, variate) => {
     const uniform = fc.integer({ min: 0, max: 2 ** 32 - 1 }).map((k) => k / 2 ** 32);
-    fc.assert(fc.property(uniform, (u) => quantile(variate, u) <= upperBound(variate)));
+    await fc.assert(fc.property(uniform, (u) => quantile(variate, u) <= upperBound(variate)));
   });
 
   it("give bit-identical samples on every Node version and machine", () => {

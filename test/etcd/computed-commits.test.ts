@@ -261,12 +261,13 @@ describe("a steady quorum", () => {
     ["that member has missed a write", [1], cutFromLeader, afterWrite(0, 10 * MS)],
   ];
 
-  it.each(
-    CASES.map(([name, followers, ...changes]) => ({ name, followers, changes })),
-  )("has the followers $followers if $name", ({ followers, changes }) => {
-    const backgroundTraffic = { heartbeats: 1500, forwarded: 14_000, entries: 7000 };
-    const writes = new Writes(modelOf(3, { skips: true, backgroundTraffic }));
-    for (const change of changes) change(writes);
-    expect(writes.quorum?.followers.map(({ member }) => member)).toEqual(followers);
-  });
+  it.each(CASES.map(([name, followers, ...changes]) => ({ name, followers, changes })))(
+    "has the followers $followers if $name",
+    ({ followers, changes }) => {
+      const backgroundTraffic = { heartbeats: 1500, forwarded: 14_000, entries: 7000 };
+      const writes = new Writes(modelOf(3, { skips: true, backgroundTraffic }));
+      for (const change of changes) change(writes);
+      expect(writes.quorum?.followers.map(({ member }) => member)).toEqual(followers);
+    },
+  );
 });

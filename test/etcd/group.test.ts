@@ -33,26 +33,27 @@ function observedGroup(model: EtcdModel, seed: string): { lab: TestGroup; change
 const SEEDS = Array.from({ length: 8 }, (_, k) => `group ${k}`);
 
 describe("when the leader crashes", () => {
-  it.each(
-    SEEDS,
-  )("the first pre-candidate appears E to 2E-1 ticks after the last heartbeat, and leads two round trips and two fsyncs later (%s)", (seed) => {
-    const { lab, changes } = observedGroup(modelOf(3), seed);
-    lab.run(S + 37 * MS);
-    const from = lab.world.now;
-    const dead = lab.leader;
-    lab.group.kill(dead);
-    lab.until("another member leads", () => lab.group.leader() !== undefined);
-    const first = changes.find(({ what }) => what === "pre-candidate");
-    const elected = changes.find(({ what }) => what === "leader");
-    const afterUs = (first?.atUs ?? 0) - from;
-    // The election timeout is 10 to 19 ticks of 100 ms, counted from the last heartbeat. Measured from the
-    // crash, it can be up to two ticks shorter: the last heartbeat was up to a tick earlier, and the
-    // follower's next tick can come right after it. The upper bound adds 2 ms for network delay.
-    expect(afterUs).toBeGreaterThan((10 - 2) * 100 * MS);
-    expect(afterUs).toBeLessThanOrEqual(19 * 100 * MS + 2 * MS);
-    if (changes.filter(({ what }) => what === "pre-candidate").length === 1)
-      expect((elected?.atUs ?? 0) - (first?.atUs ?? 0)).toBe((2 + 1 + 2 + 1) * MS);
-  });
+  it.each(SEEDS)(
+    "the first pre-candidate appears E to 2E-1 ticks after the last heartbeat, and leads two round trips and two fsyncs later (%s)",
+    (seed) => {
+      const { lab, changes } = observedGroup(modelOf(3), seed);
+      lab.run(S + 37 * MS);
+      const from = lab.world.now;
+      const dead = lab.leader;
+      lab.group.kill(dead);
+      lab.until("another member leads", () => lab.group.leader() !== undefined);
+      const first = changes.find(({ what }) => what === "pre-candidate");
+      const elected = changes.find(({ what }) => what === "leader");
+      const afterUs = (first?.atUs ?? 0) - from;
+      // The election timeout is 10 to 19 ticks of 100 ms, counted from the last heartbeat. Measured from the
+      // crash, it can be up to two ticks shorter: the last heartbeat was up to a tick earlier, and the
+      // follower's next tick can come right after it. The upper bound adds 2 ms for network delay.
+      expect(afterUs).toBeGreaterThan((10 - 2) * 100 * MS);
+      expect(afterUs).toBeLessThanOrEqual(19 * 100 * MS + 2 * MS);
+      if (changes.filter(({ what }) => what === "pre-candidate").length === 1)
+        expect((elected?.atUs ?? 0) - (first?.atUs ?? 0)).toBe((2 + 1 + 2 + 1) * MS);
+    },
+  );
 
   it("acknowledged writes survive", () => {
     for (const seed of SEEDS.slice(0, 4)) {

@@ -2,7 +2,7 @@
  * Differential tests of idle fast-forward, which skips the heartbeats of an idle Raft group. Random groups of
  * Raft members (without etcd servers) must behave the same with and without it.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
@@ -117,9 +117,9 @@ const STRIDE = gateOrNightly(3, 1);
 const seeds = fc.nat(1_000_000);
 
 describe("idle fast-forward", () => {
-  it("changes no leader, term, commit, response or state in random groups with crashes, partitions and clients", () => {
+  it("changes no leader, term, commit, response or state in random groups with crashes, partitions and clients", async () => {
     let [cases, skipping, fraction] = [0, 0, 0];
-    fc.assert(
+    await fc.assert(
       fc.property(
         models(bounded, fc.constant(0)),
         seeds,
@@ -140,10 +140,10 @@ describe("idle fast-forward", () => {
     expect(fraction / cases).toBeGreaterThan(0.4);
   });
 
-  it("skips nothing if a message may be lost or a response may arrive after the next tick", () => {
+  it("skips nothing if a message may be lost or a response may arrive after the next tick", async () => {
     const some = (variate: fc.Arbitrary<Variate>, loss: fc.Arbitrary<number>) =>
       models(variate, loss).filter((model) => model.members > 1);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(some(unbounded, fc.constant(0)), some(bounded, fc.constantFrom(0.0001, 0.05))),
         seeds,

@@ -48,20 +48,19 @@ describe("with random delays, the recovery times agree within the tolerance of t
   const SEEDS = gateOrNightly([0, 2, 5], range(10));
   const oneWayUs = { kind: "uniform", min: 5 * MILLISECOND, max: 20 * MILLISECOND } as const;
 
-  it.each([
-    "a minority is cut off",
-    "no side has a quorum",
-    "a majority is down",
-  ] as const)("if %s", (name) => {
-    let sumUs = 0;
-    for (const seed of SEEDS) {
-      // From 70 s at seed 0 to about 17 minutes at seed 9, when TCP has given up every connection.
-      const forUs = Math.round(70 * SECOND * 1.35 ** seed);
-      const { fast, reference } = runBoth({ failure: FAILURES[name], forUs, seed, oneWayUs });
-      const differenceUs = fast.recoveryUs - reference.recoveryUs;
-      expect(Math.abs(differenceUs), `seed ${seed}`).toBeLessThan(2 * SECOND);
-      sumUs += differenceUs;
-    }
-    expect(Math.abs(sumUs / SEEDS.length)).toBeLessThan(100 * MILLISECOND);
-  });
+  it.each(["a minority is cut off", "no side has a quorum", "a majority is down"] as const)(
+    "if %s",
+    (name) => {
+      let sumUs = 0;
+      for (const seed of SEEDS) {
+        // From 70 s at seed 0 to about 17 minutes at seed 9, when TCP has given up every connection.
+        const forUs = Math.round(70 * SECOND * 1.35 ** seed);
+        const { fast, reference } = runBoth({ failure: FAILURES[name], forUs, seed, oneWayUs });
+        const differenceUs = fast.recoveryUs - reference.recoveryUs;
+        expect(Math.abs(differenceUs), `seed ${seed}`).toBeLessThan(2 * SECOND);
+        sumUs += differenceUs;
+      }
+      expect(Math.abs(sumUs / SEEDS.length)).toBeLessThan(100 * MILLISECOND);
+    },
+  );
 });

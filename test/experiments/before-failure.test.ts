@@ -22,24 +22,27 @@ it.each<[string, number, Partly<Model>]>([
     { topology: { centres: [], nodes: [{ joinsAtUs: seconds(40) }] } },
   ],
   ["a node that joins later", 1000, { topology: { centres: [], nodes: [{}, { joinsAtUs: seconds(41) }] } }],
-])("with %s and a failure at 100s, the cost without the failure is measured until %ds", (_, until, fields) => {
-  const model = modelWith({
-    warmUpUs: seconds(40),
-    metrics: { beforeFailure: true },
-    failures: [failureModel("power", [])],
-    ...fields,
-  });
-  const { metrics } = withMetricsBeforeFailure(
-    partly({ metrics: [] }),
-    partly({
-      model,
-      paired: {
-        controlRun: (untilUs) => {
-          expect(untilUs).toBe(seconds(until));
-          return partly({ metrics: [{ metric: "cost", of: "cluster", unit: "money", value: until - 40 }] });
+])(
+  "with %s and a failure at 100s, the cost without the failure is measured until %ds",
+  (_, until, fields) => {
+    const model = modelWith({
+      warmUpUs: seconds(40),
+      metrics: { beforeFailure: true },
+      failures: [failureModel("power", [])],
+      ...fields,
+    });
+    const { metrics } = withMetricsBeforeFailure(
+      partly({ metrics: [] }),
+      partly({
+        model,
+        paired: {
+          controlRun: (untilUs) => {
+            expect(untilUs).toBe(seconds(until));
+            return partly({ metrics: [{ metric: "cost", of: "cluster", unit: "money", value: until - 40 }] });
+          },
         },
-      },
-    }),
-  );
-  expect(metrics).toMatchObject([{ value: 960 }]);
-});
+      }),
+    );
+    expect(metrics).toMatchObject([{ value: 960 }]);
+  },
+);

@@ -234,24 +234,17 @@ describe("An absurd size", () => {
 });
 
 describe("A task table", () => {
-  it.each([
-    "NaN",
-    "n/a",
-    "NA",
-    "#N/A",
-    "<NA>",
-    "NULL",
-    "None",
-    "\\N",
-    "-",
-  ])("must not have %s in a cell", (text) => {
-    const problems = new Problems();
-    readTasks(`${TASKS_HEADER}0,${text},1,100,64,0\n0,5,1,100,64,${text}\n`, "tasks.csv", problems);
-    expect(problems.list()).toMatchObject([
-      { line: 2, path: "seconds", value: text, severity: "error" },
-      { line: 3, path: "priority", value: text, severity: "error" },
-    ]);
-  });
+  it.each(["NaN", "n/a", "NA", "#N/A", "<NA>", "NULL", "None", "\\N", "-"])(
+    "must not have %s in a cell",
+    (text) => {
+      const problems = new Problems();
+      readTasks(`${TASKS_HEADER}0,${text},1,100,64,0\n0,5,1,100,64,${text}\n`, "tasks.csv", problems);
+      expect(problems.list()).toMatchObject([
+        { line: 2, path: "seconds", value: text, severity: "error" },
+        { line: 3, path: "priority", value: text, severity: "error" },
+      ]);
+    },
+  );
 
   it("may have empty cells for a task that never ends and has no priority", () => {
     const tasks = readTasks(`${TASKS_HEADER}0,,1,100,64,\n`, "tasks.csv", new Problems());

@@ -20,11 +20,14 @@ it.each<[object, (string | undefined)[]]>([
   [{ "dapr.io/enabled": "yes", "dapr.io/sidecar-cpu-request": "50m" }, ["50m"]],
   [{ ...ENABLED, "dapr.io/sidecar-cpu-limit": "300m" }, ["300m"]],
   [{ ...ENABLED, "linkerd.io/inject": "enabled", "dapr.io/sidecar-memory-request": "1Gi" }, [undefined]],
-])("the annotations %j give sidecars with the CPU requests %j, also in a reduced copy", (annotations, requests) => {
-  const copy = reducedManifests(web(annotations).map((data) => generatedDocument("", data)));
-  for (const objects of [web(annotations), copy])
-    expect(cpuRequests(objects)).toEqual(requests.map((text) => text && parseQuantity(text)));
-});
+])(
+  "the annotations %j give sidecars with the CPU requests %j, also in a reduced copy",
+  (annotations, requests) => {
+    const copy = reducedManifests(web(annotations).map((data) => generatedDocument("", data)));
+    for (const objects of [web(annotations), copy])
+      expect(cpuRequests(objects)).toEqual(requests.map((text) => text && parseQuantity(text)));
+  },
+);
 
 it("a pod that has the sidecar gets no second one", () => {
   const containers = [{ name: "daprd", image: "daprd", resources: { requests: { cpu: "2" } } }];

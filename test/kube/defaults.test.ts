@@ -104,11 +104,16 @@ describe("Reading a pod", () => {
     // Without pod-level limits, the pod-level requests get no defaults.
     ["{requests: {cpu: 1}}", "{requests: {cpu: 250m, memory: 1Gi}}", { cpu: "1" }],
     ["{requests: {cpu: 1}, limits: {cpu: 2, memory: 2Gi}}", "{}", { cpu: "1", memory: "2Gi" }],
-  ])("defaults the pod-level resources %s from the container resources %s", (resources, container, expected) => {
-    const spec = pod(`  resources: ${resources}\n  containers: [{name: c, resources: ${container}}]\n`).spec;
-    const amounts = Object.fromEntries(Object.entries(expected).map(([name, text]) => [name, q(text)]));
-    expect(spec.resources?.requests).toEqual(amounts);
-  });
+  ])(
+    "defaults the pod-level resources %s from the container resources %s",
+    (resources, container, expected) => {
+      const spec = pod(
+        `  resources: ${resources}\n  containers: [{name: c, resources: ${container}}]\n`,
+      ).spec;
+      const amounts = Object.fromEntries(Object.entries(expected).map(([name, text]) => [name, q(text)]));
+      expect(spec.resources?.requests).toEqual(amounts);
+    },
+  );
 
   it("counts an init container plus earlier sidecars if that exceeds the running pod's requests", () => {
     const spec = pod(

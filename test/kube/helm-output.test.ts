@@ -76,22 +76,22 @@ describe("the output of helm template", () => {
     ]);
   });
 
-  it.each([
-    "",
-    null,
-  ])("may have the claim name %j in a volume that a claim template replaces", (claimName) => {
-    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-    const withTemplate = (name: string) => ({
-      ...deployment(
-        "db",
-        { volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] },
-        { volumeClaimTemplates: [{ metadata: { name }, spec }] },
-      ),
-      kind: "StatefulSet",
-    });
-    expect(read([withTemplate("data")]).messages).toEqual([]);
-    expect(read([withTemplate("logs")]).messages).toEqual([expect.stringContaining("claimName: expected")]);
-  });
+  it.each(["", null])(
+    "may have the claim name %j in a volume that a claim template replaces",
+    (claimName) => {
+      const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+      const withTemplate = (name: string) => ({
+        ...deployment(
+          "db",
+          { volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] },
+          { volumeClaimTemplates: [{ metadata: { name }, spec }] },
+        ),
+        kind: "StatefulSet",
+      });
+      expect(read([withTemplate("data")]).messages).toEqual([]);
+      expect(read([withTemplate("logs")]).messages).toEqual([expect.stringContaining("claimName: expected")]);
+    },
+  );
 
   const withContainer = (more: object) =>
     deployment("web", { containers: [{ name: "a", image: "a", ...more }] });

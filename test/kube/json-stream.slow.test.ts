@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { type FileSource, fileSource } from "../../src/kube/read/files.js";
 import { readDocuments } from "../../src/kube/read/json-documents.js";
@@ -56,7 +56,7 @@ function render(data: unknown, choose: (count: number) => number): string {
 function* randomChunks(bytes: Uint8Array, choose: (count: number) => number): Generator<Uint8Array> {
   // Reuse one buffer for all chunks, as reading from a file does.
   const buffer = new Uint8Array(bytes.length + 1);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = Math.min(bytes.length - at, choose(10) === 0 ? 1_000 : 1 + choose(5));
     buffer.fill(0);
     buffer.set(bytes.subarray(at, at + length));
@@ -99,8 +99,8 @@ function stream(
 }
 
 describe("Chunked JSON", () => {
-  it("is split into the values that JSON.parse reads, for any whitespace, escapes and chunk boundaries", () => {
-    fc.assert(
+  it("is split into the values that JSON.parse reads, for any whitespace, escapes and chunk boundaries", async () => {
+    await fc.assert(
       fc.property(fc.array(value, { maxLength: 4 }), fc.integer(), (values, seed) => {
         const choose = chooser(seed);
         const written = values.map((each) => `${render(each, choose)}\n`).join("");
@@ -122,8 +122,8 @@ describe("Chunked JSON", () => {
     );
   });
 
-  it("yields the items and other fields of a long list, for any length threshold", () => {
-    fc.assert(
+  it("yields the items and other fields of a long list, for any length threshold", async () => {
+    await fc.assert(
       fc.property(
         fc.array(value, { maxLength: 6 }),
         fc.dictionary(text, value, { maxKeys: 3 }),
@@ -284,13 +284,13 @@ describe("Errors in streamed JSON", () => {
     }
   });
 
-  it("do not hide later items if the brackets balance, and never throw", () => {
+  it("do not hide later items if the brackets balance, and never throw", async () => {
     const { messages, documents } = stream(
       `{"kind":"List","items":[{"kind": x},{"kind":"b","text":"${"long ".repeat(9)}"},{"kind": y}]}`,
     );
     expect(messages).toHaveLength(2);
     expect(documents.map(({ data }) => (data as { kind: string }).kind)).toEqual(["b", "List"]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.constantFrom("", ...'{}[],:"\\x1\n'), fc.integer(), (at, inserted, seed) => {
         const cut = at % lists.length;
         const written = lists.slice(0, cut) + inserted + (inserted === "" ? "" : lists.slice(cut + 1));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { JsonLocator, jsonErrorOffset } from "../../src/kube/read/json-locator.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
@@ -101,8 +101,8 @@ describe("Large JSON", () => {
 });
 
 describe("Offsets in JSON", () => {
-  it("point to the value at a path, for any JSON", () => {
-    fc.assert(
+  it("point to the value at a path, for any JSON", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), fc.constantFrom(undefined, 2), (value, indent) => {
         const text = JSON.stringify({ value }, null, indent);
         const locator = new JsonLocator(text);
@@ -124,8 +124,8 @@ describe("Offsets in JSON", () => {
     );
   });
 
-  it("of syntax errors are consistent with JSON.parse", () => {
-    fc.assert(
+  it("of syntax errors are consistent with JSON.parse", async () => {
+    await fc.assert(
       fc.property(
         fc.jsonValue(),
         fc.nat(),

@@ -18,12 +18,12 @@ describe("the Pod Security level", () => {
     expect(levelOf({}, {})).toBe("baseline");
   });
 
-  it.each([
-    { runAsUser: 0 },
-    { runAsNonRoot: false },
-  ])("counts the pod's %o although a container overrides it", (pod) => {
-    expect(levelOf({ securityContext: pod }, { runAsNonRoot: true, runAsUser: 1000 })).toBe("baseline");
-  });
+  it.each([{ runAsUser: 0 }, { runAsNonRoot: false }])(
+    "counts the pod's %o although a container overrides it",
+    (pod) => {
+      expect(levelOf({ securityContext: pod }, { runAsNonRoot: true, runAsUser: 1000 })).toBe("baseline");
+    },
+  );
 
   it.each([
     [{ sysctls: [{ name: "net.core.somaxconn", value: "1024" }] }, "privileged"],

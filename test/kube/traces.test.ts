@@ -244,24 +244,23 @@ describe("tasks.csv", () => {
     expect(problems.list()).toEqual([]);
   });
 
-  it.each([
-    "\n",
-    "\r\n",
-    "\r",
-  ])("gives the same tasks and line numbers in parts of any size: %j", (ending) => {
-    const bytes = new TextEncoder().encode(`${table}1,x,1,1,1,0\n`.replaceAll("\n", ending));
-    for (const size of [2, 7, 64]) {
-      const chunks = Array.from({ length: bytes.length / size + 1 }, (_, i) =>
-        bytes.subarray(i * size, (i + 1) * size),
-      );
-      const from = { readFile: () => undefined, list: () => undefined, readChunks: () => chunks };
-      const parts = [...(readTextParts("t", from, 100) ?? [])];
-      const problems = new Problems();
-      expect(parts.length).toBeGreaterThan(3);
-      expect(readTasks(parts, "t", problems, 5)).toEqual([...tasks].reverse().slice(0, 5));
-      expect(problems.list().map(({ line }) => line)).toEqual([42]);
-    }
-  });
+  it.each(["\n", "\r\n", "\r"])(
+    "gives the same tasks and line numbers in parts of any size: %j",
+    (ending) => {
+      const bytes = new TextEncoder().encode(`${table}1,x,1,1,1,0\n`.replaceAll("\n", ending));
+      for (const size of [2, 7, 64]) {
+        const chunks = Array.from({ length: bytes.length / size + 1 }, (_, i) =>
+          bytes.subarray(i * size, (i + 1) * size),
+        );
+        const from = { readFile: () => undefined, list: () => undefined, readChunks: () => chunks };
+        const parts = [...(readTextParts("t", from, 100) ?? [])];
+        const problems = new Problems();
+        expect(parts.length).toBeGreaterThan(3);
+        expect(readTasks(parts, "t", problems, 5)).toEqual([...tasks].reverse().slice(0, 5));
+        expect(problems.list().map(({ line }) => line)).toEqual([42]);
+      }
+    },
+  );
 
   it("is replayed at the recorded times with recorded, shuffled or resampled tasks", () => {
     const replayed = (order: "recorded" | "shuffled" | "resampled", replication: number) => {

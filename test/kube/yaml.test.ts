@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Problem } from "../../src/base/problem.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
@@ -264,9 +264,9 @@ describe("The fast parser", () => {
   it.each([
     ["block style", text, 4_000],
     ["flow style", flowText, 1_500],
-  ])("never returns a different result than the full parser, in %s", (_, sources, numRuns) => {
+  ])("never returns a different result than the full parser, in %s", async (_, sources, numRuns) => {
     let plain = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(sources, (source) => {
         const fast = readPlainYaml(source);
         if (fast === undefined) return;
@@ -331,7 +331,7 @@ describe("The fast parser", () => {
 });
 
 describe("Written YAML", () => {
-  it("reads back as the same data", () => {
+  it("reads back as the same data", async () => {
     const scalar = fc.oneof(
       fc.string(),
       fc.constantFrom(
@@ -367,7 +367,7 @@ describe("Written YAML", () => {
         }),
       ),
     })).node;
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (value) => {
         const text = JSON.stringify(value);
         expect(data(writeYaml({ value })), text).toEqual({ value });

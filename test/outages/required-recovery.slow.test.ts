@@ -66,17 +66,17 @@ describe("spec.requirements", () => {
   const rollouts = [{ at: "10m", deployment: "default/web", change: { ready: false } }];
   const power = { kind: "power", scope: { centre: "a" } };
 
-  it.each([
-    [[]],
-    [[{ kind: "power", scope: { centre: "b" }, at: "2m", for: "10s" }]],
-  ])("is missed by a broken rollout beside the failures %j", async (failures) => {
-    const file = fileWith({ except: [{ of: "*", harms: ["service"] }] }, 1, "Deployment", {
-      rollouts,
-      failures,
-    });
-    const { code, stdout } = await run(file);
-    expect([code, stdout]).toEqual([1, expect.stringContaining("web is down")]);
-  });
+  it.each([[[]], [[{ kind: "power", scope: { centre: "b" }, at: "2m", for: "10s" }]]])(
+    "is missed by a broken rollout beside the failures %j",
+    async (failures) => {
+      const file = fileWith({ except: [{ of: "*", harms: ["service"] }] }, 1, "Deployment", {
+        rollouts,
+        failures,
+      });
+      const { code, stdout } = await run(file);
+      expect([code, stdout]).toEqual([1, expect.stringContaining("web is down")]);
+    },
+  );
 
   it("of a plan excuses a rollout that is broken on today's nodes too", async () => {
     const file = fileWith(undefined, 1, "Deployment", { rollouts, failures: [] });

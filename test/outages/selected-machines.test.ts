@@ -82,24 +82,24 @@ describe("the screening of a loss", () => {
   const unplaced = ({ amounts }: ScreenedHarm): string[] =>
     [...amounts.keys()].flatMap((key) => /^unplaced .*\/(\w+)/.exec(key)?.[1] ?? []).sort();
 
-  it.each([
-    "default",
-    "EasyBackfill",
-  ])("finds both pods that compete for one free place, under %s", (policy) => {
-    const objects = [...app("api", 1, { cpu: 3.5 }), ...app("search", 1, { cpu: 3.5 }), ...app("small", 9)];
-    const placement = [
-      on("api", "a-w-0"),
-      on("search", "a-w-0"),
-      on("small", ...Array(5).fill("b-w-0"), ...Array(4).fill("c-w-0")),
-    ];
-    const screen = screeningOf(company(1, objects, { policies: [policy] }, { placement }));
-    expect([0, 1, 2, 0].map((node) => unplaced(screen([node])))).toEqual([
-      ["api", "search"],
-      [],
-      [],
-      ["api", "search"],
-    ]);
-  });
+  it.each(["default", "EasyBackfill"])(
+    "finds both pods that compete for one free place, under %s",
+    (policy) => {
+      const objects = [...app("api", 1, { cpu: 3.5 }), ...app("search", 1, { cpu: 3.5 }), ...app("small", 9)];
+      const placement = [
+        on("api", "a-w-0"),
+        on("search", "a-w-0"),
+        on("small", ...Array(5).fill("b-w-0"), ...Array(4).fill("c-w-0")),
+      ];
+      const screen = screeningOf(company(1, objects, { policies: [policy] }, { placement }));
+      expect([0, 1, 2, 0].map((node) => unplaced(screen([node])))).toEqual([
+        ["api", "search"],
+        [],
+        [],
+        ["api", "search"],
+      ]);
+    },
+  );
 
   it("counts the free capacity that is lost with a rack", () => {
     const screen = screeningOf(

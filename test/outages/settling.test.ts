@@ -75,18 +75,18 @@ describe("the time to settle after damaged data", () => {
   const failures = [{ kind: "dataDamage", scope: { data: DB }, at: "5m", unnoticedFor: "10d" }];
   const when = { serviceDown: { service: "default/db", for: "5m" } };
 
-  it.each([
-    { when, after: "25m" },
-    { at: "30m" },
-  ])("has the decision of %j, the restore, the replay and the copy to a replica", (trigger) => {
-    const actors = [{ name: "dba", ...trigger, do: [inZone("restoreData", "a")] }];
-    const more = { actors, horizon: "1h" };
-    const spec = specOf({ rule: { serves: "primary" }, data: { backup }, failures, more });
-    const { model } = compiledOf(scenarioText(OBJECTS, spec, ["db"]));
-    const beyondMinutes = settlingUs(model, model.failures[0]) / MINUTE - (30 + 180 + 40 + 180);
-    expect(beyondMinutes).toBeGreaterThan(0);
-    expect(beyondMinutes).toBeLessThanOrEqual(15);
-  });
+  it.each([{ when, after: "25m" }, { at: "30m" }])(
+    "has the decision of %j, the restore, the replay and the copy to a replica",
+    (trigger) => {
+      const actors = [{ name: "dba", ...trigger, do: [inZone("restoreData", "a")] }];
+      const more = { actors, horizon: "1h" };
+      const spec = specOf({ rule: { serves: "primary" }, data: { backup }, failures, more });
+      const { model } = compiledOf(scenarioText(OBJECTS, spec, ["db"]));
+      const beyondMinutes = settlingUs(model, model.failures[0]) / MINUTE - (30 + 180 + 40 + 180);
+      expect(beyondMinutes).toBeGreaterThan(0);
+      expect(beyondMinutes).toBeLessThanOrEqual(15);
+    },
+  );
 });
 
 describe("the outcome of a failure", () => {

@@ -18,9 +18,12 @@ it.each([
   ["the objective is about another workload", [...app("web", 3), ...API], ["a"], objectives, false],
   ["they serve no request", [...app("web", 3), ...API.slice(0, 1)], ["a"], [rto("*")], false],
   ["the nodes are full", app("web", 3, { cpu: 5 }), ["a"], objectives, false],
-])("Pending replicas are harm only below half of a Service's pods: %s", async (_, objects, centres, own, warns) => {
-  const failures = centres.map((centre) => ({ kind: "power", scope: { centre }, at: "3m" }));
-  const spec = specOf(objects, { horizon: "12m", failures, objectives: own }, {}, { a: 1, b: 1, c: 1 });
-  const { answer } = await resultOf(spec, { replications: 1, challenge: false });
-  expect(answer.judgement.reasons.some(({ kind }) => kind === "badState")).toBe(warns);
-});
+])(
+  "Pending replicas are harm only below half of a Service's pods: %s",
+  async (_, objects, centres, own, warns) => {
+    const failures = centres.map((centre) => ({ kind: "power", scope: { centre }, at: "3m" }));
+    const spec = specOf(objects, { horizon: "12m", failures, objectives: own }, {}, { a: 1, b: 1, c: 1 });
+    const { answer } = await resultOf(spec, { replications: 1, challenge: false });
+    expect(answer.judgement.reasons.some(({ kind }) => kind === "badState")).toBe(warns);
+  },
+);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import { SchedulerCache } from "../../src/policies/framework/cache.js";
@@ -95,40 +95,42 @@ describe("the cache", () => {
     expect(small.cache.podCount(0)).toBe(0);
   });
 
-  it.each([
-    gateOrNightly(17, 3),
-    900,
-  ])("has the same pods per node as plain lists, when read every %i changes", (every) => {
-    const random = new RandomStreams("lists").stream("steps");
-    const lists = Array.from({ length: 40 }, (): PodInfo[] => []);
-    const small = new SmallFramework(
-      Object.fromEntries(lists.map((_, node) => [`n${node}`, zone(`z${node % 3}`)])),
-    );
-    const { cache } = small;
-    const templates = [ANTI, PREFERS, { priority: 3 }, { priority: -1 }].map((fixture) => small.pod(fixture));
-    for (let step = 0; step < 4_000; step++) {
-      const node = random.below(2) * random.below(lists.length);
-      const list = lists[node] as PodInfo[];
-      if (random.below(10) < (step < 2_000 ? 6 : 3)) {
-        // All pods made from one template have the same id here. The cache must allow that, because temporary
-        // pods that are created only to check whether they would fit can share an id.
-        const pod = { ...(templates[random.below(templates.length)] as PodInfo), name: `pod-${step}` };
-        list.push(pod);
-        cache.addPod(pod, node);
-      } else for (const pod of list.splice(random.below(list.length + 1), 1)) cache.removePod(pod, node);
-      if (step % every > 0) continue;
-      const names = (pods: readonly PodInfo[]) => pods.map(({ name }) => name).join();
-      const having = (kinds: number) =>
-        [...cache.nodeOrder].filter((id) =>
-          lists[id]?.some(({ shape }) => templates.slice(0, kinds).some((kind) => kind.shape === shape)),
-        );
-      expect(lists.map((_, id) => names(cache.podsOn(id)))).toEqual(lists.map(names));
-      expect(cache.lowestPriorityOn(node)).toBe(Math.min(...list.map(({ shape }) => shape.priority)));
-      expect(cache.hasPodBelow(0)).toBe(lists.flat().some(({ shape }) => shape.priority < 0));
-      expect(cache.nodesWithRequiredAntiAffinityPods()).toEqual(having(1));
-      expect(cache.nodesWithAffinityPods()).toEqual(having(2));
-    }
-  });
+  it.each([gateOrNightly(17, 3), 900])(
+    "has the same pods per node as plain lists, when read every %i changes",
+    (every) => {
+      const random = new RandomStreams("lists").stream("steps");
+      const lists = Array.from({ length: 40 }, (): PodInfo[] => []);
+      const small = new SmallFramework(
+        Object.fromEntries(lists.map((_, node) => [`n${node}`, zone(`z${node % 3}`)])),
+      );
+      const { cache } = small;
+      const templates = [ANTI, PREFERS, { priority: 3 }, { priority: -1 }].map((fixture) =>
+        small.pod(fixture),
+      );
+      for (let step = 0; step < 4_000; step++) {
+        const node = random.below(2) * random.below(lists.length);
+        const list = lists[node] as PodInfo[];
+        if (random.below(10) < (step < 2_000 ? 6 : 3)) {
+          // All pods made from one template have the same id here. The cache must allow that, because temporary
+          // pods that are created only to check whether they would fit can share an id.
+          const pod = { ...(templates[random.below(templates.length)] as PodInfo), name: `pod-${step}` };
+          list.push(pod);
+          cache.addPod(pod, node);
+        } else for (const pod of list.splice(random.below(list.length + 1), 1)) cache.removePod(pod, node);
+        if (step % every > 0) continue;
+        const names = (pods: readonly PodInfo[]) => pods.map(({ name }) => name).join();
+        const having = (kinds: number) =>
+          [...cache.nodeOrder].filter((id) =>
+            lists[id]?.some(({ shape }) => templates.slice(0, kinds).some((kind) => kind.shape === shape)),
+          );
+        expect(lists.map((_, id) => names(cache.podsOn(id)))).toEqual(lists.map(names));
+        expect(cache.lowestPriorityOn(node)).toBe(Math.min(...list.map(({ shape }) => shape.priority)));
+        expect(cache.hasPodBelow(0)).toBe(lists.flat().some(({ shape }) => shape.priority < 0));
+        expect(cache.nodesWithRequiredAntiAffinityPods()).toEqual(having(1));
+        expect(cache.nodesWithAffinityPods()).toEqual(having(2));
+      }
+    },
+  );
 
   it("throws when a pod is removed from a node that it is not on, or a node is added twice", () => {
     const small = new SmallFramework({ a: "4", b: "4" });
@@ -196,8 +198,8 @@ describe("an overlay", () => {
   });
   const steps = fc.array(step, { maxLength: 20 });
 
-  it("shows what the cache would show after the same changes, and does not change the cache", () => {
-    fc.assert(
+  it("shows what the cache would show after the same changes, and does not change the cache", async () => {
+    await fc.assert(
       fc.property(steps, steps, (before, changes) => {
         const small = new SmallFramework({ a: zone("x"), b: zone("x"), c: zone("y"), d: {}, e: zone("y") });
         small.resources.intern("x.io/y");

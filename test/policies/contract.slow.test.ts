@@ -2,7 +2,7 @@
  * Checks on random clusters the contract that every built-in scheduling plugin must satisfy. A new plugin is
  * covered as soon as it is added to the registry.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fromWhole } from "../../src/base/units/quantity.js";
 import type { PodAffinityTerm, WeightedPodAffinityTerm } from "../../src/kube/api/affinity.js";
@@ -196,15 +196,15 @@ function withoutOtherNamespaces(testPod: TestPod): TestPod {
 }
 
 const clusters = nodes(pods);
-const sample = <Case>(cases: fc.Arbitrary<Case>, numRuns: number): Case[] =>
+const sample = <Case>(cases: fc.Arbitrary<Case>, numRuns: number): Promise<Case[]> =>
   fc.sample(cases, { numRuns, seed: SEED });
 
 /** Generating a cluster takes longer than checking a plugin on it, so all plugins share the cases. */
 const CASES = {
-  plain: sample(fc.tuple(clusters, pods), RUNS),
-  overlay: sample(fc.tuple(clusters, pods, pods, fc.nat()), RUNS),
-  changing: sample(fc.tuple(clusters, pods, fc.nat(), changes), DEPENDENCY_RUNS),
-  strangers: sample(fc.tuple(clusters, pods, fc.array(fc.nat(), { maxLength: 6 })), DEPENDENCY_RUNS),
+  plain: await sample(fc.tuple(clusters, pods), RUNS),
+  overlay: await sample(fc.tuple(clusters, pods, pods, fc.nat()), RUNS),
+  changing: await sample(fc.tuple(clusters, pods, fc.nat(), changes), DEPENDENCY_RUNS),
+  strangers: await sample(fc.tuple(clusters, pods, fc.array(fc.nat(), { maxLength: 6 })), DEPENDENCY_RUNS),
 };
 
 function forEachCase<Case extends unknown[]>(
@@ -220,109 +220,111 @@ function forEachCase<Case extends unknown[]>(
   }
 }
 
-describe.each(
-  POLICY_REGISTRY.map((factory) => [factory.name, factory] as const),
-)("%s", (_, factory: PluginFactory) => {
-  const onClusters = (check: (cluster: SmallCluster, pod: PodInfo, again: () => SmallCluster) => void) =>
-    forEachCase(CASES.plain, (testNodes, testPod) => {
-      const cluster = clusterOf(testNodes);
-      check(cluster, cluster.pod(testPod), () => clusterOf(testNodes));
-    });
-
-  it("has a valid name and a one-sentence description", () => {
-    expect(factory.description).toMatch(/^[A-Z].*\.$/);
-    expect(factory.name).toMatch(/^[A-Z][A-Za-z]+$/);
-  });
-
-  it("creates a plugin with the factory's name", () => {
-    const cluster = new SmallFramework({ a: "1" });
-    expect(cluster.plugin(factory).name).toBe(factory.name);
-  });
-
-  it("gives the same results for the same input, and has no side effects", () => {
-    onClusters((cluster, pod, again) => {
-      const plugin = cluster.plugin(factory);
-      const before = contents(cluster.cache);
-      const first = resultsOf(plugin, cluster.cache, pod);
-      expect(resultsOf(plugin, cluster.cache, pod), "a second call").toEqual(first);
-      expect(contents(cluster.cache), "the cache").toEqual(before);
-      expect(resultsOf(cluster.plugin(factory), cluster.cache, pod), "a fresh instance").toEqual(first);
-      expect(
-        resultsOf(again().plugin(factory), cluster.cache, pod),
-        "an instance created for another cluster",
-      ).toEqual(first);
-    });
-  });
-
-  it("gives integer scores from 0 to 100 after normalisation", () => {
-    onClusters((cluster, pod) => {
-      for (const score of resultsOf(cluster.plugin(factory), cluster.cache, pod).scores?.normalized ?? []) {
-        expect(Number.isInteger(score)).toBe(true);
-        expect(score).toBeGreaterThanOrEqual(0);
-        expect(score).toBeLessThanOrEqual(MAX_NODE_SCORE);
-      }
-    });
-  });
-
-  it("gives the same results on an overlay as on a cache with the same changes", () => {
-    forEachCase(CASES.overlay, (testNodes, testPod, added, where) => {
-      const cluster = clusterOf(testNodes);
-      const pod = cluster.pod(testPod);
-      const joining = cluster.pod(added);
-      const node = where % testNodes.length;
-      const leaving = cluster.cache.podsOn(node)[0];
-      const overlay = new Overlay(cluster.cache);
-      const targets = [overlay, cluster.cache];
-      const [shadow, real] = targets.map((target) => {
-        target.addPod(joining, node);
-        if (leaving !== undefined) target.removePod(leaving, node);
-        const seen = resultsOf(cluster.plugin(factory), target, pod);
-        if (target === overlay) overlay.reset();
-        return seen;
+describe.each(POLICY_REGISTRY.map((factory) => [factory.name, factory] as const))(
+  "%s",
+  (_, factory: PluginFactory) => {
+    const onClusters = (check: (cluster: SmallCluster, pod: PodInfo, again: () => SmallCluster) => void) =>
+      forEachCase(CASES.plain, (testNodes, testPod) => {
+        const cluster = clusterOf(testNodes);
+        check(cluster, cluster.pod(testPod), () => clusterOf(testNodes));
       });
-      expect(shadow).toEqual(real);
+
+    it("has a valid name and a one-sentence description", () => {
+      expect(factory.description).toMatch(/^[A-Z].*\.$/);
+      expect(factory.name).toMatch(/^[A-Z][A-Za-z]+$/);
     });
-  });
 
-  const { dependsOn } = new SmallFramework({ a: "1" }).plugin(factory);
+    it("creates a plugin with the factory's name", () => {
+      const cluster = new SmallFramework({ a: "1" });
+      expect(cluster.plugin(factory).name).toBe(factory.name);
+    });
 
-  if (dependsOn === "facts" || dependsOn === "node") {
-    it(`gives the same result for a node whatever changes elsewhere, because it depends only on ${dependsOn}`, () => {
-      forEachCase(CASES.changing, (testNodes, testPod, where, steps) => {
+    it("gives the same results for the same input, and has no side effects", () => {
+      onClusters((cluster, pod, again) => {
+        const plugin = cluster.plugin(factory);
+        const before = contents(cluster.cache);
+        const first = resultsOf(plugin, cluster.cache, pod);
+        expect(resultsOf(plugin, cluster.cache, pod), "a second call").toEqual(first);
+        expect(contents(cluster.cache), "the cache").toEqual(before);
+        expect(resultsOf(cluster.plugin(factory), cluster.cache, pod), "a fresh instance").toEqual(first);
+        expect(
+          resultsOf(again().plugin(factory), cluster.cache, pod),
+          "an instance created for another cluster",
+        ).toEqual(first);
+      });
+    });
+
+    it("gives integer scores from 0 to 100 after normalisation", () => {
+      onClusters((cluster, pod) => {
+        for (const score of resultsOf(cluster.plugin(factory), cluster.cache, pod).scores?.normalized ?? []) {
+          expect(Number.isInteger(score)).toBe(true);
+          expect(score).toBeGreaterThanOrEqual(0);
+          expect(score).toBeLessThanOrEqual(MAX_NODE_SCORE);
+        }
+      });
+    });
+
+    it("gives the same results on an overlay as on a cache with the same changes", () => {
+      forEachCase(CASES.overlay, (testNodes, testPod, added, where) => {
         const cluster = clusterOf(testNodes);
         const pod = cluster.pod(testPod);
-        const plugin = cluster.plugin(factory);
-        const observed = where % testNodes.length;
-        const before = resultOn(plugin, cluster.cache, pod, observed);
-        for (const step of steps) {
-          change(cluster, observed, dependsOn, step);
-          expect(resultOn(plugin, cluster.cache, pod, observed)).toEqual(before);
-        }
+        const joining = cluster.pod(added);
+        const node = where % testNodes.length;
+        const leaving = cluster.cache.podsOn(node)[0];
+        const overlay = new Overlay(cluster.cache);
+        const targets = [overlay, cluster.cache];
+        const [shadow, real] = targets.map((target) => {
+          target.addPod(joining, node);
+          if (leaving !== undefined) target.removePod(leaving, node);
+          const seen = resultsOf(cluster.plugin(factory), target, pod);
+          if (target === overlay) overlay.reset();
+          return seen;
+        });
+        expect(shadow).toEqual(real);
       });
     });
-  } else if (dependsOn === "domain") {
-    it("gives the same results while pods that no rule selects are added and removed", () => {
-      forEachCase(CASES.strangers, (testNodes, testPod, places) => {
-        const cluster = clusterOf(testNodes);
-        const pod = cluster.pod(withoutOtherNamespaces(testPod));
-        const plugin = cluster.plugin(factory);
-        const before = resultsOf(plugin, cluster.cache, pod);
-        for (const place of places) {
-          const outsider = cluster.pod({ namespace: "strangers", labels: { app: "a", tier: "x" } });
-          cluster.cache.addPod(outsider, place % testNodes.length);
-          expect(resultsOf(plugin, cluster.cache, pod)).toEqual(before);
-          if (place % 2 === 0) cluster.cache.removePod(outsider, place % testNodes.length);
-        }
-      });
-    });
-  }
-  // There is no such test for `dependsOn: "cluster"`, because any change may affect that plugin's results.
 
-  it("keeps its PreFilter state equal to a fresh one while pods are added and removed", () => {
-    const plugin = new SmallFramework({ a: "1" }).plugin(factory);
-    const incremental = plugin.cloneState !== undefined;
-    expect(incremental).toBe(plugin.addPod !== undefined);
-    expect(incremental).toBe(plugin.removePod !== undefined);
-    if (incremental) expect(checkIncremental(factory, pods, pods, RUNS, clusterOf)).toBeGreaterThan(0);
-  });
-});
+    const { dependsOn } = new SmallFramework({ a: "1" }).plugin(factory);
+
+    if (dependsOn === "facts" || dependsOn === "node") {
+      it(`gives the same result for a node whatever changes elsewhere, because it depends only on ${dependsOn}`, () => {
+        forEachCase(CASES.changing, (testNodes, testPod, where, steps) => {
+          const cluster = clusterOf(testNodes);
+          const pod = cluster.pod(testPod);
+          const plugin = cluster.plugin(factory);
+          const observed = where % testNodes.length;
+          const before = resultOn(plugin, cluster.cache, pod, observed);
+          for (const step of steps) {
+            change(cluster, observed, dependsOn, step);
+            expect(resultOn(plugin, cluster.cache, pod, observed)).toEqual(before);
+          }
+        });
+      });
+    } else if (dependsOn === "domain") {
+      it("gives the same results while pods that no rule selects are added and removed", () => {
+        forEachCase(CASES.strangers, (testNodes, testPod, places) => {
+          const cluster = clusterOf(testNodes);
+          const pod = cluster.pod(withoutOtherNamespaces(testPod));
+          const plugin = cluster.plugin(factory);
+          const before = resultsOf(plugin, cluster.cache, pod);
+          for (const place of places) {
+            const outsider = cluster.pod({ namespace: "strangers", labels: { app: "a", tier: "x" } });
+            cluster.cache.addPod(outsider, place % testNodes.length);
+            expect(resultsOf(plugin, cluster.cache, pod)).toEqual(before);
+            if (place % 2 === 0) cluster.cache.removePod(outsider, place % testNodes.length);
+          }
+        });
+      });
+    }
+    // There is no such test for `dependsOn: "cluster"`, because any change may affect that plugin's results.
+
+    it("keeps its PreFilter state equal to a fresh one while pods are added and removed", async () => {
+      const plugin = new SmallFramework({ a: "1" }).plugin(factory);
+      const incremental = plugin.cloneState !== undefined;
+      expect(incremental).toBe(plugin.addPod !== undefined);
+      expect(incremental).toBe(plugin.removePod !== undefined);
+      if (incremental)
+        expect(await checkIncremental(factory, pods, pods, RUNS, clusterOf)).toBeGreaterThan(0);
+    });
+  },
+);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import { compileLabelSelector } from "../../src/kube/api/selectors.js";
@@ -328,12 +328,15 @@ describe("DefaultPreemption limits its search", () => {
     [5, 100, 1, [1, 2, 3, 4, 0]],
     // The search looks for 10 % of the nodes if that is more than the minimum. Here that is 3 of 30 nodes.
     [30, 1, 28, [28, 29, 0]],
-  ])("with %i nodes, a minimum of %i candidates and offset %i, finds the candidates %j", (count, limit, offset, expected) => {
-    const scheduler = new Scheduler(many(count));
-    scheduler.probe = { limit, offset };
-    scheduler.attempt(pod("x", 2, "1"));
-    expect(scheduler.probed?.candidates.map((candidate) => candidate.node)).toEqual(expected);
-  });
+  ])(
+    "with %i nodes, a minimum of %i candidates and offset %i, finds the candidates %j",
+    (count, limit, offset, expected) => {
+      const scheduler = new Scheduler(many(count));
+      scheduler.probe = { limit, offset };
+      scheduler.attempt(pod("x", 2, "1"));
+      expect(scheduler.probed?.candidates.map((candidate) => candidate.node)).toEqual(expected);
+    },
+  );
 });
 
 describe("DefaultPreemption picks one candidate", () => {
@@ -486,10 +489,10 @@ describe("DefaultPreemption on random clusters", () => {
     list.map((testPod) => ({ ...testPod, cpu: "4", pods: onePort(testPod.pods ?? []) })),
   );
 
-  it("finds a minimal set of lower-priority victims that makes the pod fit, and fails only if there is none", () => {
+  it("finds a minimal set of lower-priority victims that makes the pod fit, and fails only if there is none", async () => {
     const numRuns = gateOrNightly(72, 300);
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(clusters, preemptor, (testNodes, testPod) => {
         const scheduler = new Scheduler(testNodes, [budget("a", 1)]);
         const incoming = scheduler.cluster.pod(testPod);

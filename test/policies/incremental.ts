@@ -2,7 +2,7 @@
  * Preemption updates a plugin's PreFilter state with AddPod and RemovePod instead of recomputing it. This
  * helper checks that the updated state equals a freshly computed one.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { Overlay } from "../../src/policies/framework/overlay.js";
 import type { Plugin, PluginFactory } from "../../src/policies/framework/plugin.js";
@@ -21,13 +21,13 @@ type Change = { readonly node: number; readonly text?: TestPod | undefined; read
  * and removed. Returns the number of cases compared, which excludes those in which PreFilter returned no
  * state.
  */
-export function checkIncremental(
+export async function checkIncremental(
   factory: PluginFactory,
   incoming: fc.Arbitrary<TestPod>,
   existing: fc.Arbitrary<TestPod>,
   numRuns: number,
   clusterOf = (testNodes: readonly TestNode[]) => new SmallCluster(testNodes, NAMESPACES),
-): number {
+): Promise<number> {
   const changes: fc.Arbitrary<readonly Change[]> = fc.array(
     fc.record({
       node: fc.nat({ max: 5 }),
@@ -37,7 +37,7 @@ export function checkIncremental(
     { minLength: 1, maxLength: 8 },
   );
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(nodes(existing), incoming, changes, (testNodes, pod, steps) => {
       const cluster = clusterOf(testNodes);
       const plugin = cluster.plugin(factory);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PodAffinityTerm } from "../../src/kube/api/affinity.js";
 import type { Labels } from "../../src/kube/api/metadata.js";
@@ -291,9 +291,9 @@ describe("InterPodAffinity on random clusters", () => {
     .tuple(pods({}), fc.option(affinities, { nil: undefined, freq: 4 }))
     .map(([pod, terms]) => ({ ...pod, ...(terms && { affinity: terms }) }));
 
-  it("rejects exactly the nodes that the reference implementation rejects", () => {
+  it("rejects exactly the nodes that the reference implementation rejects", async () => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(nodes(existing, 3), incoming, (testNodes, pod) => {
         const real = filtered(testNodes, pod);
         for (const answer of real) seen.set(answer, (seen.get(answer) ?? 0) + 1);
@@ -306,13 +306,13 @@ describe("InterPodAffinity on random clusters", () => {
     }
   });
 
-  it("scores nodes like the reference implementation", () => {
+  it("scores nodes like the reference implementation", async () => {
     const settings = fc.record({
       hardPodAffinityWeight: fc.constantFrom(0, 1, 40),
       ignorePreferredTermsOfExistingPods: fc.boolean(),
     });
     let compared = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(nodes(existing), incoming, settings, (testNodes, pod, args) => {
         const real = scored(testNodes, pod, args);
         if (real !== undefined) compared++;
@@ -323,9 +323,9 @@ describe("InterPodAffinity on random clusters", () => {
     expect(compared).toBeGreaterThan(numRuns / 2);
   });
 
-  it("keeps its state equal to a fresh one while pods are added and removed", () => {
+  it("keeps its state equal to a fresh one while pods are added and removed", async () => {
     const runs = gateOrNightly(60, 300);
-    expect(checkIncremental(interPodAffinity, incoming, existing, runs)).toBeGreaterThan(runs / 2);
+    expect(await checkIncremental(interPodAffinity, incoming, existing, runs)).toBeGreaterThan(runs / 2);
   });
 });
 

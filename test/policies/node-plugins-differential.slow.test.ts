@@ -3,7 +3,7 @@
  * direct implementation of its rule in kube-scheduler v1.34.1. The reference implementations work on the
  * fixtures and compute with big integers.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseQuantity } from "../../src/base/units/quantity.js";
 import type { NodeAffinity, NodeSelectorRequirement, NodeSelectorTerm } from "../../src/kube/api/affinity.js";
@@ -530,32 +530,35 @@ function small(world: World): SmallFramework {
 }
 
 /** Generating a world takes longer than checking it, so all plugins share them. */
-const WORLDS = fc.sample(worlds, { numRuns: RUNS, seed: SEED });
+const WORLDS = await fc.sample(worlds, { numRuns: RUNS, seed: SEED });
 
-describe.each(
-  FILTERS.map(([factory, reference]) => [factory.name, factory, reference] as const),
-)("%s", (name, factory, reference) => {
-  it("rejects the same nodes as the reference implementation, with the same reasons", () => {
-    const seen = new Set<string>();
-    for (const [index, world] of WORLDS.entries()) {
-      const cluster = small(world);
-      const pod = cluster.pod(world.pod);
-      const plugin = cluster.plugin(factory);
-      const expected = world.nodes.map((node, i) => reference(node, world.pod, `n${i}`));
-      const answer = plugin.preFilter?.(cluster.cache, pod);
-      if (answer?.kind === "reject") {
-        // PreFilter rejects a pod whose node affinity requires contradictory node names. The reference
-        // implementation must then reject every node.
-        // Verbatim from kube-scheduler.
-        expect(new Set(expected)).toEqual(new Set(["UaU node(s) didn't match Pod's node affinity/selector"]));
-        continue;
+describe.each(FILTERS.map(([factory, reference]) => [factory.name, factory, reference] as const))(
+  "%s",
+  (name, factory, reference) => {
+    it("rejects the same nodes as the reference implementation, with the same reasons", () => {
+      const seen = new Set<string>();
+      for (const [index, world] of WORLDS.entries()) {
+        const cluster = small(world);
+        const pod = cluster.pod(world.pod);
+        const plugin = cluster.plugin(factory);
+        const expected = world.nodes.map((node, i) => reference(node, world.pod, `n${i}`));
+        const answer = plugin.preFilter?.(cluster.cache, pod);
+        if (answer?.kind === "reject") {
+          // PreFilter rejects a pod whose node affinity requires contradictory node names. The reference
+          // implementation must then reject every node.
+          // Verbatim from kube-scheduler.
+          expect(new Set(expected)).toEqual(
+            new Set(["UaU node(s) didn't match Pod's node affinity/selector"]),
+          );
+          continue;
+        }
+        for (const fixture of expected) seen.add(fixture.slice(0, 12));
+        expect(verdicts(plugin, cluster.cache, pod), `world ${index}`).toEqual(expected);
       }
-      for (const fixture of expected) seen.add(fixture.slice(0, 12));
-      expect(verdicts(plugin, cluster.cache, pod), `world ${index}`).toEqual(expected);
-    }
-    expect(seen.size, `${name} rejects some nodes and accepts others`).toBeGreaterThan(1);
-  });
-});
+      expect(seen.size, `${name} rejects some nodes and accepts others`).toBeGreaterThan(1);
+    });
+  },
+);
 
 describe.each(
   SCORES.map(
@@ -577,8 +580,8 @@ describe.each(
 });
 
 describe("SchedulingGates", () => {
-  it("holds back a pod with any gate, and names all gates in order", () => {
-    fc.assert(
+  it("holds back a pod with any gate, and names all gates in order", async () => {
+    await fc.assert(
       fc.property(pods, (fixture) => {
         const cluster = new SmallFramework({ a: "1" });
         const rejection = cluster.plugin(schedulingGates).preEnqueue?.(cluster.pod(fixture));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { TopologySpreadConstraint } from "../../src/kube/api/affinity.js";
 import type { LabelSelector } from "../../src/kube/api/metadata.js";
@@ -293,9 +293,9 @@ describe("PodTopologySpread on random clusters", () => {
     .tuple(incoming, fc.array(hard, { minLength: 1, maxLength: 3 }))
     .map(([pod, spread]) => ({ ...pod, spread }));
 
-  it("rejects exactly the nodes that the reference implementation rejects", () => {
+  it("rejects exactly the nodes that the reference implementation rejects", async () => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(nodes(existing), fc.oneof(incoming, constrained), (testNodes, pod) => {
         const cluster = new SmallCluster(testNodes, NAMESPACES);
         const plugin = cluster.plugin(podTopologySpread);
@@ -308,13 +308,13 @@ describe("PodTopologySpread on random clusters", () => {
     for (const answer of [OK, SKEW, MISSING]) expect(seen.get(answer), answer).toBeGreaterThan(numRuns / 8);
   });
 
-  it("scores nodes like the reference implementation", () => {
+  it("scores nodes like the reference implementation", async () => {
     const withDefaults = fc.tuple(incoming, fc.boolean()).map(([pod, owned]) => ({
       ...pod,
       ...(owned && { spread: [], defaultSpreadSelector: compileLabelSelector(selector({ app: "a" })) }),
     }));
     let compared = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(nodes(existing), withDefaults, fc.nat({ max: 63 }), (testNodes, pod, mask) => {
         const feasible = [...testNodes.keys()].filter((i) => (mask >> i) % 2 === 0);
         if (feasible.length === 0) return;
@@ -329,14 +329,16 @@ describe("PodTopologySpread on random clusters", () => {
     expect(compared).toBeGreaterThan(numRuns / 4);
   });
 
-  it("keeps its state equal to a fresh one while pods are added and removed", () => {
+  it("keeps its state equal to a fresh one while pods are added and removed", async () => {
     const runs = gateOrNightly(60, 250);
-    expect(checkIncremental(podTopologySpread, constrained, existing, runs)).toBeGreaterThan(0.8 * runs);
+    expect(await checkIncremental(podTopologySpread, constrained, existing, runs)).toBeGreaterThan(
+      0.8 * runs,
+    );
   });
 
-  it("tracks the minimum count through increments and decrements, and a clone does not affect its original", () => {
+  it("tracks the minimum count through increments and decrements, and a clone does not affect its original", async () => {
     const steps = fc.array(fc.tuple(fc.nat({ max: 4 }), fc.boolean()), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: -1, max: 3 }), { minLength: 5, maxLength: 5 }),
         steps,

@@ -1,5 +1,5 @@
 /** Property tests of complete scheduling decisions with the default profile, on random clusters. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { NodeDiagnosis } from "../../src/policies/framework/diagnosis.js";
@@ -48,10 +48,10 @@ describe("adding a node", () => {
    */
   const ALLOWED: readonly string[] = ["PodTopologySpread", "InterPodAffinity"];
 
-  it("makes no other node infeasible, except through topology spread and inter-pod affinity", () => {
+  it("makes no other node infeasible, except through topology spread and inter-pod affinity", async () => {
     let feasibleBefore = 0;
     let rejectedAfter = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(clusters, clusters, pods, (texts, more, text) => {
         const joining = { ...(more[0] as TestNode), name: "joined" };
         const [before, after] = [texts, [...texts, joining]].map((list) => {
@@ -99,10 +99,10 @@ describe("renaming nodes and namespaces", () => {
       return new Map(old.map((name, i) => [name, [...nodeNames, ...namespaces][i] as string]));
     });
 
-  it("changes no rejection, score, choice or message", () => {
+  it("changes no rejection, score, choice or message", async () => {
     let scheduled = 0;
     let unschedulable = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(clusters, pods, permutations, (texts, text, names) => {
         const namespaces = Object.fromEntries(
           Object.entries(NAMESPACES).map(([name, labels]) => [names.get(name) ?? name, labels]),

@@ -2,7 +2,7 @@
  * Generators of small random clusters and pods, in the format of small-cluster.ts. They choose from only a
  * few labels and namespaces, so that selectors often match.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Affinity, PodAffinityTerm, TopologySpreadConstraint } from "../../src/kube/api/affinity.js";
 import type { LabelSelector, Labels } from "../../src/kube/api/metadata.js";
 import type { Taint } from "../../src/kube/api/tolerations.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { LabelSelectorRequirement } from "../../src/kube/api/metadata.js";
 import {
@@ -33,7 +33,7 @@ describe("a label selector", () => {
     expect(matches(labels)).toBe(expected);
   });
 
-  it("matches only label sets that contain the labels it reports as needed", () => {
+  it("matches only label sets that contain the labels it reports as needed", async () => {
     const key = fc.constantFrom("app", "tier");
     const value = fc.constantFrom("a", "b");
     const values = fc.array(value, { maxLength: 2 });
@@ -43,7 +43,7 @@ describe("a label selector", () => {
       matchExpressions: fc.array(fc.record({ key, operator, values }), { maxLength: 2 }),
     });
     let needing = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(selector, fc.dictionary(key, value), (labelSelector, has) => {
         const matches = compileLabelSelector(labelSelector);
         const needed = neededLabels(matches);

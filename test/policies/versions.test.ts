@@ -1,5 +1,5 @@
 /** The scheduling rules that changed after Kubernetes 1.34. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Node } from "../../src/kube/api/nodes.js";
 import { toleratesTaint } from "../../src/kube/api/tolerations.js";
@@ -36,8 +36,8 @@ describe("ties since 1.35", () => {
     expect(topOfHeap(Int32Array.of(10, 11, 12, 13), Float64Array.of(1, 1, 2, 2))).toBe(13);
   });
 
-  it("go to the node that a real heap pops first", () => {
-    fc.assert(
+  it("go to the node that a real heap pops first", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(3), { minLength: 1, maxLength: 70, size: "max" }), (scores) => {
         const [nodes, totals] = [Int32Array.from(scores.keys()), Float64Array.from(scores)];
         expect(topOfHeap(nodes, totals)).toBe(new NodeHeap(nodes, totals).pop());

@@ -26,11 +26,14 @@ describe("a write that a crash interrupts", () => {
     [2, 3, 2, "1122 commit 3 term 1"],
     [2, 0, 9, "11222 commit 1 term 1"],
     [0, 0, 1, "2 commit 1 term 1"],
-  ])("after entry %d, with the commit index %d, keeps %d of three new entries: %s", (lastKept, commitIndex, torn, expected) => {
-    expect(
-      imageAfter((wal) => wal.writeEntries(2, NONE, commitIndex, lastKept, entriesOfTerms(2, 2, 2)), torn),
-    ).toBe(expected);
-  });
+  ])(
+    "after entry %d, with the commit index %d, keeps %d of three new entries: %s",
+    (lastKept, commitIndex, torn, expected) => {
+      expect(
+        imageAfter((wal) => wal.writeEntries(2, NONE, commitIndex, lastKept, entriesOfTerms(2, 2, 2)), torn),
+      ).toBe(expected);
+    },
+  );
 
   it("is lost completely if it is a vote or a snapshot", () => {
     expect(imageAfter((wal) => wal.writeHardState(2, 1, 3), 1)).toBe("111 commit 1 term 1");

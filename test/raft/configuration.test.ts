@@ -1,5 +1,5 @@
 /** Table tests of Raft configuration changes (Raft paper §6; Ongaro's dissertation §4). */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   applySimpleChange,
@@ -183,7 +183,7 @@ describe("a change in the log", () => {
   });
 });
 
-it("any sequence of changes keeps voters and learners disjoint, next learners outgoing, and at least one voter", () => {
+it("any sequence of changes keeps voters and learners disjoint, next learners outgoing, and at least one voter", async () => {
   const someChange = fc.record({
     type: fc.constantFrom("add-voter", "add-learner", "remove", "update"),
     member: fc.nat(5),
@@ -192,7 +192,7 @@ it("any sequence of changes keeps voters and learners disjoint, next learners ou
     transition: fc.constantFrom("auto", "implicit", "explicit"),
     changes: fc.array(someChange, { maxLength: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(someStep, { maxLength: 12 }), (steps) => {
       let current = simpleConfiguration([1, 2, 3], [4]);
       for (const step of steps) current = changeConfiguration(current, step).configuration ?? current;
@@ -207,13 +207,13 @@ it("any sequence of changes keeps voters and learners disjoint, next learners ou
   );
 });
 
-it("the majorities before and after a simple change always overlap", () => {
+it("the majorities before and after a simple change always overlap", async () => {
   const someChange = fc.record({
     type: fc.constantFrom("add-voter", "add-learner", "remove"),
     member: fc.integer({ min: 1, max: 6 }),
   });
   const voters = fc.uniqueArray(fc.integer({ min: 1, max: 6 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(voters, fc.array(someChange, { maxLength: 3 }), (before, some) => {
       const after = applySimpleChange(simpleConfiguration(before), some).configuration;
       if (after === undefined) return;

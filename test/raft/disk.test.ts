@@ -35,17 +35,20 @@ describe("a crash during writes", () => {
     [1, 0, "1 1 1 1"],
     [1, 1, "1 1 1 1 1"],
     [2, 0, "1 1 1 1 1"],
-  ])("with %d complete writes and %d entries of the next leaves a log with terms %s", (writes, torn, terms) => {
-    const group = writing();
-    group.crash(2, group.node(2).durableSequence + writes, torn);
-    group.restart(2);
-    expect(group.terms(2)).toBe(terms);
-    group.tick(1);
-    group.settle();
-    group.tick(1);
-    group.settle();
-    expect(group.applied.get(2)).toEqual([0, 2, 3, 4, 5]);
-  });
+  ])(
+    "with %d complete writes and %d entries of the next leaves a log with terms %s",
+    (writes, torn, terms) => {
+      const group = writing();
+      group.crash(2, group.node(2).durableSequence + writes, torn);
+      group.restart(2);
+      expect(group.terms(2)).toBe(terms);
+      group.tick(1);
+      group.settle();
+      group.tick(1);
+      group.settle();
+      expect(group.applied.get(2)).toEqual([0, 2, 3, 4, 5]);
+    },
+  );
 
   it("cannot keep more writes than were made or fewer than were reported durable", () => {
     const { durableSequence, writeSequence } = writing().node(2);

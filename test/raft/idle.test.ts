@@ -1,5 +1,5 @@
 /** Checks that skipping idle ticks leaves every member in the same state as simulating them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { RaftNode } from "../../src/raft/node.js";
@@ -113,10 +113,10 @@ function isIdle(group: Group): boolean {
 const describeAll = (group: Group) => group.nodes.map((node: RaftNode) => node.describe()).join("\n");
 
 describe("an idle group", () => {
-  it("has the same state after skipped and simulated ticks, and behaves the same afterwards", () => {
+  it("has the same state after skipped and simulated ticks, and behaves the same afterwards", async () => {
     const numRuns = gateOrNightly(150, 600);
     let idleCases = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(cases, (one) => {
         const [slow, fast] = [groupWithLeader(one), groupWithLeader(one)];
         const [slowRounds, fastRounds] = [new Rounds(one.seed), new Rounds(one.seed)];

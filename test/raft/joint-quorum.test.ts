@@ -137,8 +137,11 @@ describe("a vote", () => {
     [[1, 2, 3], [2, 3, 4], "yy__", "pending"],
     [[1, 2, 3], [2, 3, 4], "yyn_", "pending"],
     [[1, 2, 3], [2, 3, 4], "yynn", "lost"],
-  ])("in the joint configuration of %j and %j with responses %s is %s", (voters, outgoing, responses, expected) => {
-    expect(vote(voters, outgoing, responses)).toBe(expected);
-    expect(vote(outgoing, voters, responses)).toBe(expected);
-  });
+  ])(
+    "in the joint configuration of %j and %j with responses %s is %s",
+    (voters, outgoing, responses, expected) => {
+      expect(vote(voters, outgoing, responses)).toBe(expected);
+      expect(vote(outgoing, voters, responses)).toBe(expected);
+    },
+  );
 });

@@ -77,21 +77,21 @@ describe("elections (§5.2)", () => {
     expect(group.takeMessages("Heartbeat").map((m) => m.to)).toEqual([2, 3]);
   });
 
-  it.each([
-    "follower",
-    "candidate",
-  ] as const)("a %s whose election timeout expires votes for itself in the next term and requests votes", (role) => {
-    const group = groupWithRole(role);
-    const { term, randomizedElectionTicks } = group.node(1);
-    group.tick(1, randomizedElectionTicks - 1);
-    expect(group.network).toEqual([]);
-    group.tick(1);
-    expect(group.node(1)).toMatchObject({ role: "candidate", term: term + 1, votedFor: 1 });
-    expect(group.takeMessages("RequestVote").map((m) => [m.to, m.term])).toEqual([
-      [2, term + 1],
-      [3, term + 1],
-    ]);
-  });
+  it.each(["follower", "candidate"] as const)(
+    "a %s whose election timeout expires votes for itself in the next term and requests votes",
+    (role) => {
+      const group = groupWithRole(role);
+      const { term, randomizedElectionTicks } = group.node(1);
+      group.tick(1, randomizedElectionTicks - 1);
+      expect(group.network).toEqual([]);
+      group.tick(1);
+      expect(group.node(1)).toMatchObject({ role: "candidate", term: term + 1, votedFor: 1 });
+      expect(group.takeMessages("RequestVote").map((m) => [m.to, m.term])).toEqual([
+        [2, term + 1],
+        [3, term + 1],
+      ]);
+    },
+  );
 
   // Columns: group size, other voters that grant, other voters that reject, resulting role.
   it.each<[number, number[], number[], Role]>([
@@ -110,16 +110,19 @@ describe("elections (§5.2)", () => {
     [4, [2], [], "candidate"],
     [4, [2, 3], [], "leader"],
     [4, [2], [3, 4], "follower"],
-  ])("among %d voters, grants from %j and rejections from %j make a candidate a %s", (size, granting, rejecting, role) => {
-    const group = new Group(
-      Array.from({ length: size }, (_, i) => i + 1),
-      PLAIN,
-    );
-    group.campaign(1);
-    for (const from of granting) group.deliver(vote(from, 1, true));
-    for (const from of rejecting) group.deliver(vote(from, 1, false));
-    expect(group.node(1)).toMatchObject({ role, term: 1 });
-  });
+  ])(
+    "among %d voters, grants from %j and rejections from %j make a candidate a %s",
+    (size, granting, rejecting, role) => {
+      const group = new Group(
+        Array.from({ length: size }, (_, i) => i + 1),
+        PLAIN,
+      );
+      group.campaign(1);
+      for (const from of granting) group.deliver(vote(from, 1, true));
+      for (const from of rejecting) group.deliver(vote(from, 1, false));
+      expect(group.node(1)).toMatchObject({ role, term: 1 });
+    },
+  );
 
   it("a duplicate vote counts once", () => {
     const group = new Group([1, 2, 3, 4, 5], PLAIN);
@@ -136,13 +139,16 @@ describe("elections (§5.2)", () => {
     [3, 3, true],
     [2, 3, false],
     [3, 2, false],
-  ])("a follower that has voted for %d in this term grants its vote to %d: %s", (votedFor, candidate, voteGranted) => {
-    const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(1, [], 0, votedFor) } });
-    group.deliver(requestVote(candidate, 1));
-    expect(group.takeMessages("RequestVoteResponse")).toMatchObject([
-      { to: candidate, term: 1, voteGranted },
-    ]);
-  });
+  ])(
+    "a follower that has voted for %d in this term grants its vote to %d: %s",
+    (votedFor, candidate, voteGranted) => {
+      const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(1, [], 0, votedFor) } });
+      group.deliver(requestVote(candidate, 1));
+      expect(group.takeMessages("RequestVoteResponse")).toMatchObject([
+        { to: candidate, term: 1, voteGranted },
+      ]);
+    },
+  );
 
   it.each([1, 2])("a candidate in term 1 follows a leader of term %d", (term) => {
     const group = groupWithRole("candidate");
@@ -268,9 +274,12 @@ describe("the election restriction (§5.4.1)", () => {
     [[2], 1, 1, false],
     [[2], 1, 2, false],
     [[2, 2], 1, 1, false],
-  ])("a voter with log terms %j grants its vote to a log that ends in term %d at index %d: %s", (terms, lastTerm, lastIndex, voteGranted) => {
-    const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(2, terms) } });
-    group.deliver(requestVote(2, 3, lastTerm, lastIndex));
-    expect(group.takeMessages("RequestVoteResponse")).toMatchObject([{ voteGranted, term: 3 }]);
-  });
+  ])(
+    "a voter with log terms %j grants its vote to a log that ends in term %d at index %d: %s",
+    (terms, lastTerm, lastIndex, voteGranted) => {
+      const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(2, terms) } });
+      group.deliver(requestVote(2, 3, lastTerm, lastIndex));
+      expect(group.takeMessages("RequestVoteResponse")).toMatchObject([{ voteGranted, term: 3 }]);
+    },
+  );
 });

@@ -168,22 +168,22 @@ describe("CheckQuorum", () => {
     expect(group.node(1).role).toBe("leader");
   });
 
-  it.each([
-    "PreVote",
-    "RequestVote",
-  ] as const)("a member that heard from its leader within E ticks ignores a %s for a higher term", (type) => {
-    const group = groupWithLeader();
-    const fields = { from: 3, to: 2, term: 9, lastLogIndex: 99, lastLogTerm: 9 };
-    const request: Message =
-      type === "PreVote" ? { type, ...fields } : { type, ...fields, isTransfer: false };
-    group.tick(2, E - 1);
-    group.deliver(request);
-    expect(group.network).toEqual([]);
-    expect(group.node(2)).toMatchObject({ term: 1, leader: 1 });
-    group.tick(2);
-    group.deliver(request);
-    expect(group.network).toMatchObject([{ type: `${type}Response`, to: 3, term: 9, voteGranted: true }]);
-  });
+  it.each(["PreVote", "RequestVote"] as const)(
+    "a member that heard from its leader within E ticks ignores a %s for a higher term",
+    (type) => {
+      const group = groupWithLeader();
+      const fields = { from: 3, to: 2, term: 9, lastLogIndex: 99, lastLogTerm: 9 };
+      const request: Message =
+        type === "PreVote" ? { type, ...fields } : { type, ...fields, isTransfer: false };
+      group.tick(2, E - 1);
+      group.deliver(request);
+      expect(group.network).toEqual([]);
+      expect(group.node(2)).toMatchObject({ term: 1, leader: 1 });
+      group.tick(2);
+      group.deliver(request);
+      expect(group.network).toMatchObject([{ type: `${type}Response`, to: 3, term: 9, voteGranted: true }]);
+    },
+  );
 
   it("a leader with a quorum ignores vote requests", () => {
     const group = groupWithLeader();

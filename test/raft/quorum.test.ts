@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { majority, majorityIndex, voteResult } from "../../src/raft/quorum.js";
 
@@ -13,8 +13,8 @@ it.each([
   expect(majority(size)).toBe(expected);
 });
 
-it("majorityIndex returns the highest index that a majority has reached", () => {
-  fc.assert(
+it("majorityIndex returns the highest index that a majority has reached", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 9 }), (indexes) => {
       const reached = (index: number) =>
         indexes.filter((match) => match >= index).length >= majority(indexes.length);

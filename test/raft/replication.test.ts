@@ -77,13 +77,16 @@ describe("replication (§5.3)", () => {
     [5, [2], false],
     [5, [2, 3], true],
     [5, [2, 3, 4, 5], true],
-  ])("among %d members, an entry acknowledged by the leader and %j is committed: %s", (size, others, isCommitted) => {
-    const group = groupWithLeader(size);
-    for (const id of group.voters) if (id !== 1 && !others.includes(id)) group.isolate(id);
-    group.propose(1, 42);
-    group.settle();
-    expect(group.applied.get(1)).toEqual(isCommitted ? [0, 42] : [0]);
-  });
+  ])(
+    "among %d members, an entry acknowledged by the leader and %j is committed: %s",
+    (size, others, isCommitted) => {
+      const group = groupWithLeader(size);
+      for (const id of group.voters) if (id !== 1 && !others.includes(id)) group.isolate(id);
+      group.propose(1, 42);
+      group.settle();
+      expect(group.applied.get(1)).toEqual(isCommitted ? [0, 42] : [0]);
+    },
+  );
 
   it("followers learn the commit index from the next message and apply the same entries", () => {
     const group = groupWithLeader();
@@ -135,11 +138,14 @@ describe("replication (§5.3)", () => {
     [1, 1, [3, 4], "1 3 4"],
     [0, 0, [1], "1 2"],
     [0, 0, [3], "3"],
-  ])("after (index %d, term %d), entries of terms %j turn a log of terms 1 2 into %s", (index, term, terms, expected) => {
-    const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(2, [1, 2]) } });
-    group.deliver(appendTo1(index, term, terms, 4));
-    expect(group.terms(1)).toBe(expected);
-  });
+  ])(
+    "after (index %d, term %d), entries of terms %j turn a log of terms 1 2 into %s",
+    (index, term, terms, expected) => {
+      const group = new Group([1, 2, 3], { ...PLAIN, disks: { 1: disk(2, [1, 2]) } });
+      group.deliver(appendTo1(index, term, terms, 4));
+      expect(group.terms(1)).toBe(expected);
+    },
+  );
 
   it("a follower commits only entries that the leader's message shows to match", () => {
     // Entries 2 and 3 are left over from term 1. The leader of term 2 has committed different entries at

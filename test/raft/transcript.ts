@@ -300,7 +300,7 @@ function effectTexts(effects: Effects): string[] {
  */
 function logOf({ log }: RaftNode): string {
   const parts: string[] = [];
-  for (let first = log.firstIndex; first <= log.lastIndex; ) {
+  for (let first = log.firstIndex; first <= log.lastIndex;) {
     let last = first;
     while (last < log.lastIndex && log.termAt(last + 1) === log.termAt(first)) last++;
     parts.push(`${first === last ? first : `${first}-${last}`}:${log.termAt(first)}`);

@@ -159,14 +159,17 @@ it.each<[string, Company, number[]]>([
 it.each([
   ["azure", 10],
   ["google", 30],
-])("keeps the DNS checks in front of %s at an interval of %d s, and their timeout below it", async (provider, every) => {
-  const dns = { ...DNS, check: { every: "60s", timeout: "10s" } };
-  const { found } = await asked("fasterChecks", exposed({}, dns, { ...CLOUD, provider }));
-  const own = found.filter(({ changes }) => changes[0]?.of === DNS.name);
-  expect(own.map(({ model }) => model.network.entryPoints?.[0])).toMatchObject(
-    [9, 5].map((timeout) => ({ check: { everyUs: every * SECOND, timeoutUs: timeout * SECOND } })),
-  );
-});
+])(
+  "keeps the DNS checks in front of %s at an interval of %d s, and their timeout below it",
+  async (provider, every) => {
+    const dns = { ...DNS, check: { every: "60s", timeout: "10s" } };
+    const { found } = await asked("fasterChecks", exposed({}, dns, { ...CLOUD, provider }));
+    const own = found.filter(({ changes }) => changes[0]?.of === DNS.name);
+    expect(own.map(({ model }) => model.network.entryPoints?.[0])).toMatchObject(
+      [9, 5].map((timeout) => ({ check: { everyUs: every * SECOND, timeoutUs: timeout * SECOND } })),
+    );
+  },
+);
 
 it("gives the peers of MetalLB a BFD profile", async () => {
   const [first] = (await asked("fasterChecks", METALLB)).found;

@@ -19,25 +19,26 @@ function renderedCase() {
   return { scenario: inTwoZones(manifests), subject: "deployment/default/web" };
 }
 
-it.each(
-  FIX_NAMES.filter((fix) => fix !== NEVER_TRIED),
-)("every proposal of %s passes the guard, and its files compile", async (fix) => {
-  const place = (index: number, position: number): string => `alternative ${index}, proposal ${position}`;
-  const unreached = new Set(
-    FIXES[fix].alternatives.flatMap((one, index) => one.map((_, position) => place(index, position))),
-  );
-  const cases = { ...FIX_CASES[fix], ...(fix === "spread" && { "a rendered workload": renderedCase() }) };
-  for (const [title, { scenario: text, ...asked }] of Object.entries(cases)) {
-    const { candidates, obstacles } = await candidatesIn(workspace, text, { fix, ...asked });
-    expect.soft(candidates, `${title}: ${obstacles}`).not.toEqual([]);
-    for (const { candidate, index, proposed } of candidates) {
-      for (const position of proposed.keys()) unreached.delete(place(index, position));
-      expect(candidate.files.fieldEdits(), title).not.toEqual([]);
-      await expect(candidate.files.compile(), title).resolves.toBeDefined();
+it.each(FIX_NAMES.filter((fix) => fix !== NEVER_TRIED))(
+  "every proposal of %s passes the guard, and its files compile",
+  async (fix) => {
+    const place = (index: number, position: number): string => `alternative ${index}, proposal ${position}`;
+    const unreached = new Set(
+      FIXES[fix].alternatives.flatMap((one, index) => one.map((_, position) => place(index, position))),
+    );
+    const cases = { ...FIX_CASES[fix], ...(fix === "spread" && { "a rendered workload": renderedCase() }) };
+    for (const [title, { scenario: text, ...asked }] of Object.entries(cases)) {
+      const { candidates, obstacles } = await candidatesIn(workspace, text, { fix, ...asked });
+      expect.soft(candidates, `${title}: ${obstacles}`).not.toEqual([]);
+      for (const { candidate, index, proposed } of candidates) {
+        for (const position of proposed.keys()) unreached.delete(place(index, position));
+        expect(candidate.files.fieldEdits(), title).not.toEqual([]);
+        await expect(candidate.files.compile(), title).resolves.toBeDefined();
+      }
     }
-  }
-  expect([...unreached], "add a case to fix-cases.ts").toEqual([]);
-});
+    expect([...unreached], "add a case to fix-cases.ts").toEqual([]);
+  },
+);
 
 it("only says why it does not weaken the replication", async () => {
   const { candidates, obstacles } = await candidatesIn(workspace, scenario(spilo()), {

@@ -133,11 +133,10 @@ it.each([
     files: false,
     patch: false,
   },
-])("a change that is $safety enters the files: $files, and a patch: $patch", ({
-  questions,
-  files,
-  patch,
-}) => {
-  expect([mayWrite(questions, "files"), mayWrite(questions, "patch")]).toEqual([files, patch]);
-  expect([mayWrite(questions, "files", true), mayWrite(questions, "patch", true)]).toEqual([true, true]);
-});
+])(
+  "a change that is $safety enters the files: $files, and a patch: $patch",
+  ({ questions, files, patch }) => {
+    expect([mayWrite(questions, "files"), mayWrite(questions, "patch")]).toEqual([files, patch]);
+    expect([mayWrite(questions, "files", true), mayWrite(questions, "patch", true)]).toEqual([true, true]);
+  },
+);

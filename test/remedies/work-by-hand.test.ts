@@ -41,13 +41,16 @@ describe("a database with one pod", () => {
     ["mongo:7", "no volume", "mongodb"],
     ["redis:7", "an emptyDir", "redis-sentinel"],
     ["rabbitmq:4-management", "no volume", "rabbitmq"],
-  ] as const)("of %s with %s gets three members of %s, each with a volume", async (image, volume, profile) => {
-    const { candidate, compiled } = await replicated(deployment(container(image), VOLUMES[volume]));
-    expect(compiled.model.applications).toMatchObject([
-      { profile, members: [{ workload: DB, replicas: 3, storage: "volume" }], services: [{ name: "db" }] },
-    ]);
-    expect(candidate.withoutWorkByHand().files.edits).toEqual([]);
-  });
+  ] as const)(
+    "of %s with %s gets three members of %s, each with a volume",
+    async (image, volume, profile) => {
+      const { candidate, compiled } = await replicated(deployment(container(image), VOLUMES[volume]));
+      expect(compiled.model.applications).toMatchObject([
+        { profile, members: [{ workload: DB, replicas: 3, storage: "volume" }], services: [{ name: "db" }] },
+      ]);
+      expect(candidate.withoutWorkByHand().files.edits).toEqual([]);
+    },
+  );
 
   it("is recognised by its port, and its Service follows the primary", async () => {
     const own = container("example/orders-db:1", {}, { ports: [{ containerPort: 5432 }] });

@@ -35,22 +35,23 @@ const CHANGES: Record<Name, readonly string[]> = {
 /** Whether these changes suffice depends on the placement of the pods, so only they get a challenge. */
 const PLACING: readonly Name[] = ["wrongSelector", "poolInOneZone", "onePodForEachNode", "noHeadroom"];
 
-it.each(
-  Object.keys(CHANGES) as Name[],
-)("finds the changes with which %s meets its objectives", async (name) => {
-  const file = workspace.write(`${name}.yaml`, scenarioOf(DESIGNS[name]));
-  const isChallenged = PLACING.includes(name);
-  // The strategy Recreate speaks against the only change that helps.
-  const flags = [
-    "--try-fixes",
-    ...(name === "recreate" ? ["--unsafe-fixes"] : []),
-    ...(isChallenged ? [] : ["--no-challenge"]),
-  ];
-  const { stdout, stderr } = await workspace.inProcess("run", file, ...flags, "--json", "--out", name);
-  expect(stdout, stderr).not.toBe("");
-  const { solution } = (JSON.parse(stdout).answer as Summary).improvements ?? {};
-  expect([solution?.label, solution?.changes.map(({ text }) => text)]).toEqual([
-    isChallenged ? "PASS" : "MET",
-    CHANGES[name],
-  ]);
-});
+it.each(Object.keys(CHANGES) as Name[])(
+  "finds the changes with which %s meets its objectives",
+  async (name) => {
+    const file = workspace.write(`${name}.yaml`, scenarioOf(DESIGNS[name]));
+    const isChallenged = PLACING.includes(name);
+    // The strategy Recreate speaks against the only change that helps.
+    const flags = [
+      "--try-fixes",
+      ...(name === "recreate" ? ["--unsafe-fixes"] : []),
+      ...(isChallenged ? [] : ["--no-challenge"]),
+    ];
+    const { stdout, stderr } = await workspace.inProcess("run", file, ...flags, "--json", "--out", name);
+    expect(stdout, stderr).not.toBe("");
+    const { solution } = (JSON.parse(stdout).answer as Summary).improvements ?? {};
+    expect([solution?.label, solution?.changes.map(({ text }) => text)]).toEqual([
+      isChallenged ? "PASS" : "MET",
+      CHANGES[name],
+    ]);
+  },
+);

@@ -273,18 +273,19 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     return readFileSync(await download.path(), "utf8");
   }
 
-  it.each(
-    Object.keys(COMMANDS),
-  )("the report of %s is accessible, fits a phone and a laptop", async (folder) => {
-    const page = await open(fileOf(folder), {
-      width: 390,
-      colorScheme: folder.startsWith("p") ? "dark" : "light",
-    });
-    await page.locator(".chart > svg").first().waitFor();
-    expect(await accessibilityProblems(page)).toEqual([]);
-    expect(await scrollsSideways(page)).toBe(false);
-    expect(await cutTables(page)).toEqual([]);
-  });
+  it.each(Object.keys(COMMANDS))(
+    "the report of %s is accessible, fits a phone and a laptop",
+    async (folder) => {
+      const page = await open(fileOf(folder), {
+        width: 390,
+        colorScheme: folder.startsWith("p") ? "dark" : "light",
+      });
+      await page.locator(".chart > svg").first().waitFor();
+      expect(await accessibilityProblems(page)).toEqual([]);
+      expect(await scrollsSideways(page)).toBe(false);
+      expect(await cutTables(page)).toEqual([]);
+    },
+  );
 
   it("a comparison has its verdict, table, map and ranking on the first screen, and maps any policy", async () => {
     const page = await open(fileOf("compare"));

@@ -238,17 +238,20 @@ it.each([
   [2, 30, 30, "* Fixes"],
   [2, 29, 29, "Fixes"],
   [1, 40, 40, "Fixes"],
-])("fixes that reach 30s at a price of 1 compete with a design at %d that reaches %ds", (price, value, shown, start) => {
-  const plan = planWith({
-    improvement: FIXED,
-    tradeOffs: [{ stricter: { assessment: designAt(price), value } }],
-  });
-  expect(stricterOf(0, plan)?.value).toBe(shown);
-  expect(improvementTexts(plan)).toEqual([
-    `${start}: TTL 5s.`,
-    ...(start === "Fixes" ? [expect.stringContaining("a stretched cluster reaches 30s (RTO")] : []),
-  ]);
-});
+])(
+  "fixes that reach 30s at a price of 1 compete with a design at %d that reaches %ds",
+  (price, value, shown, start) => {
+    const plan = planWith({
+      improvement: FIXED,
+      tradeOffs: [{ stricter: { assessment: designAt(price), value } }],
+    });
+    expect(stricterOf(0, plan)?.value).toBe(shown);
+    expect(improvementTexts(plan)).toEqual([
+      `${start}: TTL 5s.`,
+      ...(start === "Fixes" ? [expect.stringContaining("a stretched cluster reaches 30s (RTO")] : []),
+    ]);
+  },
+);
 
 it("fixes give a verdict only if they leave no miss", () => {
   const plans = [FIXED, TRIED, { ...FIXED, reached: { misses: [{}] } }].map((improvement) =>

@@ -84,15 +84,15 @@ describe("a comparison on a job log", () => {
     expect(headline).toMatchSnapshot();
   });
 
-  it.each([
-    "none",
-    "cluster",
-  ] as const)("does not recommend fairness by which all wait longer (random: %s)", (random) => {
-    const runs = [logRun("easy", [200, 4000], random), logRun("mine", [9000, 9000], random)];
-    const { status, text } = answerTo("fairness", ...runs);
-    expect(status).toBe("warn");
-    expect(text).toMatch(/^mine .* 2h 30m.* not recommended/);
-  });
+  it.each(["none", "cluster"] as const)(
+    "does not recommend fairness by which all wait longer (random: %s)",
+    (random) => {
+      const runs = [logRun("easy", [200, 4000], random), logRun("mine", [9000, 9000], random)];
+      const { status, text } = answerTo("fairness", ...runs);
+      expect(status).toBe("warn");
+      expect(text).toMatch(/^mine .* 2h 30m.* not recommended/);
+    },
+  );
 
   it("does not recommend the fairest if a policy other than the quickest serves its worst user better", () => {
     const runs = [logRun("fcfs", [5000, 5000]), logRun("easy", [3000, 4000]), logRun("greedy", [0, 6000])];

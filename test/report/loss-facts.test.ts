@@ -127,17 +127,22 @@ describe("a bound of 4m that ran out", () => {
     [1, 341, 1],
     [1, 340, 0],
     [0, 341, 0],
-  ])("with %i pods lost at 100s, in a run of %is, has %i sentences on the capacity", (lostPods, end, count) => {
-    const failures = [failureRow({ workload: DB, capacity: partly({ lostPods, fullUs: null }) })];
-    const run = runOf(0, [], {
-      failures,
-      endUs: seconds(end),
-      metrics: [measurement("fullCapacity", DB, 500)],
-    });
-    expect(sentencesOf([run], "fullCapacity")).toEqual(
-      Array(count).fill(
-        expect.stringContaining("to return to full capacity ran out, StatefulSet shop/db was waiting until"),
-      ),
-    );
-  });
+  ])(
+    "with %i pods lost at 100s, in a run of %is, has %i sentences on the capacity",
+    (lostPods, end, count) => {
+      const failures = [failureRow({ workload: DB, capacity: partly({ lostPods, fullUs: null }) })];
+      const run = runOf(0, [], {
+        failures,
+        endUs: seconds(end),
+        metrics: [measurement("fullCapacity", DB, 500)],
+      });
+      expect(sentencesOf([run], "fullCapacity")).toEqual(
+        Array(count).fill(
+          expect.stringContaining(
+            "to return to full capacity ran out, StatefulSet shop/db was waiting until",
+          ),
+        ),
+      );
+    },
+  );
 });

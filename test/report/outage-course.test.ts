@@ -117,18 +117,21 @@ describe("an outage from 1m to 4m", () => {
     [[6, 6, 8, 9, 9, 20], [4, 4, 4, 4, 4, 4], /6 to 9 replicas\.$/],
     [[6, 6, 6, 6, 6, 6], [4, 4, 5, 5, 5, 5], / 6 replicas.* 2m/],
     [[6, 6, 1, 1, 6, 6], [4, 4, 4, 3, 4, 4], /6 to 1 replica.* 1 of 4 nodes/],
-  ])("says what the autoscalers did until the recovery, with %j replicas and %j nodes", (replicas, nodes, figures) => {
-    const columns = ["replicas/statefulset/shop/cart", "nodes/a/web"];
-    const series = {
-      intervalUs: MINUTE,
-      columns,
-      rows: replicas.map((count, index) => [count, nodes[index] ?? 0]),
-    };
-    const conditions = nodeChanges("nodesRemoved", 3 * MINUTE);
-    const sentence = scalingSentence({ ...run, series, conditions }, row);
-    expect(sentence).toMatch(figures);
-    expect(sentence).toMatchSnapshot();
-  });
+  ])(
+    "says what the autoscalers did until the recovery, with %j replicas and %j nodes",
+    (replicas, nodes, figures) => {
+      const columns = ["replicas/statefulset/shop/cart", "nodes/a/web"];
+      const series = {
+        intervalUs: MINUTE,
+        columns,
+        rows: replicas.map((count, index) => [count, nodes[index] ?? 0]),
+      };
+      const conditions = nodeChanges("nodesRemoved", 3 * MINUTE);
+      const sentence = scalingSentence({ ...run, series, conditions }, row);
+      expect(sentence).toMatch(figures);
+      expect(sentence).toMatchSnapshot();
+    },
+  );
 
   it("says so if the autoscalers added neither a replica nor a Ready node before the recovery", () => {
     const sentenceWith = (readyNodes: readonly number[]): string => {

@@ -139,16 +139,12 @@ webhooks:
   },
 ];
 
-it.each(CASES.map((postMortem) => [postMortem.incident, postMortem] as const))("%s", (_, {
-  spec,
-  horizon,
-  manifests,
-  expected,
-  unexpected,
-}) => {
-  const users = manifests.includes("name: shop") ? USERS : "";
-  const { model, policies } = compiledOf(
-    `
+it.each(CASES.map((postMortem) => [postMortem.incident, postMortem] as const))(
+  "%s",
+  (_, { spec, horizon, manifests, expected, unexpected }) => {
+    const users = manifests.includes("name: shop") ? USERS : "";
+    const { model, policies } = compiledOf(
+      `
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: case }
@@ -161,19 +157,20 @@ spec:
     manifests: [all.yaml]
     ${users}
   ${spec}`,
-    { "all.yaml": manifests },
-  );
-  const [policy] = policies;
-  if (policy === undefined) throw new Error("the scenario has no policy");
-  const result = { runs: [simulate(model, policy, 0)] };
-  const incident = incidentSentence(incidentsOf(result));
-  const lines = [
-    incident.slice(0, 1).toUpperCase() + incident.slice(1),
-    ...conditionSentences(result, policy.name),
-  ];
-  for (const pattern of expected) {
-    expect(lines).toContainEqual(expect.stringMatching(pattern));
-    expect(lines.find((line) => pattern.test(line))).toMatchSnapshot();
-  }
-  if (unexpected !== undefined) expect(lines.join("\n")).not.toMatch(unexpected);
-});
+      { "all.yaml": manifests },
+    );
+    const [policy] = policies;
+    if (policy === undefined) throw new Error("the scenario has no policy");
+    const result = { runs: [simulate(model, policy, 0)] };
+    const incident = incidentSentence(incidentsOf(result));
+    const lines = [
+      incident.slice(0, 1).toUpperCase() + incident.slice(1),
+      ...conditionSentences(result, policy.name),
+    ];
+    for (const pattern of expected) {
+      expect(lines).toContainEqual(expect.stringMatching(pattern));
+      expect(lines.find((line) => pattern.test(line))).toMatchSnapshot();
+    }
+    if (unexpected !== undefined) expect(lines.join("\n")).not.toMatch(unexpected);
+  },
+);

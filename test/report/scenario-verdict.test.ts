@@ -156,33 +156,39 @@ describe("a WARN", () => {
     [{ of: DB }, "StatefulSet shop/db has Pending pods."],
     [{ failure: "b" }, "Deployment shop/web has Pending pods."],
     [{ condition: "notReplaced" }, "badState"],
-  ] as const)("for too little capacity, beside Pending pods with %j, also gives the reason %s", (fields, text) => {
-    const reasons: Partly<Reason>[] = [
-      { kind: "simplification", name: "unlimitedPods", failure: "a", subjects: [WEB] },
-      { kind: "badState", condition: "unscheduled", failure: "a", of: WEB, ...fields },
-      { kind: "dataLoss" },
-    ];
-    expect(verdict("untested", reasons, [PASSED]).opening).toMatchObject({
-      reasons: [text],
-      notes: ["outcome"],
-    });
-  });
+  ] as const)(
+    "for too little capacity, beside Pending pods with %j, also gives the reason %s",
+    (fields, text) => {
+      const reasons: Partly<Reason>[] = [
+        { kind: "simplification", name: "unlimitedPods", failure: "a", subjects: [WEB] },
+        { kind: "badState", condition: "unscheduled", failure: "a", of: WEB, ...fields },
+        { kind: "dataLoss" },
+      ];
+      expect(verdict("untested", reasons, [PASSED]).opening).toMatchObject({
+        reasons: [text],
+        notes: ["outcome"],
+      });
+    },
+  );
 
   it.each([
     [0.9, 0.5, "badState"],
     [1, 0.99, "badState"],
     [1, 0.98, "outcome"],
-  ])("without objectives, with %d failed requests and a success rate of %d, opens with the %s", (failed, success, text) => {
-    const policy = {
-      input: { ...INPUT, objectives: [] },
-      causes: [{ matters: true }],
-      services: [success, 1].map((value) => ({
-        failedRequests: { worst: { value: failed } },
-        lowestSuccess: { worst: { value } },
-      })),
-    };
-    expect(verdict("untested", [{ kind: "badState" }], [], policy).opening.sentences[0]).toBe(text);
-  });
+  ])(
+    "without objectives, with %d failed requests and a success rate of %d, opens with the %s",
+    (failed, success, text) => {
+      const policy = {
+        input: { ...INPUT, objectives: [] },
+        causes: [{ matters: true }],
+        services: [success, 1].map((value) => ({
+          failedRequests: { worst: { value: failed } },
+          lowestSuccess: { worst: { value } },
+        })),
+      };
+      expect(verdict("untested", [{ kind: "badState" }], [], policy).opening.sentences[0]).toBe(text);
+    },
+  );
 });
 
 it("puts a comparison's simplification after its choice, and its doubt after the rival", () => {

@@ -86,24 +86,27 @@ describe("the summary of one policy", () => {
     [100, false, true],
     [1, false, false],
     [100, true, false],
-  ])("explains a wait for a healthy centre if it matters (%d requests, lasting: %s)", (failed, isLasting, isStated) => {
-    const period = { of: "service/shop/cart", fromUs: MINUTE, untilUs: 106 * SECOND, ongoing: false };
-    const causes = [
-      { ...period, kind: "entryFailover", object: "centre/a", effect: "direct", failedRequests: 900 },
-      {
-        ...period,
-        kind: "noHealthyCentre",
-        object: "entryPoint/gslb",
-        effect: "direct",
-        failedRequests: failed,
-      },
-    ] as const;
-    const input = inputOf([runOf(0, [{ name: "cart", seconds: 140, isLasting }], { causes })], [RTO]);
-    const remark = /gslb.* 46s.*check\.successes/;
-    const remarks = tableRemarks(summaryOf(input)).join(" ");
-    expect(remark.test(remarks)).toBe(isStated);
-    if (isStated) expect(remarks).toMatchSnapshot();
-  });
+  ])(
+    "explains a wait for a healthy centre if it matters (%d requests, lasting: %s)",
+    (failed, isLasting, isStated) => {
+      const period = { of: "service/shop/cart", fromUs: MINUTE, untilUs: 106 * SECOND, ongoing: false };
+      const causes = [
+        { ...period, kind: "entryFailover", object: "centre/a", effect: "direct", failedRequests: 900 },
+        {
+          ...period,
+          kind: "noHealthyCentre",
+          object: "entryPoint/gslb",
+          effect: "direct",
+          failedRequests: failed,
+        },
+      ] as const;
+      const input = inputOf([runOf(0, [{ name: "cart", seconds: 140, isLasting }], { causes })], [RTO]);
+      const remark = /gslb.* 46s.*check\.successes/;
+      const remarks = tableRemarks(summaryOf(input)).join(" ");
+      expect(remark.test(remarks)).toBe(isStated);
+      if (isStated) expect(remarks).toMatchSnapshot();
+    },
+  );
 
   it("passes only objectives that the user chose", () => {
     const loose = [{ ...RTO, atMost: 600 }];

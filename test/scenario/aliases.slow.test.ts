@@ -102,13 +102,14 @@ describe("a replaced name", () => {
     expect(loadScenario("s.yaml", memory(files)).problems.list().map(formatProblem)).toEqual([]);
   });
 
-  it.each(
-    FORMER_KEYS.filter(([old]) => old !== "says"),
-  )("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
-    expect(schemas).toContain(`"description":"Deprecated: use ${standard}."`);
-    expect(tables).toContain(`\n| \`${standard}\` |`);
-    expect(tables).not.toContain(`\n| \`${old}\` |`);
-  });
+  it.each(FORMER_KEYS.filter(([old]) => old !== "says"))(
+    "%s is deprecated in the JSON Schema, and the tables list %s",
+    (old, standard) => {
+      expect(schemas).toContain(`"description":"Deprecated: use ${standard}."`);
+      expect(tables).toContain(`\n| \`${standard}\` |`);
+      expect(tables).not.toContain(`\n| \`${old}\` |`);
+    },
+  );
 
   it.each(FORMER_VALUES)("%s is deprecated in the JSON Schema, and the tables list %s", (old, standard) => {
     expect(schemas).toMatch(new RegExp(`"enum":\\[[^\\]]*"${old}"[^\\]]*\\],"deprecated":true`));

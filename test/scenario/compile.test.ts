@@ -159,23 +159,26 @@ describe("a compiled scenario", () => {
     [1, ["etcd-a-0", "etcd-a-1", "etcd-a-2"]],
     [2, ["etcd-a-0", "etcd-a-1", "etcd-b-0"]],
     [4, ["etcd-a-0", "etcd-b-0", "etcd-c-0"]],
-  ])("spreads three etcd members over %d centres, with an API server in each centre that has one", (count, members) => {
-    const centres = ["a", "b", "c", "d"]
-      .slice(0, count)
-      .map((name) => `{ name: ${name}, nodePools: [{ name: p, count: 1, allocatable: { cpu: 1 } }] }`);
-    const text = `apiVersion: seatrial.dev/v1alpha1
+  ])(
+    "spreads three etcd members over %d centres, with an API server in each centre that has one",
+    (count, members) => {
+      const centres = ["a", "b", "c", "d"]
+        .slice(0, count)
+        .map((name) => `{ name: ${name}, nodePools: [{ name: p, count: 1, allocatable: { cpu: 1 } }] }`);
+      const text = `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: members }
 spec: { horizon: 1m, topology: { sites: [{ name: s, centres: [${centres.join(", ")}] }] } }
 `;
-    const { compiled } = loadScenario("s.yaml", memory({ "s.yaml": text }));
-    const { etcd, apiServers, controllerManager, scheduler } = compiled?.model.controlPlane ?? {};
-    expect(etcd?.members.map(({ name }) => name)).toEqual(members);
-    const centresWithServers = apiServers?.instances.map(({ centre }) => centre);
-    expect(centresWithServers).toEqual([...new Set(etcd?.members.map(({ centre }) => centre))]);
-    expect(controllerManager?.instances).toEqual(centresWithServers);
-    expect(scheduler?.instances).toEqual(centresWithServers);
-  });
+      const { compiled } = loadScenario("s.yaml", memory({ "s.yaml": text }));
+      const { etcd, apiServers, controllerManager, scheduler } = compiled?.model.controlPlane ?? {};
+      expect(etcd?.members.map(({ name }) => name)).toEqual(members);
+      const centresWithServers = apiServers?.instances.map(({ centre }) => centre);
+      expect(centresWithServers).toEqual([...new Set(etcd?.members.map(({ centre }) => centre))]);
+      expect(controllerManager?.instances).toEqual(centresWithServers);
+      expect(scheduler?.instances).toEqual(centresWithServers);
+    },
+  );
 
   it("derives centres, sites and racks from node labels if it has no topology", () => {
     const node = (name: string, zone: string, rack: string) => `apiVersion: v1

@@ -325,24 +325,25 @@ describe("the shipped studies", () => {
     ]);
   });
 
-  it.each(
-    shippedStudies("./"),
-  )("%s begins with its question, is named after its folder and is valid", (name) => {
-    const file = `scenarios/${name}/scenario.yaml`;
-    const { study, problems } = loadEtcdStudy(file, fileSource());
-    expect(problems.list().map(formatProblem)).toEqual([]);
-    expect(study?.name).toBe(name);
-    expect(study?.question).toMatch(/[?.]$/);
-    expect(readFileSync(file, "utf8")).toMatch(/^# Question: [^?]*\?/);
-    expect(structuredClone(study)).toEqual(study);
-  });
+  it.each(shippedStudies("./"))(
+    "%s begins with its question, is named after its folder and is valid",
+    (name) => {
+      const file = `scenarios/${name}/scenario.yaml`;
+      const { study, problems } = loadEtcdStudy(file, fileSource());
+      expect(problems.list().map(formatProblem)).toEqual([]);
+      expect(study?.name).toBe(name);
+      expect(study?.question).toMatch(/[?.]$/);
+      expect(readFileSync(file, "utf8")).toMatch(/^# Question: [^?]*\?/);
+      expect(structuredClone(study)).toEqual(study);
+    },
+  );
 });
 
 describe("an event that repeats too often", () => {
-  it.each([
-    "every: 10us, for: 1us",
-    "timeToFailure: 0s, for: 0s",
-  ])("is refused with the limit (%s)", (timing) => {
-    expectProblems(problemsOf(SMALL.replace("at: 20s, for: 5s", timing)), [{ mentions: ["1000000"] }]);
-  });
+  it.each(["every: 10us, for: 1us", "timeToFailure: 0s, for: 0s"])(
+    "is refused with the limit (%s)",
+    (timing) => {
+      expectProblems(problemsOf(SMALL.replace("at: 20s, for: 5s", timing)), [{ mentions: ["1000000"] }]);
+    },
+  );
 });

@@ -1,7 +1,9 @@
 /** However a scenario is split into files that extend each other, it compiles to the same model. */
+
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
 import { isMapping, mappingAt } from "../../src/base/units/plain-data.js";
 import { readFullYaml, writeYaml } from "../../src/kube/read/yaml.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
@@ -48,7 +50,7 @@ function splitMapping(value: object, choose: () => number): Halves {
 it.each([
   ["small", SMALL_SCENARIO],
   ["disaster", DISASTER],
-])("gives the same model for %s, however it is split into three files", (_, text) => {
+])("gives the same model for %s, however it is split into three files", async (_, text) => {
   const flat = mappingAt(readFullYaml(text).data);
   const modelOf = (files: Record<string, string>) => {
     const loaded = loadScenario("s.yaml", memory({ ...files, "web.yaml": WEB_MANIFEST }));
@@ -58,8 +60,8 @@ it.each([
   const expected = modelOf({ "s.yaml": text });
   const fileOf = (spec: unknown, base?: string) =>
     writeYaml({ ...flat, spec: { extends: base, ...mappingAt(spec) } });
-  const property = fc.property(fc.infiniteStream(fc.noBias(fc.nat())), (numbers) => {
-    const choose = (): number => numbers.next().value;
+  const property = fc.property(fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity }), (numbers) => {
+    const choose = (): number => present(numbers.next().value, "the numbers never end");
     const [rest, top] = splitMapping(mappingAt(flat, "spec"), choose);
     const [bottom, middle] = splitMapping(mappingAt(rest), choose);
     expect(
@@ -70,5 +72,5 @@ it.each([
       }),
     ).toEqual(expected);
   });
-  fc.assert(property, { seed: 1, numRuns: gateOrNightly(4, 15) });
+  await fc.assert(property, { seed: 1, numRuns: gateOrNightly(4, 15) });
 });

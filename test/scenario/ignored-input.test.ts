@@ -43,15 +43,14 @@ describe("a field of the scenario", () => {
     expect(compiled.compiled).toBeDefined();
   });
 
-  it.each([
-    "0s",
-    "1ms",
-    "{ exponential: { mean: 1ms } }",
-  ])("is refused if a failure recurs after %s", (time) => {
-    const compiled = edited("at: 2m\n      for: 1m", `timeToFailure: ${time}\n      for: 0s`);
-    expectProblems(compiled.problems, [{ mentions: ["100000"] }]);
-    expect(compiled.compiled).toBeUndefined();
-  });
+  it.each(["0s", "1ms", "{ exponential: { mean: 1ms } }"])(
+    "is refused if a failure recurs after %s",
+    (time) => {
+      const compiled = edited("at: 2m\n      for: 1m", `timeToFailure: ${time}\n      for: 0s`);
+      expectProblems(compiled.problems, [{ mentions: ["100000"] }]);
+      expect(compiled.compiled).toBeUndefined();
+    },
+  );
 });
 
 describe("an ideal control plane", () => {
@@ -104,16 +103,15 @@ describe("a manifest", () => {
     expectProblems(withManifest(text).problems, [expected]);
   });
 
-  it.each([
-    "10.2.0.0/24",
-    "10.1.0.0/16",
-    "fd00::/64",
-  ])("is refused if an ipBlock of 10.1.0.0/16 excepts %s", (value) => {
-    expectProblems(withManifest(policy(value)).problems, [
-      { mentions: ["spec.network.container"], severity: "warning" },
-      { path: "spec.ingress[0].from[0].ipBlock.except[0]", value, mentions: ["10.1.0.0/16"] },
-    ]);
-  });
+  it.each(["10.2.0.0/24", "10.1.0.0/16", "fd00::/64"])(
+    "is refused if an ipBlock of 10.1.0.0/16 excepts %s",
+    (value) => {
+      expectProblems(withManifest(policy(value)).problems, [
+        { mentions: ["spec.network.container"], severity: "warning" },
+        { path: "spec.ingress[0].from[0].ipBlock.except[0]", value, mentions: ["10.1.0.0/16"] },
+      ]);
+    },
+  );
 
   it("needs no message for a Job with a run time", () => {
     expect(messages(withManifest(job(RUNS)))).toEqual([]);

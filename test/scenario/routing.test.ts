@@ -18,17 +18,20 @@ describe("topology.routing", () => {
     ["{ protocol: bgp, hold: 9s }", "keepalive", 3, 9, []],
     ["{ protocol: bgp, bfd: { interval: 1s } }", "bfd", 1, 3, ["3 × 1s"]],
     ["{ protocol: ospf, bfd: { interval: 2s, multiplier: 5 } }", "bfd", 2, 10, []],
-  ])("completes the timers of %s, and lists what it assumes", (routing, timer, interval, timeout, assumed) => {
-    const { compiled } = withRouting(routing);
-    expect(compiled?.model.topology.routing).toMatchObject({
-      [timer]: { intervalUs: interval * SECOND, timeoutUs: timeout * SECOND },
-    });
-    const texts = unconditional(compiled?.assumptions)
-      .filter(({ field }) => field?.startsWith("topology.routing"))
-      .map(({ text }) => text);
-    expect(texts).toEqual(assumed.map((time) => expect.stringContaining(time)));
-    expect(texts).toMatchSnapshot();
-  });
+  ])(
+    "completes the timers of %s, and lists what it assumes",
+    (routing, timer, interval, timeout, assumed) => {
+      const { compiled } = withRouting(routing);
+      expect(compiled?.model.topology.routing).toMatchObject({
+        [timer]: { intervalUs: interval * SECOND, timeoutUs: timeout * SECOND },
+      });
+      const texts = unconditional(compiled?.assumptions)
+        .filter(({ field }) => field?.startsWith("topology.routing"))
+        .map(({ text }) => text);
+      expect(texts).toEqual(assumed.map((time) => expect.stringContaining(time)));
+      expect(texts).toMatchSnapshot();
+    },
+  );
 
   it.each([
     ["{}", "spec.topology.routing"],

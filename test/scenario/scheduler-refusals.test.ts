@@ -39,15 +39,14 @@ it("only warns of a refused value that a simulation can use", () => {
   );
 });
 
-it.each([
-  "bindingTimeout",
-  "placementScore",
-  "NodeDeclaredFeatures",
-])("accepts %s in Kubernetes 1.36", (part) => {
-  const problems = problemsOf(textWith(part), { kubernetesVersion: "1.36" });
-  problems.rejectSchedulerRefusals();
-  expect(problems.hasErrors).toBe(false);
-});
+it.each(["bindingTimeout", "placementScore", "NodeDeclaredFeatures"])(
+  "accepts %s in Kubernetes 1.36",
+  (part) => {
+    const problems = problemsOf(textWith(part), { kubernetesVersion: "1.36" });
+    problems.rejectSchedulerRefusals();
+    expect(problems.hasErrors).toBe(false);
+  },
+);
 
 it("names all ignored fields in one warning", () => {
   expectProblems(problemsOf(textWith("enableProfiling")), [

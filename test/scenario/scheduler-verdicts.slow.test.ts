@@ -10,11 +10,13 @@ afterAll(() => workspace.remove());
 
 // A run that asks for a number of cases fails without the program.
 describe.skipIf(!hasScheduler && process.env.SEATRIAL_CASES === undefined)("a real kube-scheduler", () => {
-  it.each(VERDICTS.slice(0, Number(process.env.SEATRIAL_CASES ?? 2)))("confirms $line", ({
-    verdict,
-    text,
-  }) => {
-    const { isAccepted, log } = askScheduler(join(workspace.folder, workspace.write("scheduler.yaml", text)));
-    expect(isAccepted, log).toBe(verdict === "accepted" || verdict === "unusable");
-  });
+  it.each(VERDICTS.slice(0, Number(process.env.SEATRIAL_CASES ?? 2)))(
+    "confirms $line",
+    ({ verdict, text }) => {
+      const { isAccepted, log } = askScheduler(
+        join(workspace.folder, workspace.write("scheduler.yaml", text)),
+      );
+      expect(isAccepted, log).toBe(verdict === "accepted" || verdict === "unusable");
+    },
+  );
 });

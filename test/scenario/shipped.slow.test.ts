@@ -52,23 +52,24 @@ describe("the shipped scenarios", () => {
   });
 });
 
-describe.each(
-  NAMES.filter((name) => existsSync(`scenarios/${name}/study.yaml`)),
-)("the study of %s", (name) => {
-  it("begins with its question, and all its variants compile", () => {
-    const file = `scenarios/${name}/study.yaml`;
-    expect(readFileSync(file, "utf8")).toMatch(/^# Question: [^?]*\?/);
-    const problems = new Problems();
-    const study = parseStudy(file, fileSource(), problems);
-    expect(problems.list().map((problem) => formatProblem(problem))).toEqual([]);
-    for (const variant of study?.variants ?? []) {
-      const scenario = study && variantScenario(study, variant, problems);
-      const compiled = scenario && compile(scenario, fileSource());
-      expect(compiled?.problems.list().map((problem) => formatProblem(problem))).toEqual([]);
-    }
-    expect(study?.variants.length).toBeGreaterThan(1);
-  });
-});
+describe.each(NAMES.filter((name) => existsSync(`scenarios/${name}/study.yaml`)))(
+  "the study of %s",
+  (name) => {
+    it("begins with its question, and all its variants compile", () => {
+      const file = `scenarios/${name}/study.yaml`;
+      expect(readFileSync(file, "utf8")).toMatch(/^# Question: [^?]*\?/);
+      const problems = new Problems();
+      const study = parseStudy(file, fileSource(), problems);
+      expect(problems.list().map((problem) => formatProblem(problem))).toEqual([]);
+      for (const variant of study?.variants ?? []) {
+        const scenario = study && variantScenario(study, variant, problems);
+        const compiled = scenario && compile(scenario, fileSource());
+        expect(compiled?.problems.list().map((problem) => formatProblem(problem))).toEqual([]);
+      }
+      expect(study?.variants.length).toBeGreaterThan(1);
+    });
+  },
+);
 
 describe("the production-centre-lost scenario", () => {
   const { compiled } = loadScenario("scenarios/production-centre-lost/scenario.yaml", fileSource());

@@ -2,7 +2,7 @@
  * A property test: each fix that `explain` suggests for a Pending pod must be enough to make that pod
  * schedulable.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { pendingPods } from "../../src/placement/schedule.js";
 import { applyChanges, type Change } from "../../src/snapshot/changes.js";
@@ -157,12 +157,11 @@ const SEED = 7;
 const COVERING_SNAPSHOTS = [3, 14, 15, 16, 17, 18, 19, 24, 25, 27, 33, 34, 38];
 
 /** `npm run nightly` sets SEATRIAL_CASES, and then runs all of that many snapshots. */
-function selectedCases() {
+async function selectedCases() {
   const { SEATRIAL_CASES } = process.env;
   if (SEATRIAL_CASES !== undefined) return { seed: SEED, numRuns: Number(SEATRIAL_CASES) };
-  const examples = fc
-    .sample(fc.tuple(snapshots), { seed: SEED, numRuns: 40 })
-    .filter((_, index) => COVERING_SNAPSHOTS.includes(index));
+  const sampled = await fc.sample(fc.tuple(snapshots), { seed: SEED, numRuns: 40 });
+  const examples = sampled.filter((_, index) => COVERING_SNAPSHOTS.includes(index));
   return { examples, numRuns: examples.length };
 }
 
@@ -171,12 +170,12 @@ function gone(pod: string): Change {
 }
 
 describe("a suggestion", () => {
-  it("makes the pod schedulable by itself, and needs each of its changes", () => {
+  it("makes the pod schedulable by itself, and needs each of its changes", async () => {
     const kinds = new Map<string, number>();
-    const cases = selectedCases();
+    const cases = await selectedCases();
     let unschedulable = 0;
     let helped = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(snapshots, (snapshot) => {
         const objects = objectsOf([
           ...snapshot.nodes,

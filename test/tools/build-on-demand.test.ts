@@ -47,14 +47,14 @@ describe("a build on demand", () => {
     expect(await builds()).toBe(true);
   });
 
-  it.each([
-    "src/a.ts",
-    "dist",
-  ])("is incomplete if only a light build followed the removal of %s", async (path) => {
-    await builds();
-    rmSync(join(root, path), { recursive: true });
-    expect([await builds({ light: true }), await builds()]).toEqual([true, true]);
-  });
+  it.each(["src/a.ts", "dist"])(
+    "is incomplete if only a light build followed the removal of %s",
+    async (path) => {
+      await builds();
+      rmSync(join(root, path), { recursive: true });
+      expect([await builds({ light: true }), await builds()]).toEqual([true, true]);
+    },
+  );
 
   it("is repeated after a failure", async () => {
     await builds();

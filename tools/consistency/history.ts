@@ -86,9 +86,7 @@ export interface RangeOutcome {
 }
 
 export type TxnPartOutcome =
-  | { readonly type: "put" }
-  | RangeOutcome
-  | { readonly type: "deleteRange"; readonly deleted: number };
+  { readonly type: "put" } | RangeOutcome | { readonly type: "deleteRange"; readonly deleted: number };
 
 export type KvOutcome =
   | TxnPartOutcome

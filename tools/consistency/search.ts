@@ -158,7 +158,7 @@ class Search<State> {
    */
   #placePure(): void {
     const timeline = this.#timeline;
-    for (let entry = timeline.first; timeline.isCall(entry); ) {
+    for (let entry = timeline.first; timeline.isCall(entry);) {
       const operation = timeline.operationOf(entry);
       if (
         !timeline.isUnknown(operation) &&

@@ -28,7 +28,7 @@ export function shrink(plan: FuzzPlan, stillFails: (plan: FuzzPlan) => boolean, 
     best = candidate;
     return true;
   };
-  for (let isSmaller = true; isSmaller && tries < maxTries; ) {
+  for (let isSmaller = true; isSmaller && tries < maxTries;) {
     const before = best;
     removeFaults(() => best, accept);
     removeClients(() => best, accept);
@@ -47,7 +47,7 @@ type Accept = (candidate: FuzzPlan | undefined) => boolean;
 /** Tries to remove contiguous chunks of faults, halving the chunk size each time. */
 function removeFaults(best: Best, accept: Accept): void {
   for (let size = best().faults.length; size >= 1; size = Math.floor(size / 2)) {
-    for (let from = 0; from < best().faults.length; ) {
+    for (let from = 0; from < best().faults.length;) {
       const { faults } = best();
       const left = [...faults.slice(0, from), ...faults.slice(from + size)];
       if (!accept({ ...best(), faults: left })) from += size;

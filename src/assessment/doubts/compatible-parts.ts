@@ -42,6 +42,6 @@ export function compatibleParts<Doubt extends Pick<DoubtReading, "inChainsOf">>(
 
   for (const frontEnd of new Set(doubts.flatMap(({ inChainsOf = [] }) => inChainsOf)))
     addPartWith(doubts.filter(({ inChainsOf }) => inChainsOf?.includes(frontEnd)));
-  for (let hasAdded = true; hasAdded; ) hasAdded = addPartWith(unplaced());
+  for (let hasAdded = true; hasAdded;) hasAdded = addPartWith(unplaced());
   return parts;
 }

@@ -17,10 +17,7 @@ export type FailureClass = (typeof FAILURE_CLASSES)[number];
 
 /** A class of failures, the loss of one centre, site or cluster, or the failures whose names match a pattern. */
 export type FailureSelector =
-  | FailureClass
-  | CentreOrSiteSelector
-  | { readonly cluster: string }
-  | NamedFailures;
+  FailureClass | CentreOrSiteSelector | { readonly cluster: string } | NamedFailures;
 
 type CentreOrSiteSelector = { readonly centre: string } | { readonly site: string };
 

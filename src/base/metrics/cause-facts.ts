@@ -229,12 +229,7 @@ export interface Partition {
 
 /** The fields of a pod spec that exclude nodes whatever runs on them. */
 export type NodeRule =
-  | "nodeName"
-  | "nodeSelector"
-  | "nodeAffinity"
-  | "volumes"
-  | "resources.requests"
-  | "tolerations";
+  "nodeName" | "nodeSelector" | "nodeAffinity" | "volumes" | "resources.requests" | "tolerations";
 
 /** How both a diagnosis and its remedy name each rule. "Its" refers to the workload. */
 export const NODE_RULE_TEXTS: Readonly<Record<NodeRule, string>> = {

@@ -272,13 +272,7 @@ export function isQuorumOutage({ of, condition, facts }: ConditionRow): boolean 
 export type ProviderCall = "launches" | "targets";
 
 export type LaunchOutcome =
-  | "joined"
-  | "zoneDown"
-  | "outOfStock"
-  | "providerDown"
-  | "notRegistered"
-  | "provisioning"
-  | "cancelled";
+  "joined" | "zoneDown" | "outOfStock" | "providerDown" | "notRegistered" | "provisioning" | "cancelled";
 
 /** The nodes of one pool that an autoscaler requested, and that had the same outcome. */
 export interface LaunchCount {

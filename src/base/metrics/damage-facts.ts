@@ -19,8 +19,7 @@ export function isNoCleanCopy(cause: string | null | undefined): cause is NoClea
 
 /** `backup` is an index in the store's list of backups. With `pointInTime`, its archived log is replayed too. */
 export type CopySource =
-  | { readonly kind: "backup" | "pointInTime"; readonly backup: number }
-  | { readonly kind: "delayedReplica" };
+  { readonly kind: "backup" | "pointInTime"; readonly backup: number } | { readonly kind: "delayedReplica" };
 
 export interface CleanCopy {
   readonly source: CopySource;

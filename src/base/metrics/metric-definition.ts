@@ -66,12 +66,7 @@ export type ShowCondition = "always" | "withoutTraffic" | "ifNonZero";
  * asks for it.
  */
 export type OptionalMeasurement =
-  | "latency"
-  | "beforeFailure"
-  | "isolationAudit"
-  | "etcdWriteLatency"
-  | "normalLatency"
-  | "writeLatencyMax";
+  "latency" | "beforeFailure" | "isolationAudit" | "etcdWriteLatency" | "normalLatency" | "writeLatencyMax";
 
 export interface MetricDefinition {
   readonly unit: MetricUnit;

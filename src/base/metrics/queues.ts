@@ -38,7 +38,4 @@ export interface QueuePreemptions {
 
 /** The reasons of a Workload's condition `Preempted`. */
 export type PreemptionReason =
-  | "InClusterQueue"
-  | "InCohortReclamation"
-  | "InCohortReclaimWhileBorrowing"
-  | "InCohortFairSharing";
+  "InClusterQueue" | "InCohortReclamation" | "InCohortReclaimWhileBorrowing" | "InCohortFairSharing";

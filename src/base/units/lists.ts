@@ -58,7 +58,7 @@ export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) 
  */
 export function countBelow(ascending: readonly number[], end: number): number {
   let low = 0;
-  for (let high = ascending.length; low < high; ) {
+  for (let high = ascending.length; low < high;) {
     const middle = (low + high) >>> 1;
     if ((ascending[middle] as number) < end) low = middle + 1;
     else high = middle;

@@ -180,7 +180,7 @@ class CountSearch {
   }
 
   async #descend(): Promise<void> {
-    for (let before = Number.POSITIVE_INFINITY; this.#cost < before && !this.#isAtBound(); ) {
+    for (let before = Number.POSITIVE_INFINITY; this.#cost < before && !this.#isAtBound();) {
       before = this.#cost;
       for (const move of movesOf(this.#space)) await this.#shrink(move);
       if (this.#cost < before || this.#best === undefined) continue;
@@ -191,7 +191,7 @@ class CountSearch {
 
   /** Removes nodes in steps that double while the counts stay enough, and halve when they do not. */
   async #shrink(move: CountVector): Promise<void> {
-    for (let steps = 1, isGrowing = true; steps >= 1 && this.#best !== undefined; ) {
+    for (let steps = 1, isGrowing = true; steps >= 1 && this.#best !== undefined;) {
       const point = moved(this.#best, move, -steps);
       const isEnough = this.#isBetter(point) && !this.#isBelowFailure(point) && (await this.#check(point));
       isGrowing &&= isEnough;
@@ -208,7 +208,7 @@ class CountSearch {
       !this.#checked.has(point.join()) && !this.#hasFailed(point) && costOf(task, point) < this.#cost;
     // If there are too many to check, the most promising come first: each success shortens the list.
     let open = bySpareCapacity(task, all.filter(isOpen));
-    for (let failures = 0; open.length > this.#limit - this.#checked.size; ) {
+    for (let failures = 0; open.length > this.#limit - this.#checked.size;) {
       const point = open.find((one) => !this.#isBelowFailure(one));
       if (point === undefined || failures === TRADES_MAX || this.#isSpent()) return false;
       failures = (await this.#check(point)) ? 0 : failures + 1;

@@ -84,7 +84,7 @@ export function writeEdits(files: readonly EditedFile[]): string[] {
 }
 
 function overwrite(descriptor: number, bytes: Uint8Array): [] {
-  for (let offset = 0; offset < bytes.length; )
+  for (let offset = 0; offset < bytes.length;)
     offset += writeSync(descriptor, bytes, offset, bytes.length - offset, offset);
   // Truncating last keeps the file's blocks, so that the former content still fits on a full disk.
   ftruncateSync(descriptor, bytes.length);

@@ -8,14 +8,7 @@ import type { TrialJob } from "../trials/types.js";
 
 /** The values of one label have the role `label KEY`. */
 export type Role =
-  | "name"
-  | "namespace"
-  | "container"
-  | "volume"
-  | "host"
-  | "image"
-  | "port"
-  | `label ${string}`;
+  "name" | "namespace" | "container" | "volume" | "host" | "image" | "port" | `label ${string}`;
 
 export interface Visitor {
   /** Returns the value that takes this one's place. */

@@ -20,12 +20,7 @@ import type { PodStatus } from "./status-manager.js";
 const MAX_STARTS = 1024;
 
 export type PodTimer =
-  | "kubelet-stage"
-  | "kubelet-terminated"
-  | "pod-listening"
-  | "proxy-exited"
-  | "pod-closed"
-  | "pod-completed";
+  "kubelet-stage" | "kubelet-terminated" | "pod-listening" | "proxy-exited" | "pod-closed" | "pod-completed";
 
 export class WorkerRegistry {
   readonly #core: ClusterCore;

@@ -126,12 +126,7 @@ export type OutageState =
 
 /** The states that an operator can react to, as shown by the API or by monitoring of etcd. */
 export type TriggerKind =
-  | "nodeNotReady"
-  | "podTerminating"
-  | "podPending"
-  | "noEtcdLeader"
-  | "etcdMemberDown"
-  | "etcdNoSpace";
+  "nodeNotReady" | "podTerminating" | "podPending" | "noEtcdLeader" | "etcdMemberDown" | "etcdNoSpace";
 
 export interface ActorModel {
   /** A unique name, which also selects the actor's random stream. */

@@ -25,13 +25,7 @@ export interface QueueLimits {
 }
 
 export type SubQueue =
-  | "active"
-  | "backoff"
-  | "errorBackoff"
-  | "unschedulable"
-  | "gated"
-  | "inFlight"
-  | "gone";
+  "active" | "backoff" | "errorBackoff" | "unschedulable" | "gated" | "inFlight" | "gone";
 
 /** A pod in the scheduling queue. */
 export interface WaitingPod extends QueuedPod {

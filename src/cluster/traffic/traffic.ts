@@ -34,15 +34,7 @@ import { UserEntries } from "./user-entry.js";
  * - `address`: callers have the new address of an external service.
  */
 export type SuccessRateCause =
-  | "proxies"
-  | "entry"
-  | "serving"
-  | "network"
-  | "load"
-  | "step"
-  | "names"
-  | "routes"
-  | "address";
+  "proxies" | "entry" | "serving" | "network" | "load" | "step" | "names" | "routes" | "address";
 
 /** `via` is the Service that actually changed, which may be a dependency of `service`. */
 export type SuccessRateListener = (

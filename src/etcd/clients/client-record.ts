@@ -23,14 +23,7 @@ export function targetOf(model: Pick<EtcdModel, "members">, member: MemberNumber
  * "lin" is a linearizable read, "ser" is a serializable read, and "cas" is a compare-and-swap transaction.
  */
 export type ClientOperation =
-  | "put"
-  | "lin"
-  | "ser"
-  | "cas"
-  | "delete"
-  | "leaseGrant"
-  | "leaseKeepAlive"
-  | "leaseRevoke";
+  "put" | "lin" | "ser" | "cas" | "delete" | "leaseGrant" | "leaseKeepAlive" | "leaseRevoke";
 
 /**
  * One operation of one client. The client creates the record when the operation starts and completes it at

@@ -63,7 +63,7 @@ class ByteQueue {
 
   /** Yields the next `length` bytes, or fewer if the input ends. */
   async *take(length: number): AsyncGenerator<Uint8Array, void, undefined> {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       if (this.#rest.length === 0) {
         const next = await this.#chunks.next();
         if (next.done === true) return;

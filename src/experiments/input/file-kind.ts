@@ -9,12 +9,7 @@ import { SCENARIO_API_GROUP } from "../../scenario/api-version.js";
 import { BadInput } from "./bad-input.js";
 
 export type FileKind =
-  | "Scenario"
-  | "Study"
-  | "EtcdStudy"
-  | "Check"
-  | "KubeSchedulerConfiguration"
-  | "manifests";
+  "Scenario" | "Study" | "EtcdStudy" | "Check" | "KubeSchedulerConfiguration" | "manifests";
 
 const KINDS = ["Scenario", "Study", "EtcdStudy", "KubeSchedulerConfiguration"] as const;
 

@@ -239,7 +239,7 @@ function* csvRecords(
     const chunk = Buffer.alloc(Math.min(CHUNK_BYTES, length));
     let rest: Buffer = Buffer.alloc(0);
     let start = from;
-    for (let at = from; at < from + length; ) {
+    for (let at = from; at < from + length;) {
       const read = readSync(file, chunk, 0, Math.min(chunk.length, from + length - at), at);
       if (read === 0) return undefined;
       const bytes = Buffer.concat([rest, chunk.subarray(0, read)]);

@@ -27,7 +27,7 @@ export function* readRecords(
   try {
     const { size } = fstatSync(file);
     const header = Buffer.alloc(RECORD_HEADER_BYTES);
-    for (let offset = from; offset + RECORD_HEADER_BYTES <= size; ) {
+    for (let offset = from; offset + RECORD_HEADER_BYTES <= size;) {
       readSync(file, header, 0, RECORD_HEADER_BYTES, offset);
       const length = header.readUInt32LE(0);
       const start = offset + RECORD_HEADER_BYTES;

@@ -16,8 +16,7 @@ export interface JobRequest<Job> {
 }
 
 export type JobReply<Result> =
-  | { readonly index: number; readonly result: Result }
-  | { readonly index: number; readonly error: string };
+  { readonly index: number; readonly result: Result } | { readonly index: number; readonly error: string };
 
 /** Sent by a worker during a long job. */
 export interface JobProgress {

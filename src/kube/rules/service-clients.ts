@@ -16,13 +16,7 @@ import { isWorkload, workloadSize } from "./workload-kinds.js";
  * - `noPods`: it selects no pod that keeps running.
  */
 export type ServiceClients =
-  | "outside"
-  | "inCluster"
-  | "peers"
-  | "member"
-  | "metrics"
-  | "nodeLocal"
-  | "noPods";
+  "outside" | "inCluster" | "peers" | "member" | "metrics" | "nodeLocal" | "noPods";
 
 /** Returns the clients of every Service, by `namespace/name`, in the order of the objects. */
 export function serviceClients(objects: readonly KubernetesObject[]): Map<string, ServiceClients> {

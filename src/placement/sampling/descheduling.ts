@@ -21,7 +21,7 @@ export function settleDescheduler(rehearsal: Rehearsal): void {
     );
     const evictions = deschedule(viewOf(rehearsal), descheduler);
     const evicted = [];
-    for (let next = evictions.next(false); next.done !== true; ) {
+    for (let next = evictions.next(false); next.done !== true;) {
       const replica = replicas.get(next.value.pod);
       if (replica?.isEvictable) evicted.push(replica);
       next = evictions.next(replica?.isEvictable === true);

@@ -185,7 +185,7 @@ function rollsOut(placed: PlacedWorkload): boolean {
   const template = present(workload.replicas[0], "a started workload has a pod").revisions[1];
   const old = deletionOrder({ cluster, random: new RandomStreams(SEED).stream("rollout") }, pods);
   const created: Pod[] = [];
-  for (let changes = 1; changes > 0; ) {
+  for (let changes = 1; changes > 0;) {
     const count = Math.min(totalMax - old.length, pods.length) - created.length;
     const added = range(created.length, created.length + count).map((index) => renamed(template, index));
     for (const pod of added) cluster.addPod(pod);

@@ -175,7 +175,7 @@ function followNodes(simulated: Simulated, cluster: number, { centres }: SiteRep
   const timeline: NodesDown[] = [{ fromUs: -1, down: nodes.map(({ name }) => name) }];
   const dueUs = Math.max(repairedUs, lastStartUs(model.actors));
   let notReadyForUs = 0;
-  for (let down = notReady(); sim.now < model.horizonUs; ) {
+  for (let down = notReady(); sim.now < model.horizonUs;) {
     const fromUs = sim.now;
     const isRepaired = fromUs >= repairedUs;
     const pollUs = isRepaired && down.length > 0 ? BOOT_POLL_US : POLL_US;

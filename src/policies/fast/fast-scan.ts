@@ -142,7 +142,7 @@ export class FastScan {
     const start = total === 0 ? 0 : startIndex % total;
     let found = 0;
     let at = start;
-    for (let evaluatedCount = 0; evaluatedCount < total; ) {
+    for (let evaluatedCount = 0; evaluatedCount < total;) {
       const count = Math.min(CHUNK, total - at, total - evaluatedCount, Math.max(32, wanted - found + 1));
       feasible.set(nodes.subarray(at, at + count), found);
       at = (at + count) % total;
@@ -176,7 +176,7 @@ export class FastScan {
     const verdicts = this.#verdicts;
     let found = 0;
     let at = total === 0 ? 0 : startIndex % total;
-    for (let evaluatedCount = 0; evaluatedCount < total; ) {
+    for (let evaluatedCount = 0; evaluatedCount < total;) {
       const count = Math.min(CHUNK, total - evaluatedCount, Math.max(32, wanted - found + 1));
       for (let i = 0; i < count; i++) {
         chunk[i] = nodes[at] as number;

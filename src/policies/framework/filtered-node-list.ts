@@ -43,7 +43,7 @@ export class FilteredNodeList {
     const at = this.#order.nodePosition(node);
     if (at < 0) return;
     let low = 0;
-    for (let high = nodes.length; low < high; ) {
+    for (let high = nodes.length; low < high;) {
       const middle = (low + high) >>> 1;
       if (this.#order.nodePosition(nodes[middle] as number) < at) low = middle + 1;
       else high = middle;

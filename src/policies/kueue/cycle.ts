@@ -62,7 +62,7 @@ export function nominate(head: Head, state: QueueState): Nomination {
   };
   let best = withFewer(0);
   if (isFeasible(best) || spareSum === 0) return best;
-  for (let low = 0, high = spareSum + 1; low < high; ) {
+  for (let low = 0, high = spareSum + 1; low < high;) {
     const middle = Math.floor((low + high) / 2);
     const nomination = withFewer(middle);
     if (isFeasible(nomination)) [best, high] = [nomination, middle];

@@ -162,7 +162,7 @@ export class Kueue {
 
   /** Runs scheduling cycles until nothing changes, and yields each one that admits or preempts. */
   *cycles(nowUs: Micros): Iterable<CycleResult> {
-    for (let fruitless = 0, idle = 0; fruitless < FRUITLESS_CYCLES_MAX && idle < IDLE_CYCLES_MAX; ) {
+    for (let fruitless = 0, idle = 0; fruitless < FRUITLESS_CYCLES_MAX && idle < IDLE_CYCLES_MAX;) {
       const heads: Head[] = [];
       for (const [queue, { head }] of this.#waiting)
         if (head !== undefined) heads.push({ queue, workload: head });

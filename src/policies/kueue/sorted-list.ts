@@ -13,7 +13,7 @@ export function removeSorted<Item>(list: Item[], item: Item, compare: (a: Item, 
 
 function positionOf<Item>(list: readonly Item[], item: Item, compare: (a: Item, b: Item) => number): number {
   let low = 0;
-  for (let high = list.length; low < high; ) {
+  for (let high = list.length; low < high;) {
     const middle = (low + high) >>> 1;
     if (compare(list[middle] as Item, item) < 0) low = middle + 1;
     else high = middle;

@@ -32,13 +32,7 @@ export interface DescribedEdit extends FieldEdit {
 
 /** `objective` is 1 if it is missed, and `manualAction` is 1 if it is or may be needed. */
 export type Measure =
-  | "objective"
-  | "rto"
-  | "rpo"
-  | "manualAction"
-  | "noQuorum"
-  | "yearlyDowntime"
-  | "writeLatency";
+  "objective" | "rto" | "rpo" | "manualAction" | "noQuorum" | "yearlyDowntime" | "writeLatency";
 
 /** Lower is better. `censored` and `end` mean the same as in the recovery table. */
 export interface Level {

@@ -57,7 +57,7 @@ export function extremeEntries(
   bucketOf: (interval: number) => number,
 ): number[] {
   const kept = [first];
-  for (let entry = first + 1; entry <= last; ) {
+  for (let entry = first + 1; entry <= last;) {
     const bucket = bucketOf(starts[entry] ?? 0);
     let [lowest, highest] = [entry, entry];
     for (; entry <= last && bucketOf(starts[entry] ?? 0) === bucket; entry++) {

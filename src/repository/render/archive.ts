@@ -15,7 +15,7 @@ export function unpackChart(archive: Uint8Array, name: string): Map<string, Uint
   if (tar === undefined) throw invalid;
   const files = new Map<string, Uint8Array>();
   let longName: string | undefined;
-  for (let at = 0; at + BLOCK <= tar.length && tar[at] !== 0; ) {
+  for (let at = 0; at + BLOCK <= tar.length && tar[at] !== 0;) {
     const field = (offset: number, length: number): string =>
       tar.toString("utf8", at + offset, at + offset + length).replace(/\0.*/s, "");
     const size = Number.parseInt(field(124, 12), 8);

@@ -109,7 +109,7 @@ function gapsIn(centre: number, model: Model): StandbyGap[] {
         return [`${namespace}/${name}`, { workloads, fraction: 0, stores: new Set<string>() }];
       }),
   );
-  for (let hasChanged = true; hasChanged; ) {
+  for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const gap of gaps.values()) {
       const before = { fraction: gap.fraction, count: gap.stores.size };

@@ -38,7 +38,7 @@ export function staticPodManifests({ objects, raw }: Snapshot): ManifestGroup[] 
     if (pod.kind === "DaemonSet") return pinnedPods(pod, raw[index], shared);
     const node = pod.kind === "Pod" && isMirrorPod(pod.metadata) && byName.get(pod.spec.nodeName ?? "");
     if (!node) return [];
-    const { nodeName, priority, ...written } = raw[index]?.spec as Mapping;
+    const { nodeName, priority, ...written } = mappingAt(raw[index], "spec");
     const spec = { ...written, restartPolicy: "Always", tolerations: [{ operator: "Exists" }] };
     return [
       { name: pod.metadata.name.replace(`-${nodeName}`, ""), namespace: pod.metadata.namespace, node, spec },

@@ -169,16 +169,22 @@ describe("the Cluster Autoscaler's dry run", () => {
     ["agentpool", 3, "a", 3],
     ["agentpool", 1, "b", 2],
     ["cloud.google.com/gke-nodepool", 3, "a", 1],
-  ])("with the label %s and %i nodes in a, reaches zone %s with %i new nodes", async (key, inA, zone, count) => {
-    const busy = [...Array(inA).fill("a"), "b"].flatMap((nodeZone, nth) => [
-      nodeJson(`n${nth}`, { zone: nodeZone, labels: { [key]: "web" } }),
-      podJson(`busy-${nth}`, { cpu: "3", node: `n${nth}` }),
-    ]);
-    const pod = podJson("db", { cpu: "3", spec: { nodeSelector: { "topology.kubernetes.io/zone": zone } } });
-    expect((await dryRun([...busy, pod], "--node-group", "web=1:9")).launches).toEqual([
-      { group: "web", count, pods: ["default/db"] },
-    ]);
-  });
+  ])(
+    "with the label %s and %i nodes in a, reaches zone %s with %i new nodes",
+    async (key, inA, zone, count) => {
+      const busy = [...Array(inA).fill("a"), "b"].flatMap((nodeZone, nth) => [
+        nodeJson(`n${nth}`, { zone: nodeZone, labels: { [key]: "web" } }),
+        podJson(`busy-${nth}`, { cpu: "3", node: `n${nth}` }),
+      ]);
+      const pod = podJson("db", {
+        cpu: "3",
+        spec: { nodeSelector: { "topology.kubernetes.io/zone": zone } },
+      });
+      expect((await dryRun([...busy, pod], "--node-group", "web=1:9")).launches).toEqual([
+        { group: "web", count, pods: ["default/db"] },
+      ]);
+    },
+  );
 
   it("adds no node for a zone that only the group's description has", async () => {
     const group = { name: "web", minSize: 1, maxSize: 5, availabilityZones: ["a", "b"] };

@@ -166,20 +166,21 @@ describe("the commands that answer for one cluster", () => {
     isolation: [{ name: "spread", of: "deployment/default/web", over: "node", level: "preferred" }],
   });
 
-  it.each([
-    ["explain", "--snapshot"],
-    ["schedule", "--snapshot"],
-    ["addresses"],
-    ["isolation", "export"],
-  ])("%s asks for --cluster, and checks its name", async (...command) => {
-    const run = (...flags: string[]) => workspace.inFolder(...command, file, ...flags);
-    expect(await run()).toMatchObject({
-      code: 2,
-      stderr: expect.stringContaining("--cluster: expected one of main, dr"),
-    });
-    expect(await run("--cluster", "rd")).toMatchObject({ code: 2, stderr: expect.stringContaining('"rd"') });
-    expect((await run("--cluster", "dr")).code).toBe(0);
-  });
+  it.each([["explain", "--snapshot"], ["schedule", "--snapshot"], ["addresses"], ["isolation", "export"]])(
+    "%s asks for --cluster, and checks its name",
+    async (...command) => {
+      const run = (...flags: string[]) => workspace.inFolder(...command, file, ...flags);
+      expect(await run()).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining("--cluster: expected one of main, dr"),
+      });
+      expect(await run("--cluster", "rd")).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining('"rd"'),
+      });
+      expect((await run("--cluster", "dr")).code).toBe(0);
+    },
+  );
 
   it("explain sees the standby after the runbook that the loss of the other cluster has triggered", async () => {
     const small = fileOf({ ...WARM, workload: { ...WORKLOAD, objects: manifestsOf(13) } });

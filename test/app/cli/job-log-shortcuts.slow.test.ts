@@ -47,15 +47,18 @@ it.each([
   [HEADER, ["--cpu", "2"], /^--nodes 1 --cpu 6$/],
   [HEADER, ["--nodes", "4"], /^--nodes 1 --cpu 8$/],
   ["", ["--cpu", "2"], /^--nodes 1 --cpu \d+$/],
-])("suggests flags that give the same waits for the header %j and the flags %j", async (header, flags, expected) => {
-  const waits = async () => (await runs()).flatMap(({ jobs = [] }) => jobs.map((job) => job.waitUs));
-  const suggested = (await importLog(header, flags)) ?? "";
-  expect(suggested).toMatch(expected);
-  const before = await waits();
-  expect(before.some((waitUs) => waitUs > 0)).toBe(true);
-  expect(await importLog(header, [...flags, ...suggested.split(" ")])).toBeUndefined();
-  expect(await waits()).toEqual(before);
-});
+])(
+  "suggests flags that give the same waits for the header %j and the flags %j",
+  async (header, flags, expected) => {
+    const waits = async () => (await runs()).flatMap(({ jobs = [] }) => jobs.map((job) => job.waitUs));
+    const suggested = (await importLog(header, flags)) ?? "";
+    expect(suggested).toMatch(expected);
+    const before = await waits();
+    expect(before.some((waitUs) => waitUs > 0)).toBe(true);
+    expect(await importLog(header, [...flags, ...suggested.split(" ")])).toBeUndefined();
+    expect(await waits()).toEqual(before);
+  },
+);
 
 it("suggests nothing if nodes can strand capacity, or if each job is one pod already", async () => {
   expect(await importLog(HEADER, ["--memory", "1Gi"])).toBeUndefined();

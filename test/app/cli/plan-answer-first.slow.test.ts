@@ -39,15 +39,18 @@ const RANGE = "--growth 20% --months 2 --range 25% --no-simulate";
 it.each([
   [LAYOUTS, "Pricing other objectives", /The cheapest of/, "STRICTER"],
   [RANGE, "Planning for less", /Keep 6|placement only/, "25 % higher"],
-])("plan %s prints the answer first and once, and names files only when they are written", async (flags, phase, answer, side) => {
-  const { before, after, lines } = await outputAround(phase, flags);
-  expect(before).toMatch(answer);
-  expect(before.includes("placement only")).toBe(flags === RANGE);
-  expect(before).not.toMatch(/planned\.yaml|report\.html/);
-  expect(after).not.toMatch(answer);
-  for (const text of [side, "planned.yaml", "report.html"]) expect(after).toContain(text);
-  expect(lines.length).toBeLessThanOrEqual(40);
-});
+])(
+  "plan %s prints the answer first and once, and names files only when they are written",
+  async (flags, phase, answer, side) => {
+    const { before, after, lines } = await outputAround(phase, flags);
+    expect(before).toMatch(answer);
+    expect(before.includes("placement only")).toBe(flags === RANGE);
+    expect(before).not.toMatch(/planned\.yaml|report\.html/);
+    expect(after).not.toMatch(answer);
+    for (const text of [side, "planned.yaml", "report.html"]) expect(after).toContain(text);
+    expect(lines.length).toBeLessThanOrEqual(40);
+  },
+);
 
 it.each([LAYOUTS, RANGE])("plan %s prints one document with --json", async (flags) => {
   const { lines } = await outputAround("", `${flags} --json`);

@@ -42,29 +42,32 @@ describe("a plan for one pool", () => {
     [1, PENDING, "default", 1],
     [6, "{ metric: utilisationMax, of: resource/cpu, atMost: 50% }", "default", 3],
     [20, "{ metric: podsPlaced, atLeast: 17 }", "BestFit", 5],
-  ])("finds the same node count as brute force with replicas: %i and %s", async (pods, objective, policy, fewest) => {
-    const file = writeScenario(pods, objective);
-    const met = await bruteForce(file, policy);
-    expect(met.indexOf(true) + 1).toBe(fewest);
-    const { code, stdout } = await workspace.inFolder(
-      "plan",
-      file,
-      "--policy",
-      policy,
-      "--json",
-      "--out=out",
-    );
-    const found = JSON.parse(stdout);
-    expect(JSON.parse(workspace.read("out/plan.json"))).toEqual(found);
-    for (const evaluation of found.evaluations) expect(evaluation.met).toBe(met[evaluation.count - 1]);
-    expect(code).toBe(0);
-    expect(found).toMatchObject({
-      count: fewest,
-      enough: { count: fewest, met: true },
-      tooFew: fewest === 1 ? null : { count: fewest - 1, met: false },
-    });
-    expect(workspace.has(`out/nodes-${fewest}/summary.csv`)).toBe(true);
-  });
+  ])(
+    "finds the same node count as brute force with replicas: %i and %s",
+    async (pods, objective, policy, fewest) => {
+      const file = writeScenario(pods, objective);
+      const met = await bruteForce(file, policy);
+      expect(met.indexOf(true) + 1).toBe(fewest);
+      const { code, stdout } = await workspace.inFolder(
+        "plan",
+        file,
+        "--policy",
+        policy,
+        "--json",
+        "--out=out",
+      );
+      const found = JSON.parse(stdout);
+      expect(JSON.parse(workspace.read("out/plan.json"))).toEqual(found);
+      for (const evaluation of found.evaluations) expect(evaluation.met).toBe(met[evaluation.count - 1]);
+      expect(code).toBe(0);
+      expect(found).toMatchObject({
+        count: fewest,
+        enough: { count: fewest, met: true },
+        tooFew: fewest === 1 ? null : { count: fewest - 1, met: false },
+      });
+      expect(workspace.has(`out/nodes-${fewest}/summary.csv`)).toBe(true);
+    },
+  );
 
   it("prints commands that confirm its result", async () => {
     const { code, stdout, json } = await workspace.withJson(["plan", writeScenario(13)]);

@@ -150,29 +150,29 @@ describe("a policy program", () => {
     expect(expected.pods).toMatch(/preempt/i);
   });
 
-  it.each([
-    "backfilling",
-    "strictOrder",
-  ])("has %s beside its own rules, as in TypeScript", async (queueRule) => {
-    const greeting = { decisions: ["order", "hold"] };
-    const isHeld = "job.user === '2' && job.submittedUs < 1e8";
-    const answer = `return {
+  it.each(["backfilling", "strictOrder"])(
+    "has %s beside its own rules, as in TypeScript",
+    async (queueRule) => {
+      const greeting = { decisions: ["order", "hold"] };
+      const isHeld = "job.user === '2' && job.submittedUs < 1e8";
+      const answer = `return {
       order: inState("waiting").sort((a, b) => b.id - a.id).map(({ id }) => id),
       hold: Object.fromEntries(inState("waiting").filter((job) => ${isHeld}).map(({ id }) => [id, "held"])) };`;
-    workspace.write(
-      "mine.ts",
-      `import { ${queueRule}, definePolicy } from "seatrial";
+      workspace.write(
+        "mine.ts",
+        `import { ${queueRule}, definePolicy } from "seatrial";
       export default definePolicy({ name: "Mine", create: (context) => {
         const rules = ${queueRule}(context);
         return { ...rules, queueSort: (a, b) => b.id - a.id, hold: (view, job) => (${isHeld} ? "held" : rules.hold(view, job)) };
       } });`,
-    );
-    const expected = await resultsOf("{ name: Mine, file: mine.ts }");
-    writeProgram({ ...greeting, queueRule }, answer);
-    expect(await resultsOf(PROGRAM)).toEqual(expected);
-    writeProgram(greeting, answer);
-    expect((await resultsOf(PROGRAM)).jobs).not.toEqual(expected.jobs);
-  });
+      );
+      const expected = await resultsOf("{ name: Mine, file: mine.ts }");
+      writeProgram({ ...greeting, queueRule }, answer);
+      expect(await resultsOf(PROGRAM)).toEqual(expected);
+      writeProgram(greeting, answer);
+      expect((await resultsOf(PROGRAM)).jobs).not.toEqual(expected.jobs);
+    },
+  );
 
   it("gets its arguments, a seed and a new process in each replication, also on a worker", async () => {
     writeProgram(

@@ -27,28 +27,31 @@ const titlesIn = (text: string) => text.match(/^(?:FAIL|WARN|CRITICAL|WARNING) .
 it.each([
   ["one environment", "the safe fixes, and then all", join(workspace.folder, "shop"), 3],
   ["two environments", "the fixes of both", join(workspace.folder, "repo"), 2],
-])("shows the findings of %s, then %s, and ends with the output of a pipe", async (_input, _fixes, path, count) => {
-  const args = ["check", path, "--out", join(workspace.folder, "out")];
-  const previews: string[] = [];
-  let stdout = "";
-  const terminal: Terminal = {
-    out: () => {},
-    err: () => {},
-    status: () => {},
-    styled: (lines) => {
-      stdout += textOf(lines);
-    },
-    preview: (linesFor) => {
-      previews.push(textOf(linesFor(80, 100)));
-      expect(textOf(linesFor(80, 6))).toMatch(/^(?:.*\n){1,5}and \d+ more\n$/);
-    },
-    width: 80,
-  };
-  await main(args, terminal);
-  expect(stdout).toBe((await workspace.inFolder(...args)).stdout);
-  expect(previews.map(titlesIn)).toEqual(Array(count).fill(titlesIn(stdout)));
-  const [first, ...later] = previews.map((text) => text.match(/^ {2}Fix /gm)?.length ?? 0);
-  expect(first).toBe(0);
-  expect(Math.min(...later)).toBeGreaterThan(0);
-  expect(later.at(-1)).toBe(stdout.match(/^ {2}Fix /gm)?.length);
-});
+])(
+  "shows the findings of %s, then %s, and ends with the output of a pipe",
+  async (_input, _fixes, path, count) => {
+    const args = ["check", path, "--out", join(workspace.folder, "out")];
+    const previews: string[] = [];
+    let stdout = "";
+    const terminal: Terminal = {
+      out: () => {},
+      err: () => {},
+      status: () => {},
+      styled: (lines) => {
+        stdout += textOf(lines);
+      },
+      preview: (linesFor) => {
+        previews.push(textOf(linesFor(80, 100)));
+        expect(textOf(linesFor(80, 6))).toMatch(/^(?:.*\n){1,5}and \d+ more\n$/);
+      },
+      width: 80,
+    };
+    await main(args, terminal);
+    expect(stdout).toBe((await workspace.inFolder(...args)).stdout);
+    expect(previews.map(titlesIn)).toEqual(Array(count).fill(titlesIn(stdout)));
+    const [first, ...later] = previews.map((text) => text.match(/^ {2}Fix /gm)?.length ?? 0);
+    expect(first).toBe(0);
+    expect(Math.min(...later)).toBeGreaterThan(0);
+    expect(later.at(-1)).toBe(stdout.match(/^ {2}Fix /gm)?.length);
+  },
+);

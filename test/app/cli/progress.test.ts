@@ -60,9 +60,14 @@ it.each([
   ["pass", false, "So far: It holds. Still trying a and b."],
   ["pass", true, "Verdict: It holds. Still working on a and b."],
   ["fail", false, "So far (FAIL): It holds. Still trying a and b."],
-] as const)("labels the result so far only if something is wrong (%s, final: %s)", (status, isFinal, line) => {
-  expect(soFarLine({ verdict: { status, headline: "It holds." }, isFinal, pending: ["a", "b"] })).toBe(line);
-});
+] as const)(
+  "labels the result so far only if something is wrong (%s, final: %s)",
+  (status, isFinal, line) => {
+    expect(soFarLine({ verdict: { status, headline: "It holds." }, isFinal, pending: ["a", "b"] })).toBe(
+      line,
+    );
+  },
+);
 
 it("writes to a log while the main thread is blocked", () => {
   const fd = openSync(join(workspace.folder, "log"), "w");

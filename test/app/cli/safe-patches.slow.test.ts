@@ -75,16 +75,19 @@ function topOfPatch(folder = "out"): string {
 it.each([
   [1, "WARN"],
   [2, "PASS"],
-])("with %i file servers that its copies do not name, fixed.yaml gets the promised %s", async (count, label) => {
-  const volumes = [{ name: "files", nfs: { server: "files.default.svc", path: "/" } }];
-  const containers = [{ name: "main", image: "nfs:1" }];
-  const files = app("files", count, { pod: { containers, ...spreadOf("files") } });
-  write([...server("web", 1, { volumes }), ...files], [2, 2], ["web"]);
-  expect((await search()).solution?.label).toBe(label);
-  expect(workspace.read("out/fixed.yaml")).toContain("its result can differ");
-  const { stdout } = await workspace.inFolder("run", "out/fixed.yaml");
-  expect(stdout.slice(0, 4)).toBe(label);
-});
+])(
+  "with %i file servers that its copies do not name, fixed.yaml gets the promised %s",
+  async (count, label) => {
+    const volumes = [{ name: "files", nfs: { server: "files.default.svc", path: "/" } }];
+    const containers = [{ name: "main", image: "nfs:1" }];
+    const files = app("files", count, { pod: { containers, ...spreadOf("files") } });
+    write([...server("web", 1, { volumes }), ...files], [2, 2], ["web"]);
+    expect((await search()).solution?.label).toBe(label);
+    expect(workspace.read("out/fixed.yaml")).toContain("its result can differ");
+    const { stdout } = await workspace.inFolder("run", "out/fixed.yaml");
+    expect(stdout.slice(0, 4)).toBe(label);
+  },
+);
 
 it("writes a second replica of a scheduler with --unsafe-fixes, and asks about every second replica", async () => {
   write([...server("web", 1), ...server("scheduler", 1)], [1, 1, 1], ["web", "scheduler"]);
@@ -151,14 +154,21 @@ it("refuses --unsafe-fixes without --try-fixes", async () => {
 it.each([
   [17, { nodes: 5 }],
   [24, { blocked: "scaling" }],
-])("a plan's second answer keeps the nodes for an autoscaler's maximum of %d: %j", async (maximum, expected) => {
-  const objects = [...app("web", 12).slice(0, 1), autoscaler("web", 12, maximum), sizedWorkload("big", 1, 3)];
-  const file = writeScenario(workspace, { a: [nodePool("app", 1, { price: 1 })] }, objects);
-  const { withChanges, excess } = JSON.parse(
-    (await workspace.inFolder("plan", file, "--json", "--out", "second")).stdout,
-  );
-  expect({ nodes: withChanges?.alternative.nodes, blocked: excess.blocks?.kind }).toEqual(expected);
-});
+])(
+  "a plan's second answer keeps the nodes for an autoscaler's maximum of %d: %j",
+  async (maximum, expected) => {
+    const objects = [
+      ...app("web", 12).slice(0, 1),
+      autoscaler("web", 12, maximum),
+      sizedWorkload("big", 1, 3),
+    ];
+    const file = writeScenario(workspace, { a: [nodePool("app", 1, { price: 1 })] }, objects);
+    const { withChanges, excess } = JSON.parse(
+      (await workspace.inFolder("plan", file, "--json", "--out", "second")).stdout,
+    );
+    expect({ nodes: withChanges?.alternative.nodes, blocked: excess.blocks?.kind }).toEqual(expected);
+  },
+);
 
 it("restarts a database without a volume for a plan's second answer only with --unsafe-fixes", async () => {
   const containers = [{ name: "db", image: "mysql:8", resources: { requests: { cpu: "3" } } }];

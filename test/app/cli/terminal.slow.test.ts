@@ -102,30 +102,30 @@ describe("a long run", () => {
     expect(percents).toEqual(percents.toSorted((a, b) => a - b));
   });
 
-  it.each([
-    "SIGINT",
-    "SIGTERM",
-  ] as const)("in the main thread ends on %s, even in an endless loop", async (signal) => {
-    const loop = `require("node:fs").writeFileSync("looping-${signal}", ""); for (;;);`;
-    workspace.write(
-      "loop.ts",
-      `let pods = 0; export default definePolicy({ name: "Loop", dependsOn: "node", score: () => 0, reserve: () => { if (++pods > 5) { ${loop} } } });`,
-    );
-    // The trial of the policy covers only five pods.
-    workspace.write("eight.yaml", PLACEMENT.replace("pods.yaml", "eight-pods.yaml"));
-    workspace.write("eight-pods.yaml", deployment(8));
-    const { child, ended } = workspace.start("run", "eight.yaml", "--policy=./loop.ts", "--workers=0");
-    try {
-      await expect.poll(() => workspace.has(`looping-${signal}`), { timeout: 40_000 }).toBe(true);
-      child.kill(signal);
-      await expect
-        .poll(() => child.exitCode ?? child.signalCode, { timeout: 10_000 })
-        .toBe(signal === "SIGINT" ? 130 : signal);
-      if (signal === "SIGINT") expect((await ended).stderr).toContain("Stopped after 0 of 2 runs");
-    } finally {
-      child.kill("SIGKILL");
-    }
-  });
+  it.each(["SIGINT", "SIGTERM"] as const)(
+    "in the main thread ends on %s, even in an endless loop",
+    async (signal) => {
+      const loop = `require("node:fs").writeFileSync("looping-${signal}", ""); for (;;);`;
+      workspace.write(
+        "loop.ts",
+        `let pods = 0; export default definePolicy({ name: "Loop", dependsOn: "node", score: () => 0, reserve: () => { if (++pods > 5) { ${loop} } } });`,
+      );
+      // The trial of the policy covers only five pods.
+      workspace.write("eight.yaml", PLACEMENT.replace("pods.yaml", "eight-pods.yaml"));
+      workspace.write("eight-pods.yaml", deployment(8));
+      const { child, ended } = workspace.start("run", "eight.yaml", "--policy=./loop.ts", "--workers=0");
+      try {
+        await expect.poll(() => workspace.has(`looping-${signal}`), { timeout: 40_000 }).toBe(true);
+        child.kill(signal);
+        await expect
+          .poll(() => child.exitCode ?? child.signalCode, { timeout: 10_000 })
+          .toBe(signal === "SIGINT" ? 130 : signal);
+        if (signal === "SIGINT") expect((await ended).stderr).toContain("Stopped after 0 of 2 runs");
+      } finally {
+        child.kill("SIGKILL");
+      }
+    },
+  );
 });
 
 describe("text from the user", () => {

@@ -42,19 +42,16 @@ describe("the watched inputs", () => {
     return changed.map((path) => relative(workspace.folder, path));
   }
 
-  it.each([
-    "k8s/web.yaml",
-    "k8s/new.yaml",
-    "seatrial.yaml",
-    "values.yaml",
-    "chart/templates/_new.tpl",
-  ])("include %s, but no results, swap files or unread files", async (path) => {
-    const others = ["k8s/results/findings.json", "k8s/.web.yaml.swp", "k8s/web.yaml~", "other/web.yaml"];
-    const changed = await changesAfter(() => {
-      for (const file of [path, ...others]) workspace.write(file, "changed");
-    });
-    expect(changed).toEqual([path]);
-  });
+  it.each(["k8s/web.yaml", "k8s/new.yaml", "seatrial.yaml", "values.yaml", "chart/templates/_new.tpl"])(
+    "include %s, but no results, swap files or unread files",
+    async (path) => {
+      const others = ["k8s/results/findings.json", "k8s/.web.yaml.swp", "k8s/web.yaml~", "other/web.yaml"];
+      const changed = await changesAfter(() => {
+        for (const file of [path, ...others]) workspace.write(file, "changed");
+      });
+      expect(changed).toEqual([path]);
+    },
+  );
 
   it("include a file that is deleted, or replaced by one of the same size", async () => {
     const changed = await changesAfter(() => {

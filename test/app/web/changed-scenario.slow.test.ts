@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { changedFolder } from "../../../src/app/web/changed-scenario.js";
 import { type Change, editOf } from "../../../src/app/web/changes.js";
@@ -152,9 +152,9 @@ describe("a scenario with manual changes", () => {
     ]);
   });
 
-  it("repeats any edit of a text, and keeps its line endings", () => {
+  it("repeats any edit of a text, and keeps its line endings", async () => {
     const lines = fc.array(fc.constantFrom("", "a", "b", " c"), { minLength: 2, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(lines, lines, fc.constantFrom("\n", "\r\n"), (before, after, end) => {
         const edit = editOf("scenario.yaml", before.join(end), after.join("\n"));
         expect(changedScenario(before.join(end), edit === undefined ? [] : [edit])).toBe(after.join(end));

@@ -133,19 +133,23 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     expect(page.workers()).toEqual([]);
   });
 
-  it.each(SCENARIOS)("runs %s from a released address, with the command line's digests", async (scenario) => {
-    const { compiled } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
-    const seconds = compiled === undefined ? 0 : shortHorizonUs(compiled.model) / 1e6;
-    const hash = `#scenario=${scenario}&until=${seconds}s&runs=1&policy=*`;
-    await page.setViewportSize({ width: 390, height: 900 });
-    await page.emulateMedia({ colorScheme: "dark" });
-    await navigating(page, () => page.goto(new URL(hash, page.url()).href));
-    const policies = Object.entries(expected).filter(([run]) => run.startsWith(`${scenario}/`));
-    expect(await digests(page)).toEqual(
-      Object.fromEntries(policies.map(([run, { digest }]) => [run.slice(scenario.length + 1), digest])),
-    );
-    expect(await scrollsSideways(page)).toBe(false);
-  }, 600_000);
+  it.each(SCENARIOS)(
+    "runs %s from a released address, with the command line's digests",
+    async (scenario) => {
+      const { compiled } = loadScenario(`${ROOT}scenarios/${scenario}/scenario.yaml`, fileSource());
+      const seconds = compiled === undefined ? 0 : shortHorizonUs(compiled.model) / 1e6;
+      const hash = `#scenario=${scenario}&until=${seconds}s&runs=1&policy=*`;
+      await page.setViewportSize({ width: 390, height: 900 });
+      await page.emulateMedia({ colorScheme: "dark" });
+      await navigating(page, () => page.goto(new URL(hash, page.url()).href));
+      const policies = Object.entries(expected).filter(([run]) => run.startsWith(`${scenario}/`));
+      expect(await digests(page)).toEqual(
+        Object.fromEntries(policies.map(([run, { digest }]) => [run.slice(scenario.length + 1), digest])),
+      );
+      expect(await scrollsSideways(page)).toBe(false);
+    },
+    600_000,
+  );
 
   it("rejects invalid files, then checks a dropped folder, replays a finding, and compares it with its fix", async () => {
     workspace.write("shop/web.yaml", deployment(1));

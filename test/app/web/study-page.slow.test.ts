@@ -146,7 +146,7 @@ async function fillByKeyboard(page: Page): Promise<void> {
   await button(page, "Enter your own values").focus();
   await keyboard.press("Enter");
   await page.waitForSelector("form.values");
-  for (let name = ""; name !== "Apply and run"; ) {
+  for (let name = ""; name !== "Apply and run";) {
     await keyboard.press("Tab");
     name = await page.evaluate<string>(FOCUSED);
     if (name === "Confirm") await keyboard.press("Space");

@@ -50,17 +50,17 @@ describe("a placement that a new cluster can get", () => {
     });
   });
 
-  it.each([
-    false,
-    true,
-  ])("leaves pods where the file puts them, until history moves them (exact: %s)", async (exact) => {
-    const placement = [{ of: WEB, nodes: ["a-w-0", "b-w-0"], exact }];
-    const { risks, chosenRuns } = await challengeOf(
-      specOf(LUCKY, { objectives: [rto(WEB)] }, { placement }, ONE_LARGE_CENTRE),
-    );
-    expect(chosenRuns).toEqual([]);
-    expect(risks).toMatchObject([{ history: "upgrade" }]);
-  });
+  it.each([false, true])(
+    "leaves pods where the file puts them, until history moves them (exact: %s)",
+    async (exact) => {
+      const placement = [{ of: WEB, nodes: ["a-w-0", "b-w-0"], exact }];
+      const { risks, chosenRuns } = await challengeOf(
+        specOf(LUCKY, { objectives: [rto(WEB)] }, { placement }, ONE_LARGE_CENTRE),
+      );
+      expect(chosenRuns).toEqual([]);
+      expect(risks).toMatchObject([{ history: "upgrade" }]);
+    },
+  );
 });
 
 describe("a placement that needs history", () => {
@@ -225,20 +225,25 @@ describe("a fix", () => {
   });
 });
 
-it.each([
-  "ReplicaSet",
-  "StatefulSet",
-])("moves the pods of a snapshot's %s only through history", async (kind) => {
-  const ownerReferences = [{ apiVersion: "apps/v1", kind, name: "web", uid: "1", controller: true }];
-  const pods = ["a-w-0", "b-w-0"].map((nodeName, index) => ({
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name: `web-${index}`, labels: { app: "web" }, ownerReferences },
-    spec: { nodeName, containers: [{ name: "main", image: "web:1" }] },
-  }));
-  const spec = specOf([...app("web", 2, { kind }), ...pods], { objectives: [rto("*")] }, {}, { a: 1, b: 1 });
-  expect(await challengeOf(spec)).toMatchObject({
-    chosenRuns: [],
-    risks: [{ history: "upgrade", count: 2 }],
-  });
-});
+it.each(["ReplicaSet", "StatefulSet"])(
+  "moves the pods of a snapshot's %s only through history",
+  async (kind) => {
+    const ownerReferences = [{ apiVersion: "apps/v1", kind, name: "web", uid: "1", controller: true }];
+    const pods = ["a-w-0", "b-w-0"].map((nodeName, index) => ({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: `web-${index}`, labels: { app: "web" }, ownerReferences },
+      spec: { nodeName, containers: [{ name: "main", image: "web:1" }] },
+    }));
+    const spec = specOf(
+      [...app("web", 2, { kind }), ...pods],
+      { objectives: [rto("*")] },
+      {},
+      { a: 1, b: 1 },
+    );
+    expect(await challengeOf(spec)).toMatchObject({
+      chosenRuns: [],
+      risks: [{ history: "upgrade", count: 2 }],
+    });
+  },
+);

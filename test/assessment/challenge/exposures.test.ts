@@ -137,11 +137,14 @@ describe("the exposure of a store whose writes need two of three members", () =>
     ["ab", "ac", [["b: db standby 0/1", 1, role]]],
     ["a", "c", [["a: db syncCopies 1/1", 1, fatal]]],
     ["", "aa", [["a: db operator 1/1", 1, fatal]]],
-  ])("with its primary in a, synchronous replicas in %j and its operator in %j", (standbys, operator, expected) => {
-    const roles = [{ of: "db", primary: "a", synchronous: [...standbys] }];
-    const ofRoles = exposuresOf({ db: "aab", operator }, { model, roles }).filter(
-      ([text]) => !/pods|members/.test(text),
-    );
-    expect(ofRoles).toEqual([["a: db primary 1/1", 2, role], ...expected]);
-  });
+  ])(
+    "with its primary in a, synchronous replicas in %j and its operator in %j",
+    (standbys, operator, expected) => {
+      const roles = [{ of: "db", primary: "a", synchronous: [...standbys] }];
+      const ofRoles = exposuresOf({ db: "aab", operator }, { model, roles }).filter(
+        ([text]) => !/pods|members/.test(text),
+      );
+      expect(ofRoles).toEqual([["a: db primary 1/1", 2, role], ...expected]);
+    },
+  );
 });

@@ -41,26 +41,29 @@ describe("the challenge of a winner", () => {
   it.each([
     [{ centre: "c" }, "power", "centre a is lost"],
     [{ node: "c-w-0" }, "crash", "node a-w-0 is lost"],
-  ])("warns of the winner by the user's metric if %j fails, and misses no objective", async (scope, kind, text) => {
-    const objectives = [rto("deployment/default/web", { under: undefined })];
-    const { choice, verdict, judgement } = await answerOf(
-      WEB,
-      { ...lossOf(scope, kind), objectives },
-      BY_NODES,
-    );
-    expect(choice).toMatchObject({ chosen: ["FirstFit"], recommended: [] });
-    expect(verdict.text).toMatch(new RegExp(`^Consider FirstFit.* is less safe: web took .* when ${text}`));
-    expect([verdict.status, fails(judgement)]).toEqual(["warn", false]);
-  });
+  ])(
+    "warns of the winner by the user's metric if %j fails, and misses no objective",
+    async (scope, kind, text) => {
+      const objectives = [rto("deployment/default/web", { under: undefined })];
+      const { choice, verdict, judgement } = await answerOf(
+        WEB,
+        { ...lossOf(scope, kind), objectives },
+        BY_NODES,
+      );
+      expect(choice).toMatchObject({ chosen: ["FirstFit"], recommended: [] });
+      expect(verdict.text).toMatch(new RegExp(`^Consider FirstFit.* is less safe: web took .* when ${text}`));
+      expect([verdict.status, fails(judgement)]).toEqual(["warn", false]);
+    },
+  );
 
-  it.each([
-    "a",
-    "c",
-  ])("is not misled by a Service that is slow under every policy, if %s fails", async (centre) => {
-    const pinned = [workloadOf("admin", 1, { nodeSelector: { [ZONE]: "b" } }), serviceOf("admin")];
-    const { choice } = await answerOf([...WEB, ...pinned], lossOf({ centre }), BY_NODES);
-    expect(choice?.challenge?.weakness?.harm).toMatchObject({ measure: "rto", of: "service/default/web" });
-  });
+  it.each(["a", "c"])(
+    "is not misled by a Service that is slow under every policy, if %s fails",
+    async (centre) => {
+      const pinned = [workloadOf("admin", 1, { nodeSelector: { [ZONE]: "b" } }), serviceOf("admin")];
+      const { choice } = await answerOf([...WEB, ...pinned], lossOf({ centre }), BY_NODES);
+      expect(choice?.challenge?.weakness?.harm).toMatchObject({ measure: "rto", of: "service/default/web" });
+    },
+  );
 
   it("recommends a winner that is as safe, and says how to plan its nodes", async () => {
     const objects = [workloadOf("web", 6, spread("web", ZONE, "DoNotSchedule")), serviceOf("web")];

@@ -276,29 +276,29 @@ describe("calls that the manifests suggest", () => {
         { a: 3, b: 2, c: 2 },
       );
 
-    it.each([
-      false,
-      true,
-    ])("are tried as the whole chain of each Service with users (reversed: %s)", async (isReversed) => {
-      const naming = (name: string, ...callees: string[]) =>
-        pod(
-          name,
-          Object.fromEntries(callees.map((callee) => [`${callee.toUpperCase()}_URL`, `http://${callee}`])),
+    it.each([false, true])(
+      "are tried as the whole chain of each Service with users (reversed: %s)",
+      async (isReversed) => {
+        const naming = (name: string, ...callees: string[]) =>
+          pod(
+            name,
+            Object.fromEntries(callees.map((callee) => [`${callee.toUpperCase()}_URL`, `http://${callee}`])),
+          );
+        const objects = [
+          ...inEachZone("web", naming("web", "cart")),
+          ...inEachZone("cart", naming("cart", "web", "rates")),
+          ...app("rates", 1, { pod: naming("rates", "cart") }),
+        ];
+        const spec = threeCentres(
+          isReversed ? objects.toReversed() : objects,
+          { seed: "1", ...rto("3m"), failures: [{ kind: "power", scope: { centre: "a" }, at: "3m" }] },
+          { defaultTraffic: undefined, traffic: [toWeb, toRates] },
+          { a: 3, b: 2, c: 2 },
         );
-      const objects = [
-        ...inEachZone("web", naming("web", "cart")),
-        ...inEachZone("cart", naming("cart", "web", "rates")),
-        ...app("rates", 1, { pod: naming("rates", "cart") }),
-      ];
-      const spec = threeCentres(
-        isReversed ? objects.toReversed() : objects,
-        { seed: "1", ...rto("3m"), failures: [{ kind: "power", scope: { centre: "a" }, at: "3m" }] },
-        { defaultTraffic: undefined, traffic: [toWeb, toRates] },
-        { a: 3, b: 2, c: 2 },
-      );
-      const calls = (await judged(spec)).deciding[0]?.witness.fields.workload?.calls ?? [];
-      expect(calls.map(({ to }) => to).toSorted()).toEqual(["default/cart", "default/rates"]);
-    });
+        const calls = (await judged(spec)).deciding[0]?.witness.fields.workload?.calls ?? [];
+        expect(calls.map(({ to }) => to).toSorted()).toEqual(["default/cart", "default/rates"]);
+      },
+    );
 
     describe.each([
       ["one has", [toWeb]],

@@ -241,16 +241,16 @@ describe("the search for a PASS", () => {
     expect([changes, left]).toEqual([[expected], []]);
   });
 
-  it.each([
-    "otherSeeds",
-    "assessment",
-  ] as const)("goes on if only the scope %s shows a further flaw", async (shownBy) => {
-    const { changes, left } = await searchWith((count) => [
-      !count("replicas web") && { key: "a", needs: ["replicas web"] },
-      !count("spread api") && { key: "a", needs: ["spread api"], shownBy },
-    ]);
-    expect([changes, left]).toEqual([["web: replicas", "api: spread"], []]);
-  });
+  it.each(["otherSeeds", "assessment"] as const)(
+    "goes on if only the scope %s shows a further flaw",
+    async (shownBy) => {
+      const { changes, left } = await searchWith((count) => [
+        !count("replicas web") && { key: "a", needs: ["replicas web"] },
+        !count("spread api") && { key: "a", needs: ["spread api"], shownBy },
+      ]);
+      expect([changes, left]).toEqual([["web: replicas", "api: spread"], []]);
+    },
+  );
 
   it("keeps the whole estimate of an amount that only the challenge needs", async () => {
     const { changes } = await searchWith((count) => [

@@ -66,23 +66,31 @@ it("finds that a further replica uses up the quota of a surge pod", async () => 
   expect(await blocked([1], web(1), web(2))).toEqual([{ kind: "rollout", of, quota: QUOTA }]);
 });
 
-it.each([
-  2, 1,
-])("finds that one workload takes the quota for one of the %d pods of another", async (count) => {
-  const objects = (cpu: number) => [quotaOf(count + 1), ...app("api", 1, { cpu }), ...app("web", count)];
-  const pods = { after: count - 1, before: count };
-  expect(await blocked([1], objects(1), objects(2))).toContainEqual({
-    kind: "running",
-    of,
-    pods,
-    quota: QUOTA,
-  });
-});
+it.each([2, 1])(
+  "finds that one workload takes the quota for one of the %d pods of another",
+  async (count) => {
+    const objects = (cpu: number) => [quotaOf(count + 1), ...app("api", 1, { cpu }), ...app("web", count)];
+    const pods = { after: count - 1, before: count };
+    expect(await blocked([1], objects(1), objects(2))).toContainEqual({
+      kind: "running",
+      of,
+      pods,
+      quota: QUOTA,
+    });
+  },
+);
 
 it.each([
   [2, []],
   [4, [{ kind: "scaling", of, pods: { after: 4, before: 7 } }]],
-])("lets an autoscaler whose maximum never fitted lose few pods to %d replicas of another", async (count, expected) => {
-  const objects = (replicas: number) => [...app("api", replicas), ...app("web", 2), autoscaler("web", 2, 50)];
-  expect(await blocked([2], objects(1), objects(count))).toEqual(expected);
-});
+])(
+  "lets an autoscaler whose maximum never fitted lose few pods to %d replicas of another",
+  async (count, expected) => {
+    const objects = (replicas: number) => [
+      ...app("api", replicas),
+      ...app("web", 2),
+      autoscaler("web", 2, 50),
+    ];
+    expect(await blocked([2], objects(1), objects(count))).toEqual(expected);
+  },
+);

@@ -41,38 +41,38 @@ it.each<[string, FixTrial[], Reason[]]>([
   expect(reasonsWithOtherSeeds(trials)).toEqual(expected);
 });
 
-it.each([
-  true,
-  false,
-])("prints the command that applies a patch only if it is confirmed: %s", (isConfirmed) => {
-  const change = {
-    text: "web: x",
-    edits: [{ file: "a.yaml", line: 1 }],
-    costs: [],
-    questions: [],
-    manualSteps: [],
-  };
-  const improvements = partly<Improvements>({
-    solution: {
-      label: "WARN",
-      isConfirmed,
-      changes: [change],
-      patch: {},
-      price: 0,
-      reached: [],
-      byHand: [],
-      remaining: [],
-    },
-    helpful: [{ better: [], worse: [], cost: {} }],
-    rejected: [],
-  });
-  const screen = fittedLines([solutionSections(improvements, { width: 80, folder: "out" }, false)]).map(
-    plainText,
-  );
-  const page = solutionParts(improvements).map(({ text }) => text);
-  const notes = present(solutionNotes(partly({ improvements, assumptions: [] })), "there is a solution");
-  const patch = { patch: "x", lacksContext: false, restatesLoad: false, described: [] };
-  const [top = ""] = patchFiles(patch, "", notes).flatMap(({ chunks }) => [...chunks]);
-  for (const text of [screen.join(), page.join(), String(top)])
-    expect(text.includes("git apply"), text).toBe(isConfirmed);
-});
+it.each([true, false])(
+  "prints the command that applies a patch only if it is confirmed: %s",
+  (isConfirmed) => {
+    const change = {
+      text: "web: x",
+      edits: [{ file: "a.yaml", line: 1 }],
+      costs: [],
+      questions: [],
+      manualSteps: [],
+    };
+    const improvements = partly<Improvements>({
+      solution: {
+        label: "WARN",
+        isConfirmed,
+        changes: [change],
+        patch: {},
+        price: 0,
+        reached: [],
+        byHand: [],
+        remaining: [],
+      },
+      helpful: [{ better: [], worse: [], cost: {} }],
+      rejected: [],
+    });
+    const screen = fittedLines([solutionSections(improvements, { width: 80, folder: "out" }, false)]).map(
+      plainText,
+    );
+    const page = solutionParts(improvements).map(({ text }) => text);
+    const notes = present(solutionNotes(partly({ improvements, assumptions: [] })), "there is a solution");
+    const patch = { patch: "x", lacksContext: false, restatesLoad: false, described: [] };
+    const [top = ""] = patchFiles(patch, "", notes).flatMap(({ chunks }) => [...chunks]);
+    for (const text of [screen.join(), page.join(), String(top)])
+      expect(text.includes("git apply"), text).toBe(isConfirmed);
+  },
+);

@@ -112,14 +112,17 @@ describe("the harms of a run", () => {
     [["west"], ["east"], false],
     [["east", "west"], [], true],
     [[], [], true],
-  ])("include a scheduler without a leader unless the users have left (served by %j)", (carriers, lost, isHarm) => {
-    const run = {
-      conditions: [conditionRow("scheduler", "noLeader", 100, null, { cluster: "east" })],
-      facts: servedBy(...carriers),
-    };
-    expect(lostClustersIn(runOf(run))).toEqual(lost);
-    expect(harmsOf(run).some(({ kind }) => kind === "leaderless")).toBe(isHarm);
-  });
+  ])(
+    "include a scheduler without a leader unless the users have left (served by %j)",
+    (carriers, lost, isHarm) => {
+      const run = {
+        conditions: [conditionRow("scheduler", "noLeader", 100, null, { cluster: "east" })],
+        facts: servedBy(...carriers),
+      };
+      expect(lostClustersIn(runOf(run))).toEqual(lost);
+      expect(harmsOf(run).some(({ kind }) => kind === "leaderless")).toBe(isHarm);
+    },
+  );
 });
 
 describe("a required capacity of 60 % within an RTO of 120s", () => {

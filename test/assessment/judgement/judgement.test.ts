@@ -115,21 +115,24 @@ describe("the judgement", () => {
   it.each([
     ["notReady", "untested"],
     ["power", "met"],
-  ] as const)("takes a run that ends before the eviction, under a harmless %s failure, as %s", (kind, expected) => {
-    const waiting = {
-      of: WEB.of,
-      condition: "notReplaced",
-      cause: "tolerated",
-      unit: "pods",
-      amount: 1,
-      detail: "",
-    } as const;
-    const run = {
-      ...withFailure(web(0), { kind, atUs: 17 * MINUTE }),
-      conditions: [{ ...waiting, fromUs: 17 * MINUTE, untilUs: null }],
-    };
-    expect(judged([run], [WEB], { failures: [declared("outage")] })[0]).toBe(expected);
-  });
+  ] as const)(
+    "takes a run that ends before the eviction, under a harmless %s failure, as %s",
+    (kind, expected) => {
+      const waiting = {
+        of: WEB.of,
+        condition: "notReplaced",
+        cause: "tolerated",
+        unit: "pods",
+        amount: 1,
+        detail: "",
+      } as const;
+      const run = {
+        ...withFailure(web(0), { kind, atUs: 17 * MINUTE }),
+        conditions: [{ ...waiting, fromUs: 17 * MINUTE, untilUs: null }],
+      };
+      expect(judged([run], [WEB], { failures: [declared("outage")] })[0]).toBe(expected);
+    },
+  );
 
   it.each([
     [3, ["met"]],
@@ -146,18 +149,17 @@ describe("the judgement", () => {
     expect(judged([run], [WEB])).toEqual(expected);
   });
 
-  it.each([
-    "none",
-    "warn",
-    "missed",
-  ] as const)("names the doubt about the chosen candidate under the result %s", (result) => {
-    const reasons = ["first", "best"].map(
-      (candidate): Reason => ({ kind: "lastingOutage", about: "requests", of: WEB.of, candidate }),
-    );
-    expect(warningSentences({ result, reasons }, ["best"])).toEqual([
-      expect.stringMatching(/^With best, shop\/web /),
-    ]);
-  });
+  it.each(["none", "warn", "missed"] as const)(
+    "names the doubt about the chosen candidate under the result %s",
+    (result) => {
+      const reasons = ["first", "best"].map(
+        (candidate): Reason => ({ kind: "lastingOutage", about: "requests", of: WEB.of, candidate }),
+      );
+      expect(warningSentences({ result, reasons }, ["best"])).toEqual([
+        expect.stringMatching(/^With best, shop\/web /),
+      ]);
+    },
+  );
 
   it("counts a simplification only against an objective that it can flatter", () => {
     const doubt = {

@@ -232,12 +232,15 @@ describe("an outage that lasts at the end of the run", () => {
     [100, "outage", { value: 900, censored: true }, 0.25],
     [99, "outage", { value: 50, censored: false }, 0.5],
     [700, undefined, { value: 50, censored: false }, 0.5],
-  ])("since %ds, with the failure %s among its causes, overrides an earlier recovery in a stored run: %j", (from, failure, expected, failing) => {
-    const conditions = [conditionRow(SERVICE, "unanswered", from, null, { amount: 0.25 })];
-    const run = runOf({ minShare: 0.5 }, { conditions, ...ongoing("overloaded", from, { failure }) });
-    const rto = recoveryTimeOf(run, SERVICE, SETTLED);
-    expect([rto, failingFractionOf(run, SERVICE, rto)]).toMatchObject([expected, failing]);
-  });
+  ])(
+    "since %ds, with the failure %s among its causes, overrides an earlier recovery in a stored run: %j",
+    (from, failure, expected, failing) => {
+      const conditions = [conditionRow(SERVICE, "unanswered", from, null, { amount: 0.25 })];
+      const run = runOf({ minShare: 0.5 }, { conditions, ...ongoing("overloaded", from, { failure }) });
+      const rto = recoveryTimeOf(run, SERVICE, SETTLED);
+      expect([rto, failingFractionOf(run, SERVICE, rto)]).toMatchObject([expected, failing]);
+    },
+  );
 });
 
 describe("a Service was down before the failure", () => {
@@ -432,11 +435,16 @@ describe("the result of a failure", () => {
     [0.4, false, false, false],
     [0, true, false, true],
     [5, true, true, false],
-  ])("counts %d lost writes (no copy left: %s, a cache: %s) as lost data: %s", (value, censored, isCache, expected) => {
-    const measured = { value, censored, replication: 0 };
-    expect(hasLostData({ rpo: measured, lostWrites: measured, ...(isCache && { isCache }) })).toBe(expected);
-    expect(hasLostData({ rpo: measured, lostWrites: null })).toBe(true);
-  });
+  ])(
+    "counts %d lost writes (no copy left: %s, a cache: %s) as lost data: %s",
+    (value, censored, isCache, expected) => {
+      const measured = { value, censored, replication: 0 };
+      expect(hasLostData({ rpo: measured, lostWrites: measured, ...(isCache && { isCache }) })).toBe(
+        expected,
+      );
+      expect(hasLostData({ rpo: measured, lostWrites: null })).toBe(true);
+    },
+  );
 
   it.each([
     ["rto", 900, true, "unknown", true],
@@ -444,16 +452,19 @@ describe("the result of a failure", () => {
     ["rto", 900, false, "unknown", false],
     ["rto", 900, true, "untilRepair", false],
     ["rpo", 900, true, "unknown", false],
-  ] as const)("with a missed %s of %d (a lower bound: %s) and the course %s is undecided: %s", (metric, value, censored, course, expected) => {
-    const resultOf = (verdicts: ObjectiveMeasurement[]) =>
-      judge({ verdicts, course }, { objectives: verdicts.map(({ objective }) => objective) }).result;
-    const met = verdict("availability", SERVICE, true);
-    const open = verdict("rto", DB, false, { worst: { value: 1, censored: true } });
-    expect(resultOf([met, open, verdict(metric, WEB, false, { worst: { value, censored } })])).toBe(
-      expected ? "undecided" : "missed",
-    );
-    expect(resultOf([met])).toBe("met");
-  });
+  ] as const)(
+    "with a missed %s of %d (a lower bound: %s) and the course %s is undecided: %s",
+    (metric, value, censored, course, expected) => {
+      const resultOf = (verdicts: ObjectiveMeasurement[]) =>
+        judge({ verdicts, course }, { objectives: verdicts.map(({ objective }) => objective) }).result;
+      const met = verdict("availability", SERVICE, true);
+      const open = verdict("rto", DB, false, { worst: { value: 1, censored: true } });
+      expect(resultOf([met, open, verdict(metric, WEB, false, { worst: { value, censored } })])).toBe(
+        expected ? "undecided" : "missed",
+      );
+      expect(resultOf([met])).toBe("met");
+    },
+  );
 });
 
 describe("the recovery table", () => {

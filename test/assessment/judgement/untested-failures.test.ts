@@ -54,17 +54,20 @@ it.each([
   [100, 600, 601, false],
   [100, 601, 600, false],
   [650, 700, 700, false],
-])("after a fixed failure at %ds and a random one at %ds, a harm since %ds is only late: %s", (fixed, random, since, expected) => {
-  const conditions = [
-    conditionRow(WEB, "unscheduled", since, null),
-    conditionRow(WEB, "scheduledLate", 0, 50),
-    conditionRow(DB, "unscheduled", 0, null),
-  ];
-  expect(
-    followsLateRandomFailure(
-      WEB,
-      partly({ failures: [harmless(fixed), harmless(random, { failure: "random" })], conditions }),
-      FACTS,
-    ),
-  ).toBe(expected);
-});
+])(
+  "after a fixed failure at %ds and a random one at %ds, a harm since %ds is only late: %s",
+  (fixed, random, since, expected) => {
+    const conditions = [
+      conditionRow(WEB, "unscheduled", since, null),
+      conditionRow(WEB, "scheduledLate", 0, 50),
+      conditionRow(DB, "unscheduled", 0, null),
+    ];
+    expect(
+      followsLateRandomFailure(
+        WEB,
+        partly({ failures: [harmless(fixed), harmless(random, { failure: "random" })], conditions }),
+        FACTS,
+      ),
+    ).toBe(expected);
+  },
+);

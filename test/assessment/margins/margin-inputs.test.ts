@@ -211,12 +211,15 @@ describe("damaged data", () => {
       ["backup[1].pointInTime.archiveEvery", "backup[1].retention"],
     ],
     [{ kind: "delayedReplica" }, failed, false, ["delayedReplica.restore", "delayedReplica.delay"]],
-  ])("has the notice and the times of the copy %j, and no failover or lag", (source, harm, destroysBackups, fields) => {
-    expect(restoredFrom(source, harm, destroysBackups).inputs.map(({ field }) => field)).toEqual([
-      "failures[].unnoticedFor",
-      ...fields.map((field) => `data[].${field}`),
-    ]);
-  });
+  ])(
+    "has the notice and the times of the copy %j, and no failover or lag",
+    (source, harm, destroysBackups, fields) => {
+      expect(restoredFrom(source, harm, destroysBackups).inputs.map(({ field }) => field)).toEqual([
+        "failures[].unnoticedFor",
+        ...fields.map((field) => `data[].${field}`),
+      ]);
+    },
+  );
 
   it("marks only the unchanged placeholders of this store's backup as assumed", () => {
     const spec: Partial<ScenarioSpec> = {
@@ -274,21 +277,24 @@ it.each([
   ["power", [0], DB, true],
   ["power", [0, 1], WEB, true],
   ["isolate", [0], WEB, true],
-] as const)("a store's detection can affect %s of the nodes %j with a pod of %s: %s", (kind, nodes, workload, expected) => {
-  const model = {
-    topology: { centres: [{}], nodes: [{ centre: 0 }, { centre: 0 }] },
-    failures: [
-      failureModel(
-        kind,
-        nodes.map((node) => ({ kind: "node", node })),
-      ),
-    ],
-  };
-  const [detection] = inputsIn({ ...BY_STORE, model }).inputs;
-  expect(
-    detection?.canAffect?.(partly({ failures: [{ failure: kind, workload, capacity: { lostPods: 1 } }] })),
-  ).toBe(expected);
-});
+] as const)(
+  "a store's detection can affect %s of the nodes %j with a pod of %s: %s",
+  (kind, nodes, workload, expected) => {
+    const model = {
+      topology: { centres: [{}], nodes: [{ centre: 0 }, { centre: 0 }] },
+      failures: [
+        failureModel(
+          kind,
+          nodes.map((node) => ({ kind: "node", node })),
+        ),
+      ],
+    };
+    const [detection] = inputsIn({ ...BY_STORE, model }).inputs;
+    expect(
+      detection?.canAffect?.(partly({ failures: [{ failure: kind, workload, capacity: { lostPods: 1 } }] })),
+    ).toBe(expected);
+  },
+);
 
 describe("the limit", () => {
   it.each([

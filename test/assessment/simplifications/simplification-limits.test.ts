@@ -132,13 +132,16 @@ describe("a store", () => {
     [[0, 0, 1], 0, 1],
     [[0, 0, 2, 2], 0, 0],
     [[1, 2], 0, 0],
-  ])("in the centres %j, of which 0 is cut off from 1, has %d uses with a profile and %d without", (centres, withProfile, without) => {
-    const run = { facts: { dataPods: podsIn(...centres), centreLosses: [CENTRE_LOSS] } };
-    expect(
-      usesOf(lostPartitions, run, { stores: [{ of: DB, holders: [DB], profile: "cassandra" }] }),
-    ).toHaveLength(withProfile);
-    expect(usesOf(undetectedStore, run, { undetected: [DB] })).toHaveLength(without);
-  });
+  ])(
+    "in the centres %j, of which 0 is cut off from 1, has %d uses with a profile and %d without",
+    (centres, withProfile, without) => {
+      const run = { facts: { dataPods: podsIn(...centres), centreLosses: [CENTRE_LOSS] } };
+      expect(
+        usesOf(lostPartitions, run, { stores: [{ of: DB, holders: [DB], profile: "cassandra" }] }),
+      ).toHaveLength(withProfile);
+      expect(usesOf(undetectedStore, run, { undetected: [DB] })).toHaveLength(without);
+    },
+  );
 
   it.each([
     [1, 0],
@@ -153,18 +156,21 @@ describe("a store", () => {
     [200, 200, 0],
     [201, 200, 1],
     [150, 300, 1],
-  ])("whose copy serves at %ds, with a runbook that ends an outage at %ds, has %d uses", (at, ended, count) => {
-    const facts = {
-      unpromotedCopies: [{ of: DB, standInUs: seconds(at) }],
-      endedByRunbooks: [{ of: SERVICE, untilUs: seconds(ended) }],
-    };
-    expect(
-      usesOf(unpromotedCopy, {
-        facts,
-        outages: [{ of: SERVICE, fromUs: seconds(100), untilUs: seconds(200) }],
-      }),
-    ).toHaveLength(count);
-  });
+  ])(
+    "whose copy serves at %ds, with a runbook that ends an outage at %ds, has %d uses",
+    (at, ended, count) => {
+      const facts = {
+        unpromotedCopies: [{ of: DB, standInUs: seconds(at) }],
+        endedByRunbooks: [{ of: SERVICE, untilUs: seconds(ended) }],
+      };
+      expect(
+        usesOf(unpromotedCopy, {
+          facts,
+          outages: [{ of: SERVICE, fromUs: seconds(100), untilUs: seconds(200) }],
+        }),
+      ).toHaveLength(count);
+    },
+  );
 });
 
 describe("a link of 1ms", () => {

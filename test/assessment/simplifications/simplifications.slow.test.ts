@@ -74,34 +74,35 @@ function reliances(setup: Setup, factsOf: (model: Model) => TrialFacts = trialFa
 }
 
 // A port without endpoints is simulated unless it is accepted.
-describe.each(
-  SIMPLIFICATION_NAMES.filter((name) => name !== "wrongPort"),
-)("the simplification %s", (name) => {
-  const {
-    fires,
-    flatters: [metric, subject],
-    nearMiss,
-    settled,
-  } = CASES[name];
-  const found = (change?: Setup) => reliances({ ...fires, ...change }).filter((one) => one.name === name);
+describe.each(SIMPLIFICATION_NAMES.filter((name) => name !== "wrongPort"))(
+  "the simplification %s",
+  (name) => {
+    const {
+      fires,
+      flatters: [metric, subject],
+      nearMiss,
+      settled,
+    } = CASES[name];
+    const found = (change?: Setup) => reliances({ ...fires, ...change }).filter((one) => one.name === name);
 
-  it("is found in a run that relies on it", () => {
-    const flattering = found().filter(({ metrics }) => metrics.includes(metric));
-    expect(flattering.flatMap(({ subjects = [subject] }) => subjects)).toContain(subject);
-  });
+    it("is found in a run that relies on it", () => {
+      const flattering = found().filter(({ metrics }) => metrics.includes(metric));
+      expect(flattering.flatMap(({ subjects = [subject] }) => subjects)).toContain(subject);
+    });
 
-  it("is not found in a similar run that does not", () => {
-    expect(found(nearMiss)).toEqual([]);
-  });
+    it("is not found in a similar run that does not", () => {
+      expect(found(nearMiss)).toEqual([]);
+    });
 
-  it("is settled by its field", () => {
-    const assumptions = [{ accepts: name, text: "a drill has shown it" }];
-    // An assumption changes only the stored facts, and not the run.
-    const accepting = () => trialFactsOf(compiled({ ...fires, assumptions }).model);
-    const left = SIMPLIFICATIONS[name].remedy ? found(settled) : reliances(fires, accepting);
-    expect(left.map((reliance) => reliance.name)).not.toContain(name);
-  });
-});
+    it("is settled by its field", () => {
+      const assumptions = [{ accepts: name, text: "a drill has shown it" }];
+      // An assumption changes only the stored facts, and not the run.
+      const accepting = () => trialFactsOf(compiled({ ...fires, assumptions }).model);
+      const left = SIMPLIFICATIONS[name].remedy ? found(settled) : reliances(fires, accepting);
+      expect(left.map((reliance) => reliance.name)).not.toContain(name);
+    });
+  },
+);
 
 it("a Lease that may hold the address of an unknown proxy matters only if etcd loses its quorum", () => {
   const setup = {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Level } from "../../../src/base/metrics/level.js";
 import { Quantiles, quantileSorted } from "../../../src/base/metrics/quantiles.js";
@@ -67,8 +67,8 @@ describe("quantiles", () => {
     expect(quantiles.quantile(0.5)).toBe(20);
   });
 
-  it("are correct for any number of values in any order", () => {
-    fc.assert(
+  it("are correct for any number of values in any order", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: -1e6, max: 1e6 }), { minLength: 1, maxLength: 300 }),
         (values) => {
@@ -111,11 +111,11 @@ describe("a series", () => {
     });
   });
 
-  it("has the same integral as a Level, for any sequence of changes", () => {
+  it("has the same integral as a Level, for any sequence of changes", async () => {
     const changes = fc.array(fc.tuple(fc.nat({ max: 40 }), fc.integer({ min: -5, max: 9 })), {
       maxLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(changes, fc.integer({ min: 1, max: 60 }), (steps, interval) => {
         const level = new Level();
         const series = new SeriesRecorder(interval, ["x"]);

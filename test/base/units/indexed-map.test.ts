@@ -1,8 +1,8 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { IndexedMap } from "../../../src/base/units/indexed-map.js";
 
-it("an IndexedMap lists the values of each index key in the insertion order of a Map", () => {
+it("an IndexedMap lists the values of each index key in the insertion order of a Map", async () => {
   const some = fc.array(fc.constantFrom("a", "b", "c", "d"), { maxLength: 3 });
   const value = fc.record({ name: fc.nat(11).map(String), indexKeys: some });
   const step = fc.record({ value, goes: fc.nat(3).map((n) => n === 0), asked: some });
@@ -19,5 +19,5 @@ it("an IndexedMap lists the values of each index key in the insertion order of a
       expect(indexed.withAnyKey(queried)).toEqual(under(queried));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 20 });
+  await fc.assert(property, { seed: 1, numRuns: 20 });
 });

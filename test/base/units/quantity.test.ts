@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   formatQuantity,
@@ -91,9 +91,9 @@ describe("Kubernetes quantities", () => {
     expect(parseQuantity(text)).toBeUndefined();
   });
 
-  it("agrees with exact rational arithmetic, rounding away from zero below a nano-unit", () => {
+  it("agrees with exact rational arithmetic, rounding away from zero below a nano-unit", async () => {
     const mantissa = fc.tuple(fc.bigInt({ min: 0n, max: 10n ** 21n }), fc.integer({ min: 0, max: 20 }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         mantissa,
         fc.constantFrom(...SUFFIXES),
@@ -111,8 +111,8 @@ describe("Kubernetes quantities", () => {
     );
   });
 
-  it("reads an exponent as a power of ten", () => {
-    fc.assert(
+  it("reads an exponent as a power of ten", async () => {
+    await fc.assert(
       fc.property(
         fc.bigInt({ min: 0n, max: 10n ** 12n }),
         fc.integer({ min: -9, max: 30 }),
@@ -123,8 +123,8 @@ describe("Kubernetes quantities", () => {
     );
   });
 
-  it("formats a quantity so that it parses to the same value", () => {
-    fc.assert(
+  it("formats a quantity so that it parses to the same value", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }), (quantity) => {
         expect(parseQuantity(formatQuantity(quantity))).toBe(quantity);
       }),
@@ -153,8 +153,8 @@ describe("Kubernetes quantities", () => {
     expect(wholeValue(-1n)).toBe(-1);
   });
 
-  it("rounds up by less than one milli-unit", () => {
-    fc.assert(
+  it("rounds up by less than one milli-unit", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 53n * 1_000_000n }), (quantity) => {
         const milli = BigInt(milliValue(quantity)) * 1_000_000n;
         expect(milli >= quantity && milli - quantity < 1_000_000n).toBe(true);

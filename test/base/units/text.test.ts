@@ -28,28 +28,29 @@ function saved(text: string, encoding: Encoding, mark: boolean): Uint8Array {
 
 describe("decoding a file", () => {
   const encodings = ["utf-8", "utf-16le", "utf-16be", "utf-32le", "utf-32be"] as const;
-  it.each(
-    encodings,
-  )("gives the same text from %s, with or without a byte order mark, whole or in chunks", (encoding) => {
-    for (const mark of [true, false]) {
-      const bytes = saved(TEXT, encoding, mark);
-      expect(decodeText(bytes)).toBe(TEXT);
-      for (const size of [1, 3, 1000]) {
-        // All chunks share one buffer, as they do when a file is read.
-        const buffer = new Uint8Array(size);
-        const pieces = function* () {
-          for (let at = 0; at < bytes.length; at += size) {
-            const piece = bytes.subarray(at, at + size);
-            buffer.set(piece);
-            yield buffer.subarray(0, piece.length);
-          }
-        };
-        const utf8: Uint8Array[] = [];
-        for (const piece of asUtf8(pieces())) utf8.push(piece.slice());
-        expect(decodeChunks(utf8)).toBe(TEXT);
+  it.each(encodings)(
+    "gives the same text from %s, with or without a byte order mark, whole or in chunks",
+    (encoding) => {
+      for (const mark of [true, false]) {
+        const bytes = saved(TEXT, encoding, mark);
+        expect(decodeText(bytes)).toBe(TEXT);
+        for (const size of [1, 3, 1000]) {
+          // All chunks share one buffer, as they do when a file is read.
+          const buffer = new Uint8Array(size);
+          const pieces = function* () {
+            for (let at = 0; at < bytes.length; at += size) {
+              const piece = bytes.subarray(at, at + size);
+              buffer.set(piece);
+              yield buffer.subarray(0, piece.length);
+            }
+          };
+          const utf8: Uint8Array[] = [];
+          for (const piece of asUtf8(pieces())) utf8.push(piece.slice());
+          expect(decodeChunks(utf8)).toBe(TEXT);
+        }
       }
-    }
-  });
+    },
+  );
 
   it("keeps the offset and value of a byte that is invalid in UTF-8", () => {
     // "Zürich" in Windows-1252, after valid UTF-8.

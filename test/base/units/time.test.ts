@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DAY, formatDuration, HOUR, MINUTE, parseDuration, SECOND } from "../../../src/base/units/time.js";
 
@@ -28,28 +28,16 @@ describe("Durations", () => {
     expect(parseDuration(text)).toBe(micros);
   });
 
-  it.each([
-    "",
-    "5",
-    "s",
-    "-",
-    "+",
-    "5 s",
-    "5S",
-    "1h 30m",
-    "1m30",
-    "five",
-    "1e3s",
-    "1w",
-    "--5s",
-    "2562047h",
-  ])("rejects %j", (text) => {
-    expect(parseDuration(text)).toBeUndefined();
-  });
+  it.each(["", "5", "s", "-", "+", "5 s", "5S", "1h 30m", "1m30", "five", "1e3s", "1w", "--5s", "2562047h"])(
+    "rejects %j",
+    (text) => {
+      expect(parseDuration(text)).toBeUndefined();
+    },
+  );
 
-  it("formats a duration so that it parses to the same value", () => {
+  it("formats a duration so that it parses to the same value", async () => {
     const span = fc.integer({ min: -1_000 * DAY, max: 1_000 * DAY });
-    fc.assert(
+    await fc.assert(
       fc.property(span, (micros) => {
         expect(parseDuration(formatDuration(micros)), formatDuration(micros)).toBe(roundedAsShown(micros));
       }),

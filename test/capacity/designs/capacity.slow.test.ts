@@ -163,29 +163,29 @@ it("adds a node in an empty zone before it doubles the others", async () => {
   expect(nodes?.standing).toEqual({ "a/app": 1, "b/app": 1, "c/app": 1 });
 });
 
-it.each([
-  "1",
-  "2",
-])("never finds today's design too small for the default capacity, with seed %s", async (seed) => {
-  const company = {
-    pods: 4,
-    cpu: 1.5,
-    replicas: 0,
-    remoteNodes: 2,
-    objects: [workload("Deployment", "api", 4, 1.1), workload("Deployment", "search", 3, 2)],
-    workload: { calls: [] },
-    objectives: [rto("30m", CITY)],
-    layouts: { only: ["homeOnly"] },
-    spec: { controlPlane: { etcd: { members: { far: 3 } } }, applications: undefined, data: undefined },
-  };
-  const file = join(workspace.folder, workspace.write("today.yaml", scenarioOfCompany(company)));
-  // The plan is stopped at its answer, because the comparison with other designs takes most of its time.
-  const stop = new AbortController();
-  const onChosen = vi.fn<(chosen: ChosenDesign) => void>(() => stop.abort());
-  const options = { seed, challenge: false, out: `${file}-${seed}` };
-  const plan = findDesign(file, options, { workers: 0, signal: stop.signal, onChosen });
-  await expect(plan).rejects.toThrow(PlanStopped);
-  const [{ designs, goal }] = present(onChosen.mock.lastCall, "a design passes");
-  expect(goal.capacity).toBeLessThan(1);
-  expect(designs[0]?.misses).toEqual([]);
-});
+it.each(["1", "2"])(
+  "never finds today's design too small for the default capacity, with seed %s",
+  async (seed) => {
+    const company = {
+      pods: 4,
+      cpu: 1.5,
+      replicas: 0,
+      remoteNodes: 2,
+      objects: [workload("Deployment", "api", 4, 1.1), workload("Deployment", "search", 3, 2)],
+      workload: { calls: [] },
+      objectives: [rto("30m", CITY)],
+      layouts: { only: ["homeOnly"] },
+      spec: { controlPlane: { etcd: { members: { far: 3 } } }, applications: undefined, data: undefined },
+    };
+    const file = join(workspace.folder, workspace.write("today.yaml", scenarioOfCompany(company)));
+    // The plan is stopped at its answer, because the comparison with other designs takes most of its time.
+    const stop = new AbortController();
+    const onChosen = vi.fn<(chosen: ChosenDesign) => void>(() => stop.abort());
+    const options = { seed, challenge: false, out: `${file}-${seed}` };
+    const plan = findDesign(file, options, { workers: 0, signal: stop.signal, onChosen });
+    await expect(plan).rejects.toThrow(PlanStopped);
+    const [{ designs, goal }] = present(onChosen.mock.lastCall, "a design passes");
+    expect(goal.capacity).toBeLessThan(1);
+    expect(designs[0]?.misses).toEqual([]);
+  },
+);

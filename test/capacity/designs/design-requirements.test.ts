@@ -98,12 +98,12 @@ describe("the exceptions of a design", () => {
     ]);
   });
 
-  it.each<Partly<Goal>>([
-    {},
-    { source: "survive", objectives },
-  ])("cover only the data of caches with the goal %j", (goal) => {
-    expect(requirementsOf({}, goal, basis)?.except).toEqual([CACHE]);
-  });
+  it.each<Partly<Goal>>([{}, { source: "survive", objectives }])(
+    "cover only the data of caches with the goal %j",
+    (goal) => {
+      expect(requirementsOf({}, goal, basis)?.except).toEqual([CACHE]);
+    },
+  );
 
   it("are the user's own if the file has requirements", () => {
     const except = [{ of: DB, harms: ["data"] }] as const;

@@ -53,14 +53,14 @@ describe("the scenario of a design", () => {
     expect(clusters?.map(({ replicas }) => replicas)).toEqual(["50%", "50%", "50%"]);
   });
 
-  it.each([
-    "stretched",
-    "coldStandby",
-  ])("gives %s a global DNS name that does not fail back to fenced stores", async (name) => {
-    const spec = { network: { entryPoints: [{ name: "lb", kind: "loadBalancer", in: ["a", "b"] }] } };
-    const { network } = await specOf({ spec, layouts: { times: TIMES } }, layout(name));
-    expect(network?.entryPoints).toMatchObject([{ kind: "dns", failback: "manual" }, { name: "lb" }]);
-  });
+  it.each(["stretched", "coldStandby"])(
+    "gives %s a global DNS name that does not fail back to fenced stores",
+    async (name) => {
+      const spec = { network: { entryPoints: [{ name: "lb", kind: "loadBalancer", in: ["a", "b"] }] } };
+      const { network } = await specOf({ spec, layouts: { times: TIMES } }, layout(name));
+      expect(network?.entryPoints).toMatchObject([{ kind: "dns", failback: "manual" }, { name: "lb" }]);
+    },
+  );
 
   it("keeps the waits and the times of all steps of the user's runbook, but not those of the way back", async () => {
     const fence = { of: PG, in: "city" };

@@ -53,30 +53,30 @@ it("prices a stricter objective with fixes, and leaves them out of the answer", 
   expect(workspace.read("out/planned.yaml")).not.toContain("ttl:");
 });
 
-it.each([
-  "stretched",
-  "coldStandby",
-])("gives a %s design more than the stated capacity if the load needs it", async (layout) => {
-  // The work is 5.4 cores, and 40 % of the pods fit on one node with 4.
-  const company = {
-    ...PORTAL_ONLY,
-    pods: 9,
-    workload: {
-      calls: [],
-      load: [{ busy: "60%" }],
-      traffic: [{ service: "shop/portal", from: { city: "300/s" } }],
-    },
-    objectives: [rto("30m", CITY)],
-    layouts: { only: [layout], times: TIMES },
-  };
-  const { search, goal } = await searchOf(workspace, company, {}, 0.4);
-  const design = present(
-    search.designs.find(({ layout: own, etcd }) => own === layout && (own !== "stretched" || etcd?.far)),
-    "there is such a design",
-  );
-  const { result, nodes } = await search.simulated(design, goal.objectives, "sites");
-  expect([result, nodes?.standing["far/app"]]).toEqual(["passes", 2]);
-});
+it.each(["stretched", "coldStandby"])(
+  "gives a %s design more than the stated capacity if the load needs it",
+  async (layout) => {
+    // The work is 5.4 cores, and 40 % of the pods fit on one node with 4.
+    const company = {
+      ...PORTAL_ONLY,
+      pods: 9,
+      workload: {
+        calls: [],
+        load: [{ busy: "60%" }],
+        traffic: [{ service: "shop/portal", from: { city: "300/s" } }],
+      },
+      objectives: [rto("30m", CITY)],
+      layouts: { only: [layout], times: TIMES },
+    };
+    const { search, goal } = await searchOf(workspace, company, {}, 0.4);
+    const design = present(
+      search.designs.find(({ layout: own, etcd }) => own === layout && (own !== "stretched" || etcd?.far)),
+      "there is such a design",
+    );
+    const { result, nodes } = await search.simulated(design, goal.objectives, "sites");
+    expect([result, nodes?.standing["far/app"]]).toEqual(["passes", 2]);
+  },
+);
 
 it("rejects today's nodes if a large pod fits only when it is replaced first", async () => {
   // Three nodes have 12 cores for 9, but six small pods leave only 2 on each.

@@ -118,11 +118,14 @@ describe("an objective on latency", () => {
     [{ ...write, under, atMost: "20ms" }, true],
     [request, false],
     [{ ...request, under, atMost: "30ms" }, true],
-  ])("gets the same result in a run and in a plan, when the far replica confirms: %o", async (objective, isMet) => {
-    const company = stretched({}, { objectives: [rto("5m", under), objective], failures: [LOSE_B] });
-    expect((await run(company)).stdout).toMatch(isMet ? /^(MET|WARN)/ : /^FAIL.*latency/);
-    expect(await missesToday(company)).toMatchObject(isMet ? [] : [{ objective: 1 }]);
-  });
+  ])(
+    "gets the same result in a run and in a plan, when the far replica confirms: %o",
+    async (objective, isMet) => {
+      const company = stretched({}, { objectives: [rto("5m", under), objective], failures: [LOSE_B] });
+      expect((await run(company)).stdout).toMatch(isMet ? /^(MET|WARN)/ : /^FAIL.*latency/);
+      expect(await missesToday(company)).toMatchObject(isMet ? [] : [{ objective: 1 }]);
+    },
+  );
 
   it("is not met by a store whose writes have stopped", async () => {
     const failures = [{ ...LOSE_B, scope: CITY }];

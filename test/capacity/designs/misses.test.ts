@@ -54,20 +54,23 @@ it("counts each missed objective once, and takes an unmeasured one for not met",
   expect([RTO, RPO, AVAILABILITY].map((one) => isMissed(one, misses))).toEqual([true, true, false]);
 });
 
-it.each([
-  "pending",
-  "capacity",
-  "overload",
-] as const)("expects more nodes to cure only what a miss of the kind %s explains", (kind) => {
-  const lasting = [
-    missOf(RPO, 5),
-    missOf(RTO, 70),
-    missOf(RTO, null, "b"),
-    partly<DesignMiss>({ kind: "unreplaced" }),
-  ];
-  const curable = [partly<DesignMiss>({ kind, failure: "a" }), missOf(RTO, null), missOf(AVAILABILITY, 0.5)];
-  expect(lastingMisses([...lasting, ...curable], BOUNDS)).toEqual(lasting);
-});
+it.each(["pending", "capacity", "overload"] as const)(
+  "expects more nodes to cure only what a miss of the kind %s explains",
+  (kind) => {
+    const lasting = [
+      missOf(RPO, 5),
+      missOf(RTO, 70),
+      missOf(RTO, null, "b"),
+      partly<DesignMiss>({ kind: "unreplaced" }),
+    ];
+    const curable = [
+      partly<DesignMiss>({ kind, failure: "a" }),
+      missOf(RTO, null),
+      missOf(AVAILABILITY, 0.5),
+    ];
+    expect(lastingMisses([...lasting, ...curable], BOUNDS)).toEqual(lasting);
+  },
+);
 
 describe("a trial", () => {
   const rtoOnly = BOUNDS.slice(0, 1);

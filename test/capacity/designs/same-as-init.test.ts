@@ -50,32 +50,35 @@ describe("A design that init writes", () => {
     ["standby.yaml", "warmStandby", 4, 6 * 0.2 + 6 * 0.1],
     // Each centre has 2 more nodes for the three replicas of its cluster.
     ["cluster-per-centre.yaml", "clusterPerCentre", 3, 12 * 0.2 + 9 * 0.1],
-  ])("in %s is the plan's %s on the same nodes, and has the same price", async (file, layout, replicas, price) => {
-    const opened = await open(file);
-    const written = (await compileAndValidate(opened)).compiled.model;
-    const study = await open("scenario.yaml");
-    const { scenario } = study.parsed;
-    const spec = { ...scenario.spec, topology: opened.parsed.scenario.spec.topology };
-    const basis = await basisOf({ ...study, parsed: { ...study.parsed, scenario: { ...scenario, spec } } });
-    const goal = goalOf(basis, await objectivesOf(basis), 1);
-    const design = present(
-      candidatesOf(basis, goal).designs.find(
-        ({ layout: name, stores: [db] }) =>
-          name === layout && db?.replication === "nearest" && db.replicas === replicas,
-      ),
-      "the plan tries the design",
-    );
-    const standing = currentCounts(opened.parsed.scenario);
-    const planned = await modelOfDesign(scenarioOf(design, { standing, added: {} }, basis, goal), basis);
-    expect(designIn(written)).toEqual(designIn(planned));
-    expect(written.actors.map(({ steps }) => steps.length)).not.toEqual([]);
+  ])(
+    "in %s is the plan's %s on the same nodes, and has the same price",
+    async (file, layout, replicas, price) => {
+      const opened = await open(file);
+      const written = (await compileAndValidate(opened)).compiled.model;
+      const study = await open("scenario.yaml");
+      const { scenario } = study.parsed;
+      const spec = { ...scenario.spec, topology: opened.parsed.scenario.spec.topology };
+      const basis = await basisOf({ ...study, parsed: { ...study.parsed, scenario: { ...scenario, spec } } });
+      const goal = goalOf(basis, await objectivesOf(basis), 1);
+      const design = present(
+        candidatesOf(basis, goal).designs.find(
+          ({ layout: name, stores: [db] }) =>
+            name === layout && db?.replication === "nearest" && db.replicas === replicas,
+        ),
+        "the plan tries the design",
+      );
+      const standing = currentCounts(opened.parsed.scenario);
+      const planned = await modelOfDesign(scenarioOf(design, { standing, added: {} }, basis, goal), basis);
+      expect(designIn(written)).toEqual(designIn(planned));
+      expect(written.actors.map(({ steps }) => steps.length)).not.toEqual([]);
 
-    const ofNodes = Object.entries(standing).reduce(
-      (sum, [pool, count]) => sum + count * present(basis.prices[pool], "a pool has a price"),
-      0,
-    );
-    const ofMachines = controlPlanes(design, basis) * present(basis.controlPlanePrice, "the study has it");
-    expect(ofNodes + ofMachines).toBeCloseTo(price);
-    expect(sketchOf(written).pricePerHour).toBeCloseTo(price);
-  });
+      const ofNodes = Object.entries(standing).reduce(
+        (sum, [pool, count]) => sum + count * present(basis.prices[pool], "a pool has a price"),
+        0,
+      );
+      const ofMachines = controlPlanes(design, basis) * present(basis.controlPlanePrice, "the study has it");
+      expect(ofNodes + ofMachines).toBeCloseTo(price);
+      expect(sketchOf(written).pricePerHour).toBeCloseTo(price);
+    },
+  );
 });

@@ -226,13 +226,16 @@ describe("the fixes", () => {
   it.each([
     [200, 1, 300, false],
     [50, 2, 350, true],
-  ])("that save %ds are applied to design %d, if none passes without them", async (saved, index, value, stillMisses) => {
-    const { search, cheapest } = scripted(
-      ({ nodes, grace }) => (({ 3: 600, 10: 500, 20: 400 })[nodes] ?? 900) - (grace ? saved : 0),
-    );
-    const found = await improvedNearest((await cheapest()).all, search, basis);
-    expect(found?.base.design).toBe(search.designs[index]);
-    expect(found).toMatchObject({ changes: [GRACE], reached: { values: [value] } });
-    expect(found?.reached?.misses.length !== 0).toBe(stillMisses);
-  });
+  ])(
+    "that save %ds are applied to design %d, if none passes without them",
+    async (saved, index, value, stillMisses) => {
+      const { search, cheapest } = scripted(
+        ({ nodes, grace }) => (({ 3: 600, 10: 500, 20: 400 })[nodes] ?? 900) - (grace ? saved : 0),
+      );
+      const found = await improvedNearest((await cheapest()).all, search, basis);
+      expect(found?.base.design).toBe(search.designs[index]);
+      expect(found).toMatchObject({ changes: [GRACE], reached: { values: [value] } });
+      expect(found?.reached?.misses.length !== 0).toBe(stillMisses);
+    },
+  );
 });

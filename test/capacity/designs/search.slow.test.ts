@@ -47,65 +47,73 @@ function generated(seed: number): Company {
 }
 
 describe("the cheapest design", () => {
-  it.each(SEEDS)("is that of an exhaustive search, rises with stricter bounds and passes run (seed %i)", {
-    timeout: 600_000,
-  }, async (seed) => {
-    const { basis, goal, search, runner } = await searchOf(workspace, generated(seed));
-    const { best, all } = await search.cheapest(goal.objectives, LAST);
-    const prunedRuns = runner.runs;
+  it.each(SEEDS)(
+    "is that of an exhaustive search, rises with stricter bounds and passes run (seed %i)",
+    {
+      timeout: 600_000,
+    },
+    async (seed) => {
+      const { basis, goal, search, runner } = await searchOf(workspace, generated(seed));
+      const { best, all } = await search.cheapest(goal.objectives, LAST);
+      const prunedRuns = runner.runs;
 
-    // Another search, so that nothing is shared with the first.
-    const reference = await searchOf(workspace, generated(seed));
-    const simulated: RatedDesign[] = [];
-    for (const design of reference.search.designs)
-      simulated.push(await reference.search.simulated(design, goal.objectives, LAST));
-    const [expected] = simulated
-      .filter(({ result }) => result === "passes")
-      .sort((a, b) => a.price - b.price);
-    expect([best && all.indexOf(best), best?.price, best?.nodes]).toEqual([
-      expected && simulated.indexOf(expected),
-      expected?.price,
-      expected?.nodes,
-    ]);
-    expect(reference.runner.runs).toBeGreaterThan(prunedRuns);
-    for (const [index, { result, price }] of all.entries()) {
-      if (result === "fails") expect(simulated[index]?.result, `design ${index}`).toBe("fails");
-      else if (simulated[index]?.result === "passes")
-        expect(simulated[index].price, `design ${index}`).toBeGreaterThanOrEqual(price);
-    }
+      // Another search, so that nothing is shared with the first.
+      const reference = await searchOf(workspace, generated(seed));
+      const simulated: RatedDesign[] = [];
+      for (const design of reference.search.designs)
+        simulated.push(await reference.search.simulated(design, goal.objectives, LAST));
+      const [expected] = simulated
+        .filter(({ result }) => result === "passes")
+        .sort((a, b) => a.price - b.price);
+      expect([best && all.indexOf(best), best?.price, best?.nodes]).toEqual([
+        expected && simulated.indexOf(expected),
+        expected?.price,
+        expected?.nodes,
+      ]);
+      expect(reference.runner.runs).toBeGreaterThan(prunedRuns);
+      for (const [index, { result, price }] of all.entries()) {
+        if (result === "fails") expect(simulated[index]?.result, `design ${index}`).toBe("fails");
+        else if (simulated[index]?.result === "passes")
+          expect(simulated[index].price, `design ${index}`).toBeGreaterThanOrEqual(price);
+      }
 
-    for (const [index, objective] of goal.objectives.entries()) {
-      const prices: number[] = [];
-      for (const atMost of [1e5, 3_000, 600, 10, 0])
-        prices.push(
-          (await reference.search.cheapest(goal.objectives.with(index, { ...objective, atMost }), LAST)).best
-            ?.price ?? Infinity,
+      for (const [index, objective] of goal.objectives.entries()) {
+        const prices: number[] = [];
+        for (const atMost of [1e5, 3_000, 600, 10, 0])
+          prices.push(
+            (await reference.search.cheapest(goal.objectives.with(index, { ...objective, atMost }), LAST))
+              .best?.price ?? Infinity,
+          );
+        expect(prices, objective.metric).toEqual(prices.toSorted((a, b) => a - b || 0));
+      }
+
+      // The cheapest design of each layout is confirmed, since only few layouts ever win.
+      const passed = simulated.filter(({ result }) => result === "passes").sort((a, b) => a.price - b.price);
+      const confirmed = new Set<string>();
+      for (const { design } of passed) {
+        if (confirmed.has(design.layout)) continue;
+        const { result, nodes, price } = await reference.search.simulated(
+          design,
+          goal.objectives,
+          LAST_STAGE,
         );
-      expect(prices, objective.metric).toEqual(prices.toSorted((a, b) => a - b || 0));
-    }
-
-    // The cheapest design of each layout is confirmed, since only few layouts ever win.
-    const passed = simulated.filter(({ result }) => result === "passes").sort((a, b) => a.price - b.price);
-    const confirmed = new Set<string>();
-    for (const { design } of passed) {
-      if (confirmed.has(design.layout)) continue;
-      const { result, nodes, price } = await reference.search.simulated(design, goal.objectives, LAST_STAGE);
-      if (result !== "passes") continue;
-      confirmed.add(design.layout);
-      const scenario = scenarioOf(design, present(nodes, "it has passed"), reference.basis, goal);
-      const planned = await plannedDesign(scenario, basis, goal, workspace.folder);
-      const file = workspace.write("planned.yaml", planned.text);
-      const command = planned.commandInFolder.split(" ").slice(1);
-      const { code, stdout } = await workspace.inFolder(...command, "--no-challenge", "--out", "run");
-      expect(code, `${design.layout}: ${stdout}`).toBe(0);
-      expect(
-        pricePerHour(
-          present(loadScenario(join(workspace.folder, file), fileSource()).compiled, "it is valid").model,
-        ),
-      ).toBeCloseTo(price, 9);
-    }
-    expect(confirmed.size > 0).toBe(best !== undefined);
-  });
+        if (result !== "passes") continue;
+        confirmed.add(design.layout);
+        const scenario = scenarioOf(design, present(nodes, "it has passed"), reference.basis, goal);
+        const planned = await plannedDesign(scenario, basis, goal, workspace.folder);
+        const file = workspace.write("planned.yaml", planned.text);
+        const command = planned.commandInFolder.split(" ").slice(1);
+        const { code, stdout } = await workspace.inFolder(...command, "--no-challenge", "--out", "run");
+        expect(code, `${design.layout}: ${stdout}`).toBe(0);
+        expect(
+          pricePerHour(
+            present(loadScenario(join(workspace.folder, file), fileSource()).compiled, "it is valid").model,
+          ),
+        ).toBeCloseTo(price, 9);
+      }
+      expect(confirmed.size > 0).toBe(best !== undefined);
+    },
+  );
 });
 
 describe("known results", () => {

@@ -100,14 +100,14 @@ describe("today's design with a large pod that fits only if it is replaced first
     expect((await unluckyWith({}))?.left).toMatchObject([{ pod: expect.stringContaining("shop/big") }]);
   });
 
-  it.each([
-    { capacity: "80%" },
-    { except: [{ of: PG, harms: ["data"] }, { of: "deployment/shop/big" }] },
-  ])("is left to the trials with the requirements %j", async (requirements) => {
-    expect(
-      await unluckyWith({ requirements: { recoverFrom: ["anyCentre"], ...requirements } }),
-    ).toBeUndefined();
-  });
+  it.each([{ capacity: "80%" }, { except: [{ of: PG, harms: ["data"] }, { of: "deployment/shop/big" }] }])(
+    "is left to the trials with the requirements %j",
+    async (requirements) => {
+      expect(
+        await unluckyWith({ requirements: { recoverFrom: ["anyCentre"], ...requirements } }),
+      ).toBeUndefined();
+    },
+  );
 
   it("is left to the trials if a runbook changes the replicas", async () => {
     const when = { unreachable: { location: "a", for: "1m" } };

@@ -176,28 +176,31 @@ describe.skipIf(!hasApiServer)("kube-apiserver", () => {
     // kubectl then computes the same patch from its built-in types, instead of parsing the schema for each object.
     ["client", ["--openapi-patch=false"]],
     ["server", ["--server-side"]],
-  ])("takes every remedy with %s-side apply, and then has the same objects as a new installation", async (side, flags) => {
-    const [running, fresh] = [`${side}-running`, `${side}-fresh`];
-    for (const name of [running, fresh]) await kubectl(name, ["create", "namespace", name]);
-    const before = await applied(running, flags, original);
-    const after = await applied(running, flags, fixed);
-    expect(after).toEqual(await applied(fresh, flags, fixed));
-    const unchanged = Object.keys(after).filter(
-      (key) => JSON.stringify(after[key]) === JSON.stringify(before[key]),
-    );
-    // A PriorityClass has no spec.
-    expect(unchanged).toEqual(["PriorityClass.scheduling.k8s.io/default/serving"]);
+  ])(
+    "takes every remedy with %s-side apply, and then has the same objects as a new installation",
+    async (side, flags) => {
+      const [running, fresh] = [`${side}-running`, `${side}-fresh`];
+      for (const name of [running, fresh]) await kubectl(name, ["create", "namespace", name]);
+      const before = await applied(running, flags, original);
+      const after = await applied(running, flags, fixed);
+      expect(after).toEqual(await applied(fresh, flags, fixed));
+      const unchanged = Object.keys(after).filter(
+        (key) => JSON.stringify(after[key]) === JSON.stringify(before[key]),
+      );
+      // A PriorityClass has no spec.
+      expect(unchanged).toEqual(["PriorityClass.scheduling.k8s.io/default/serving"]);
 
-    // The autoscaler has scaled up. The next apply must not go below its minimum, or touch a count that it omits.
-    const scale = async (name: string) =>
-      valueAt(await server.call("GET", `/apis/apps/v1/namespaces/${running}/deployments/${name}`), [
-        "spec",
-        "replicas",
-      ]);
-    await kubectl(running, ["scale", "deployment/secondreplica-3", "--replicas=5"]);
-    await applied(running, flags, fixed);
-    expect([await scale("secondreplica-2"), await scale("secondreplica-3")]).toEqual([2, 5]);
-  });
+      // The autoscaler has scaled up. The next apply must not go below its minimum, or touch a count that it omits.
+      const scale = async (name: string) =>
+        valueAt(await server.call("GET", `/apis/apps/v1/namespaces/${running}/deployments/${name}`), [
+          "spec",
+          "replicas",
+        ]);
+      await kubectl(running, ["scale", "deployment/secondreplica-3", "--replicas=5"]);
+      await applied(running, flags, fixed);
+      expect([await scale("secondreplica-2"), await scale("secondreplica-3")]).toEqual([2, 5]);
+    },
+  );
 });
 
 describe.skipIf(!isOnPath("kustomize"))("kustomize", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeText } from "../../../src/base/units/text.js";
 import { Problems } from "../../../src/kube/read/problems.js";
@@ -135,7 +135,7 @@ describe("editing a file in place", () => {
       expect(Buffer.from(editBytes(encode(before), [REPLICAS]).files[0]?.bytes ?? [])).toEqual(encode(after));
   });
 
-  it("gives the simulated data for random edits of a document in mixed styles", () => {
+  it("gives the simulated data for random edits of a document in mixed styles", async () => {
     const spec = [
       "spec:",
       "  a: 1 # one",
@@ -174,7 +174,7 @@ describe("editing a file in place", () => {
         edited((HEAD + spec).replaceAll("\n", isCrlf ? "\r\n" : "\n"), ...edits);
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 });
 

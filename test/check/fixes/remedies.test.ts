@@ -85,16 +85,14 @@ describe("more replicas", () => {
     expect(obstacle).toMatchSnapshot();
   });
 
-  it.each([
-    "oliver006/redis_exporter",
-    "edoburu/pgbouncer",
-    "shop/feedback",
-    "shop/postgres-operator",
-  ])("are offered for the image %s", (image) => {
-    expect(apply(secondReplica, application("a", { container: { image } }))).toMatchObject([
-      { spec: { replicas: 2 } },
-    ]);
-  });
+  it.each(["oliver006/redis_exporter", "edoburu/pgbouncer", "shop/feedback", "shop/postgres-operator"])(
+    "are offered for the image %s",
+    (image) => {
+      expect(apply(secondReplica, application("a", { container: { image } }))).toMatchObject([
+        { spec: { replicas: 2 } },
+      ]);
+    },
+  );
 
   it("are offered for a disk only if it is read-only", () => {
     const withDisk = (readOnly: boolean): string =>

@@ -158,19 +158,26 @@ describe("the search for fixes", () => {
   it.each([
     ["offers", 50, true],
     ["refuses", 5000, undefined],
-  ])("%s a fix that leaves an informational finding with %i failed requests", async (_, failedRequests, resolves) => {
-    const outage = finding("rollout-outage", "a");
-    const drops = finding("missing-prestop", "a", 0);
-    const remainder: Finding = { ...drops, severity: "info", figures: { ...drops.figures, failedRequests } };
-    const text = application("a", { spec: { strategy: { rollingUpdate: { maxUnavailable: 1 } } } });
-    const { findings } = await search(text, undefined, undefined, ([deployment]) =>
-      deployment?.strategy.type === "RollingUpdate" &&
-      Object.values(deployment.strategy.maxUnavailable).includes(1)
-        ? [outage]
-        : [remainder],
-    );
-    expect(findings[0]?.fix?.resolves).toBe(resolves);
-  });
+  ])(
+    "%s a fix that leaves an informational finding with %i failed requests",
+    async (_, failedRequests, resolves) => {
+      const outage = finding("rollout-outage", "a");
+      const drops = finding("missing-prestop", "a", 0);
+      const remainder: Finding = {
+        ...drops,
+        severity: "info",
+        figures: { ...drops.figures, failedRequests },
+      };
+      const text = application("a", { spec: { strategy: { rollingUpdate: { maxUnavailable: 1 } } } });
+      const { findings } = await search(text, undefined, undefined, ([deployment]) =>
+        deployment?.strategy.type === "RollingUpdate" &&
+        Object.values(deployment.strategy.maxUnavailable).includes(1)
+          ? [outage]
+          : [remainder],
+      );
+      expect(findings[0]?.fix?.resolves).toBe(resolves);
+    },
+  );
 
   it("tries no nodes or placement rules for pods that a quota rejects", () => {
     const object = "resourcequota/default/q";

@@ -38,15 +38,18 @@ describe("relists after broken watches", () => {
     [20, 400, 10],
     [20, 2_000, 20],
     [40, 4_000, 50],
-  ])("with a limit of %i, %i lists of %i ms each complete when they do in the reference implementation", (limit, count, ms) => {
-    const withinUs = 0.8 * SECOND;
-    const queue = new ListQueue(limit);
-    const { delayUs, rejectedFraction } = queue.add(0, withinUs, count * ms * MILLISECOND);
-    const referenceUs = referenceCompletionUs(limit, count, withinUs, ms * MILLISECOND);
-    expect(rejectedFraction > 0).toBe(referenceUs > withinUs + ms * MILLISECOND);
-    expect(Math.abs(withinUs + delayUs - referenceUs)).toBeLessThanOrEqual(RETRY_AFTER_US);
-    expect(queue.isFull(withinUs)).toBe(rejectedFraction > 0);
-  });
+  ])(
+    "with a limit of %i, %i lists of %i ms each complete when they do in the reference implementation",
+    (limit, count, ms) => {
+      const withinUs = 0.8 * SECOND;
+      const queue = new ListQueue(limit);
+      const { delayUs, rejectedFraction } = queue.add(0, withinUs, count * ms * MILLISECOND);
+      const referenceUs = referenceCompletionUs(limit, count, withinUs, ms * MILLISECOND);
+      expect(rejectedFraction > 0).toBe(referenceUs > withinUs + ms * MILLISECOND);
+      expect(Math.abs(withinUs + delayUs - referenceUs)).toBeLessThanOrEqual(RETRY_AFTER_US);
+      expect(queue.isFull(withinUs)).toBe(rejectedFraction > 0);
+    },
+  );
 
   it("stay within the default limit with hundreds of nodes, but exceed it with thousands", () => {
     const lateUs = (nodes: number, services: number): number => {

@@ -79,14 +79,14 @@ const scaleGuard = (replicas: number) => `{ scale: { of: deployment/guard/guard,
 const DELETE_WEBHOOK_PODS = `    - { name: slip, at: 5m, do: [${scaleGuard(0)}, { wait: 5s }, ${scaleGuard(1)}] }`;
 
 describe("an admission webhook", () => {
-  it.each([
-    "{ managed: true }",
-    "{ nodes: [dc-w-1] }",
-  ])("answers the API servers of the control plane %s", (controlPlane) => {
-    const { ready, refused } = cluster({ controlPlane });
-    expect(ready(10)).toEqual([1, 2]);
-    expect(refused()).toEqual([]);
-  });
+  it.each(["{ managed: true }", "{ nodes: [dc-w-1] }"])(
+    "answers the API servers of the control plane %s",
+    (controlPlane) => {
+      const { ready, refused } = cluster({ controlPlane });
+      expect(ready(10)).toEqual([1, 2]);
+      expect(refused()).toEqual([]);
+    },
+  );
   it("that intercepts its own pods blocks their replacement, and therefore all new pods", () => {
     const { ready, refused } = cluster({ actors: DELETE_WEBHOOK_PODS });
     expect(ready(4.9)).toEqual([1, 1]);

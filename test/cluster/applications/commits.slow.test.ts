@@ -152,18 +152,18 @@ describe("a store with copies", () => {
 describe("a degraded link", () => {
   const sized = (more: object) => ({ data: [{ of: DB, writes: "100/s", size: "1Gi", ...more }] });
 
-  it.each([
-    PATRONI,
-    { rule: { profile: "galera" } },
-  ])("holds back the writes that it cannot carry for %j", (store) => {
-    const { outageSeconds, metric } = callers({
-      ...store,
-      ...sized({ writeSize: "1Mi" }),
-      ...slow("b", { loss: "5%" }),
-    });
-    expect(outageSeconds("web")).toBeGreaterThan(110);
-    expect(metric("writesStopped").value).toBeCloseTo(outageSeconds("web"), 0);
-  });
+  it.each([PATRONI, { rule: { profile: "galera" } }])(
+    "holds back the writes that it cannot carry for %j",
+    (store) => {
+      const { outageSeconds, metric } = callers({
+        ...store,
+        ...sized({ writeSize: "1Mi" }),
+        ...slow("b", { loss: "5%" }),
+      });
+      expect(outageSeconds("web")).toBeGreaterThan(110);
+      expect(metric("writesStopped").value).toBeCloseTo(outageSeconds("web"), 0);
+    },
+  );
 
   it("delays a switchover until the successor has the writes", () => {
     const failures = [slow("b", { latency: 12_000 }), lose("a", { at: "186s" })].flatMap(

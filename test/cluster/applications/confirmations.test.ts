@@ -70,29 +70,28 @@ it.each([
   expect([rule.canBeMetBy([b]), rule.canBeMetBy([])]).toEqual([true, count === 0]);
 });
 
-it.each([
-  false,
-  true,
-])("a primary without its lock gives up its standby only with promoteAsync (%s)", (promoteAsync) => {
-  const { follow, a, cutOff } = ruleOf({ timeoutUs: 0, promoteAsync }, { election: "lease" });
-  cutOff.add(a);
-  expect(follow([])).toBe(promoteAsync);
-});
+it.each([false, true])(
+  "a primary without its lock gives up its standby only with promoteAsync (%s)",
+  (promoteAsync) => {
+    const { follow, a, cutOff } = ruleOf({ timeoutUs: 0, promoteAsync }, { election: "lease" });
+    cutOff.add(a);
+    expect(follow([])).toBe(promoteAsync);
+  },
+);
 
 it.each([
   [{}, [true, false, false]],
   [{ confirmations: 2 }, [true, true, false]],
   [REPLACEMENT, [false, false, false]],
   [{ confirmations: 0 }, [true, true, true]],
-])("with %j, c is safe to promote beside b, without b, and after another promotion: %j", (fields, [
-  beside,
-  alone,
-  later,
-]) => {
-  const { rule, b, c, stopped } = ruleOf(fields);
-  expect(rule.isRecorded(c)).toBe(beside);
-  stopped.add(b);
-  expect(rule.isRecorded(c)).toBe(alone);
-  rule.promoted();
-  expect(rule.isRecorded(c)).toBe(later);
-});
+])(
+  "with %j, c is safe to promote beside b, without b, and after another promotion: %j",
+  (fields, [beside, alone, later]) => {
+    const { rule, b, c, stopped } = ruleOf(fields);
+    expect(rule.isRecorded(c)).toBe(beside);
+    stopped.add(b);
+    expect(rule.isRecorded(c)).toBe(alone);
+    rule.promoted();
+    expect(rule.isRecorded(c)).toBe(later);
+  },
+);

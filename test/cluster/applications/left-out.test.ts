@@ -12,23 +12,26 @@ it.each([
   ["stopWhileReached", 2, "apart reached apart", "rival idle rival"],
   ["rejoinAfterRestart", 2, "reached stopped reached", "rival follows back"],
   ["rejoinAfterRestart", 1, "apart reached", "idle back"],
-] as const)("under %s, a member that last wrote at %d and is %j in turn is %j", (rule, syncedUs, events, expected) => {
-  const { a, c, members, cutOff, stopped } = threeMembers({
-    readmit: (one) => Object.assign(one, { standing: "active" }),
-  });
-  members.votersOf = () => members.primary;
-  const leftOut = new LeftOut(members);
-  leftOut.add(Object.assign(a, { syncedUs, standing: "detached" }), rule, { ...c, syncedUs: 1 });
-  const states = events.split(" ").map((event) => {
-    cutOff.clear();
-    stopped.clear();
-    if (event !== "reached") (event === "apart" ? cutOff : stopped).add(a);
-    leftOut.update();
-    if (a.standing === "active") return "back";
-    return leftOut.isIdle(a) ? "idle" : leftOut.ignoresOthers(a) ? "rival" : "follows";
-  });
-  expect(states.join(" ")).toBe(expected);
-});
+] as const)(
+  "under %s, a member that last wrote at %d and is %j in turn is %j",
+  (rule, syncedUs, events, expected) => {
+    const { a, c, members, cutOff, stopped } = threeMembers({
+      readmit: (one) => Object.assign(one, { standing: "active" }),
+    });
+    members.votersOf = () => members.primary;
+    const leftOut = new LeftOut(members);
+    leftOut.add(Object.assign(a, { syncedUs, standing: "detached" }), rule, { ...c, syncedUs: 1 });
+    const states = events.split(" ").map((event) => {
+      cutOff.clear();
+      stopped.clear();
+      if (event !== "reached") (event === "apart" ? cutOff : stopped).add(a);
+      leftOut.update();
+      if (a.standing === "active") return "back";
+      return leftOut.isIdle(a) ? "idle" : leftOut.ignoresOthers(a) ? "rival" : "follows";
+    });
+    expect(states.join(" ")).toBe(expected);
+  },
+);
 
 describe("a deleted pod whose kubelet is cut off", () => {
   function orphanOf(fields: Partial<Member> = {}) {
@@ -58,10 +61,10 @@ describe("a deleted pod whose kubelet is cut off", () => {
     expect(store.side.alive.some((one) => one === store.orphan)).toBe(survives);
   });
 
-  it.each([
-    { standing: "fenced" },
-    { node: 1 },
-  ] as const)("does not run on for a member with %j", (fields) => {
-    expect(orphanOf(fields).orphan).toBeUndefined();
-  });
+  it.each([{ standing: "fenced" }, { node: 1 }] as const)(
+    "does not run on for a member with %j",
+    (fields) => {
+      expect(orphanOf(fields).orphan).toBeUndefined();
+    },
+  );
 });

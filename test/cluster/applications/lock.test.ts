@@ -45,17 +45,20 @@ describe("a lock that is due to expire at 130s", () => {
     [true, "stopped", 100, 130],
     [false, "cutOff", 110, 130],
     [false, "cutOff", 111, 150],
-  ] as const)("(in etcd: %s) for a member %s from 100s to 120s, after a renewal at %ds, is free at %ds", (isInEtcd, state, renewal, free) => {
-    const { lock, a, b, updateAt, [state]: absent } = lockOf({ isInEtcd });
-    absent.add(b);
-    updateAt(100);
-    updateAt(renewal);
-    lock.holder = undefined;
-    lock.lapses(a, seconds(130));
-    absent.clear();
-    updateAt(120);
-    expect(lock.freeUs(b)).toBe(seconds(free));
-  });
+  ] as const)(
+    "(in etcd: %s) for a member %s from 100s to 120s, after a renewal at %ds, is free at %ds",
+    (isInEtcd, state, renewal, free) => {
+      const { lock, a, b, updateAt, [state]: absent } = lockOf({ isInEtcd });
+      absent.add(b);
+      updateAt(100);
+      updateAt(renewal);
+      lock.holder = undefined;
+      lock.lapses(a, seconds(130));
+      absent.clear();
+      updateAt(120);
+      expect(lock.freeUs(b)).toBe(seconds(free));
+    },
+  );
 });
 
 it("a replica's lag counts from the last position that the primary could publish", () => {

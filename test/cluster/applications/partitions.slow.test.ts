@@ -64,13 +64,16 @@ describe("Kafka's partitions", () => {
     ["aaab", 3, 2, BY_ZONE, 1, "add brokers"],
     ["abc", 1, 2, {}, 1 / 3, "from 1 to 3"],
     ["abc", 1, 1, {}, 1 / 3, "from 1 to 2"],
-  ])("on %s, with %i replicas of which %i are needed and %j, refuse %d without a", (zones, factor, needed, rule, fraction, fix) => {
-    const { outageSeconds, value, lasting } = kafka(zones, factor, needed, LOSE_A, rule);
-    expect(Math.abs(outageSeconds() - 1000 * fraction)).toBeLessThan(10.1);
-    expect(value("writesStopped")).toBeCloseTo(outageSeconds(), 1);
-    expect(value("rpo") > 0).toBe(factor === 1);
-    expect(lasting?.facts ? partitionAdvice(lasting.facts) : "").toContain(fix);
-  });
+  ])(
+    "on %s, with %i replicas of which %i are needed and %j, refuse %d without a",
+    (zones, factor, needed, rule, fraction, fix) => {
+      const { outageSeconds, value, lasting } = kafka(zones, factor, needed, LOSE_A, rule);
+      expect(Math.abs(outageSeconds() - 1000 * fraction)).toBeLessThan(10.1);
+      expect(value("writesStopped")).toBeCloseTo(outageSeconds(), 1);
+      expect(value("rpo") > 0).toBe(factor === 1);
+      expect(lasting?.facts ? partitionAdvice(lasting.facts) : "").toContain(fix);
+    },
+  );
 
   it("wait for the farthest follower, and for a silent one until it is fenced", () => {
     const { outageSeconds, value } = kafka("abc", 3, 2, LOSE_A);
@@ -84,14 +87,17 @@ describe("Kafka's partitions", () => {
     expect(kafka("abc", 3, 3, cut).outageSeconds()).toBeCloseTo((1000 * 2) / 3, 1);
   });
 
-  it.each([
-    {},
-    { load: [{ of: "statefulset/default/web", cpu: "1ms" }] },
-  ])("fail reads only without a replica, with %j", (load) => {
-    const reads = { calls: [{ from: "statefulset/default/web", to: "default/db", reads: "100%" }], ...load };
-    expect(kafka("abc", 3, 3, LOSE_A, {}, reads).outageSeconds("web")).toBeLessThan(11);
-    expect(kafka("abc", 1, 1, LOSE_A, {}, reads).outageSeconds("web")).toBeCloseTo(333, -1.3);
-  });
+  it.each([{}, { load: [{ of: "statefulset/default/web", cpu: "1ms" }] }])(
+    "fail reads only without a replica, with %j",
+    (load) => {
+      const reads = {
+        calls: [{ from: "statefulset/default/web", to: "default/db", reads: "100%" }],
+        ...load,
+      };
+      expect(kafka("abc", 3, 3, LOSE_A, {}, reads).outageSeconds("web")).toBeLessThan(11);
+      expect(kafka("abc", 1, 1, LOSE_A, {}, reads).outageSeconds("web")).toBeCloseTo(333, -1.3);
+    },
+  );
 
   const ORDERS = { name: "orders", replicas: 3, minInSync: 2 };
   const LOGS = { name: "logs", replicas: 2, minInSync: 1 };

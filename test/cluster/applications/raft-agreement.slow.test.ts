@@ -103,14 +103,18 @@ function underRule(count: number, { crashed, cut }: Faults, leader: number | und
 }
 
 describe("the rule majority", () => {
-  it.each([3, 4, 5])("agrees with Raft on which of %i members serve", (count) => {
-    const sizes = new Set<number>();
-    for (let seed = 0; seed < SEEDS; seed++) {
-      const faults = randomFaults(count, 100 * count + seed);
-      const { leader, serving } = underRaft(count, faults, seed);
-      expect(underRule(count, faults, leader), `seed ${seed}: ${JSON.stringify(faults)}`).toEqual(serving);
-      sizes.add(serving.length);
-    }
-    expect([...sizes]).toEqual(expect.arrayContaining([0, count - 1]));
-  }, 120_000);
+  it.each([3, 4, 5])(
+    "agrees with Raft on which of %i members serve",
+    (count) => {
+      const sizes = new Set<number>();
+      for (let seed = 0; seed < SEEDS; seed++) {
+        const faults = randomFaults(count, 100 * count + seed);
+        const { leader, serving } = underRaft(count, faults, seed);
+        expect(underRule(count, faults, leader), `seed ${seed}: ${JSON.stringify(faults)}`).toEqual(serving);
+        sizes.add(serving.length);
+      }
+      expect([...sizes]).toEqual(expect.arrayContaining([0, count - 1]));
+    },
+    120_000,
+  );
 });

@@ -29,23 +29,19 @@ function enumerated(racks: Racks, factor: number): Map<string, number> {
 }
 
 describe("the replica sets of partitions", () => {
-  it.each([
-    "001122",
-    "00 11",
-    "0001 1",
-    "012 34 5",
-    "0 0 1 1 2",
-    "01 01 221",
-  ])("equal an enumeration for the racks %s", (text) => {
-    const racks = text.split(" ").map((rack) => [...rack].map(Number));
-    for (let factor = 1; factor <= racks.flat().length; factor++) {
-      const expected = enumerated(racks, factor);
-      const sets = replicaSets(racks, factor);
-      expect(sets).toHaveLength(expected.size);
-      for (const { kinds, fraction } of sets)
-        expect(fraction).toBeCloseTo(expected.get(kinds.join()) ?? 0, 9);
-    }
-  });
+  it.each(["001122", "00 11", "0001 1", "012 34 5", "0 0 1 1 2", "01 01 221"])(
+    "equal an enumeration for the racks %s",
+    (text) => {
+      const racks = text.split(" ").map((rack) => [...rack].map(Number));
+      for (let factor = 1; factor <= racks.flat().length; factor++) {
+        const expected = enumerated(racks, factor);
+        const sets = replicaSets(racks, factor);
+        expect(sets).toHaveLength(expected.size);
+        for (const { kinds, fraction } of sets)
+          expect(fraction).toBeCloseTo(expected.get(kinds.join()) ?? 0, 9);
+      }
+    },
+  );
 
   it("stay few for 200 brokers", () => {
     const brokers = Array.from({ length: 200 }, (_, index) => index % 4);

@@ -89,11 +89,14 @@ it.each<[Partly<ApplicationModel>, number, boolean, number]>([
   [{ election: "members" }, 2, false, 100],
   [{ election: "none", serves: "quorum" }, 1, false, 0],
   [{ election: "none", serves: "quorum" }, 2, false, 100],
-])("a former primary cluster with %j and %d members (awaits its standby: %s) strands %ds", (model, sideSize, awaitsStandby, stranded) => {
-  const { rivals, a, strandedAfter } = rivalsOf(model, sideSize, "detached");
-  rivals.deposeCluster(0, a, awaitsStandby);
-  expect(strandedAfter(100, 200)).toBe(stranded);
-});
+])(
+  "a former primary cluster with %j and %d members (awaits its standby: %s) strands %ds",
+  (model, sideSize, awaitsStandby, stranded) => {
+    const { rivals, a, strandedAfter } = rivalsOf(model, sideSize, "detached");
+    rivals.deposeCluster(0, a, awaitsStandby);
+    expect(strandedAfter(100, 200)).toBe(stranded);
+  },
+);
 
 it.each([
   ["members", 2, 100],
@@ -110,8 +113,11 @@ it.each([
   ["operator", [0], 100],
   ["members", [0], 0],
   ["lease", [0, 2], 0],
-] as const)("with an election by %s, an old control plane in the centres %j strands %ds", (election, centres: readonly number[], stranded) => {
-  const { members, strandedAfter } = rivalsOf({ election }, 1, "active");
-  members.oldSide.hasOwnControlPlane = ({ node }) => centres.includes(node);
-  expect(strandedAfter(100, 200)).toBe(stranded);
-});
+] as const)(
+  "with an election by %s, an old control plane in the centres %j strands %ds",
+  (election, centres: readonly number[], stranded) => {
+    const { members, strandedAfter } = rivalsOf({ election }, 1, "active");
+    members.oldSide.hasOwnControlPlane = ({ node }) => centres.includes(node);
+    expect(strandedAfter(100, 200)).toBe(stranded);
+  },
+);

@@ -24,12 +24,15 @@ describe.each(KINDS)("a database in a %s with one pod", (kind) => {
     ["emptyDir", ALL],
     ["hostPath", ALL],
     ["claim", 0],
-  ] as const)("with its data on a %s loses %d s with its node, whether or not it has a rule", (storage, rpo) => {
-    const database = { kind, storage };
-    const rules = [{ of: subjectOf(database), profile: "postgresql-replication" }];
-    expect(runDatabase(database, nodeLost(database)).rpo).toBe(rpo);
-    expect(runDatabase(database, { ...nodeLost(database), applications: { rules } }).rpo).toBe(rpo);
-  });
+  ] as const)(
+    "with its data on a %s loses %d s with its node, whether or not it has a rule",
+    (storage, rpo) => {
+      const database = { kind, storage };
+      const rules = [{ of: subjectOf(database), profile: "postgresql-replication" }];
+      expect(runDatabase(database, nodeLost(database)).rpo).toBe(rpo);
+      expect(runDatabase(database, { ...nodeLost(database), applications: { rules } }).rpo).toBe(rpo);
+    },
+  );
 
   it("keeps an emptyDir through a reboot, but not through the deletion of its pod", () => {
     const database = { kind, storage: "emptyDir" } as const;
@@ -73,34 +76,37 @@ describe.each(KINDS)("a database in a %s with one pod", (kind) => {
     [{ provisioner: "local.csi.openebs.io", volumeBindingMode: "Immediate" }, ALL],
     [longhorn("1"), ALL],
     [longhorn("2"), 0],
-  ])("on a claim of %j loses %d s with its node, even if that is marked out of service", (storageClass, rpo) => {
-    const database = { kind, storage: "claim", storageClass } as const;
-    const actors = [{ name: "team", when: { nodeNotReadyFor: "1m" }, do: [{ outOfService: "observed" }] }];
-    const outcome = runDatabase(database, { ...nodeLost(database), actors });
-    expect([outcome.rpo, outcome.lostSeconds > 600]).toEqual([rpo, rpo === ALL]);
-  });
+  ])(
+    "on a claim of %j loses %d s with its node, even if that is marked out of service",
+    (storageClass, rpo) => {
+      const database = { kind, storage: "claim", storageClass } as const;
+      const actors = [{ name: "team", when: { nodeNotReadyFor: "1m" }, do: [{ outOfService: "observed" }] }];
+      const outcome = runDatabase(database, { ...nodeLost(database), actors });
+      expect([outcome.rpo, outcome.lostSeconds > 600]).toEqual([rpo, rpo === ALL]);
+    },
+  );
 
-  it.each([
-    LOCAL,
-    longhorn("1"),
-  ])("returns with the node that has its volume of $provisioner", (storageClass) => {
-    const database = { kind, storage: "claim", storageClass } as const;
-    const { rpo, lostSeconds } = runDatabase(database, {
-      ...nodeLost(database, { for: "13m" }),
-      horizon: "30m",
-    });
-    expect(rpo).toBe(0);
-    expect(lostSeconds).toBeGreaterThan(13 * 60);
-    expect(lostSeconds).toBeLessThan(17 * 60);
-  });
+  it.each([LOCAL, longhorn("1")])(
+    "returns with the node that has its volume of $provisioner",
+    (storageClass) => {
+      const database = { kind, storage: "claim", storageClass } as const;
+      const { rpo, lostSeconds } = runDatabase(database, {
+        ...nodeLost(database, { for: "13m" }),
+        horizon: "30m",
+      });
+      expect(rpo).toBe(0);
+      expect(lostSeconds).toBeGreaterThan(13 * 60);
+      expect(lostSeconds).toBeLessThan(17 * 60);
+    },
+  );
 
-  it.each([
-    LOCAL,
-    longhorn("1"),
-  ])("finds no volume of $provisioner on a node that the provider replaces", (storageClass) => {
-    const database = { kind, storage: "claim", storageClass } as const;
-    expect(runDatabase(database, { ...nodeLost(database), provider: "eks", horizon: "1h" }).rpo).toBe(ALL);
-  });
+  it.each([LOCAL, longhorn("1")])(
+    "finds no volume of $provisioner on a node that the provider replaces",
+    (storageClass) => {
+      const database = { kind, storage: "claim", storageClass } as const;
+      expect(runDatabase(database, { ...nodeLost(database), provider: "eks", horizon: "1h" }).rpo).toBe(ALL);
+    },
+  );
 
   it("keeps its volume through a power failure that ends after the run, unless another one has no end", () => {
     const database = { kind, storage: "claim" } as const;

@@ -181,11 +181,14 @@ describe("a promotion", () => {
     ["members", 1],
     ["none", 1],
     ["operator", 0],
-  ] as const)("of a cut-off member with an election by %s detaches the others %d times", (election, times) => {
-    const { progressAt, members } = stepOf("promoteReplica", ["cut off"], {}, { election });
-    progressAt(0);
-    expect(members.detachFrom).toHaveBeenCalledTimes(times);
-  });
+  ] as const)(
+    "of a cut-off member with an election by %s detaches the others %d times",
+    (election, times) => {
+      const { progressAt, members } = stepOf("promoteReplica", ["cut off"], {}, { election });
+      progressAt(0);
+      expect(members.detachFrom).toHaveBeenCalledTimes(times);
+    },
+  );
 
   it("that the primary ignores takes its time, and then detaches the primary", () => {
     const { progressAt, members, a, c } = stepOf("promoteReplica", [], { reachedPrimary: "continues" });
@@ -217,7 +220,10 @@ it.each([
   ["keptUnlessDiverged", [], {}, false],
   ["keptUnlessDiverged", ["diverged"], {}, true],
   ["keptUnlessDiverged", [], { rewinds: false }, true],
-] as const)("a rebuild whose data is %s, in the state %j with %j, copies the whole store: %s", (data, states, recovery, copies) => {
-  const { progressAt, c } = stepOf("rebuildReplica", ["detached", ...states], { data }, { recovery });
-  expect([progressAt(0), c.needsRebuild]).toEqual(["acted", copies]);
-});
+] as const)(
+  "a rebuild whose data is %s, in the state %j with %j, copies the whole store: %s",
+  (data, states, recovery, copies) => {
+    const { progressAt, c } = stepOf("rebuildReplica", ["detached", ...states], { data }, { recovery });
+    expect([progressAt(0), c.needsRebuild]).toEqual(["acted", copies]);
+  },
+);

@@ -49,15 +49,15 @@ describe("a replica that catches up", () => {
   });
 });
 
-it.each([
-  true,
-  false,
-])("a congested replica stays in step only if the writes wait for it (%s)", (isAwaited) => {
-  const { transfers, leader, replica } = storeWith({ stream: 4 }, seconds(100));
-  const awaited = isAwaited ? [replica] : [];
-  expect(transfers.carriedFraction(leader, replica)).toBe(0.4);
-  expect(transfers.inStep(leader, [replica], awaited)).toEqual(awaited);
-});
+it.each([true, false])(
+  "a congested replica stays in step only if the writes wait for it (%s)",
+  (isAwaited) => {
+    const { transfers, leader, replica } = storeWith({ stream: 4 }, seconds(100));
+    const awaited = isAwaited ? [replica] : [];
+    expect(transfers.carriedFraction(leader, replica)).toBe(0.4);
+    expect(transfers.inStep(leader, [replica], awaited)).toEqual(awaited);
+  },
+);
 
 it("a replica falls behind on a link that is narrower than the writes, even if they wait for it", () => {
   const { transfers, leader, replica } = storeWith({ link: 4 }, seconds(100));

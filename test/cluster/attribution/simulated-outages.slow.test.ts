@@ -156,18 +156,18 @@ describe("a bystander", () => {
     expect(summaryOfRun(result, model).verdict.headline).not.toContain("cloud-w-1");
   });
 
-  it.each([
-    "3m15s",
-    "5m",
-  ])("that drains a node at %s, during the outage of a broken rollout, tests nothing", (at) => {
-    const rollouts = [{ at: "3m", deployment: "default/web", change: { ready: false } }];
-    const drain = { name: "drain", kind: "drain", scope: { node: "edge-w-0" }, at };
-    const { model, result, rowOf } = run([drain], { workload: { rollouts }, horizon: "10m" });
-    expect(result.outages).toMatchObject([{ attribution: "anyway", ongoing: true }]);
-    expect(rowOf("drain")).toMatchObject({ rtoUs: null, censored: false, lostRequests: 0 });
-    const table = recoveryTable({ ...trialFactsOf(model), runs: [result], verdicts: [] }, result.policy);
-    expect(table?.failures).toMatchObject([{ wasDown: true, result: "warn" }]);
-  });
+  it.each(["3m15s", "5m"])(
+    "that drains a node at %s, during the outage of a broken rollout, tests nothing",
+    (at) => {
+      const rollouts = [{ at: "3m", deployment: "default/web", change: { ready: false } }];
+      const drain = { name: "drain", kind: "drain", scope: { node: "edge-w-0" }, at };
+      const { model, result, rowOf } = run([drain], { workload: { rollouts }, horizon: "10m" });
+      expect(result.outages).toMatchObject([{ attribution: "anyway", ongoing: true }]);
+      expect(rowOf("drain")).toMatchObject({ rtoUs: null, censored: false, lostRequests: 0 });
+      const table = recoveryTable({ ...trialFactsOf(model), runs: [result], verdicts: [] }, result.policy);
+      expect(table?.failures).toMatchObject([{ wasDown: true, result: "warn" }]);
+    },
+  );
 });
 
 describe("an unrelated later outage", () => {

@@ -1,5 +1,5 @@
 /** Property tests of the invariants that must hold after every sync of a HorizontalPodAutoscaler. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { horizontalPass } from "../../../src/cluster/autoscaling/rules/horizontal/pass.js";
 import {
@@ -113,8 +113,8 @@ function runPasses(
 const loads = fc.array(fc.integer({ min: 0, max: 80 }), { minLength: 1, maxLength: 60 });
 
 describe("a HorizontalPodAutoscaler", () => {
-  it("keeps the replica count between minReplicas and maxReplicas from the first pass on", () => {
-    fc.assert(
+  it("keeps the replica count between minReplicas and maxReplicas from the first pass on", async () => {
+    await fc.assert(
       fc.property(spec, fc.integer({ min: 1, max: 100 }), loads, (hpaSpec, first, cores) => {
         for (const size of runPasses(hpaSpec, first, cores)) {
           expect(size).toBeGreaterThanOrEqual(hpaSpec.minReplicas);
@@ -125,8 +125,8 @@ describe("a HorizontalPodAutoscaler", () => {
     );
   });
 
-  it("goes below the highest recommendation in its window only if a limit forces it to", () => {
-    fc.assert(
+  it("goes below the highest recommendation in its window only if a limit forces it to", async () => {
+    await fc.assert(
       fc.property(spec, fc.integer({ min: 1, max: 60 }), loads, ({ behavior: _, ...plain }, first, cores) => {
         runPasses(plain, first, cores, (before, after, { recommendations }, nowUs) => {
           const recent = recommendations.filter(({ atUs }) => nowUs - atUs <= 300 * SECOND);
@@ -141,8 +141,8 @@ describe("a HorizontalPodAutoscaler", () => {
     );
   });
 
-  it("does not scale up a target with 0 replicas, regardless of minReplicas", () => {
-    fc.assert(
+  it("does not scale up a target with 0 replicas, regardless of minReplicas", async () => {
+    await fc.assert(
       fc.property(spec, loads, (hpaSpec, cores) => {
         expect(new Set(runPasses(hpaSpec, 0, cores))).toEqual(new Set([0]));
       }),
@@ -150,8 +150,8 @@ describe("a HorizontalPodAutoscaler", () => {
     );
   });
 
-  it("keeps only the recommendations that the stabilization window needs", () => {
-    const hpaSpec = fc.sample(spec, 1)[0];
+  it("keeps only the recommendations that the stabilization window needs", async () => {
+    const [hpaSpec] = await fc.sample(spec, { numRuns: 1 });
     if (hpaSpec === undefined) throw new Error("fast-check returned no sample");
     let memory: HorizontalMemory = EMPTY_HORIZONTAL_MEMORY;
     const { behavior: _, ...plain } = hpaSpec;

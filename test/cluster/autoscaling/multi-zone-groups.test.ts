@@ -64,19 +64,18 @@ describe("a node group with several zones", () => {
     expect(groupsOf([1, 0, 0], "eks", { by: "karpenter" })).toEqual(["c/w"]);
   });
 
-  it.each([
-    [[3, 0, 1]],
-    [[2, 1, 0]],
-    [[0, 0, 0]],
-  ])("behaves as it does without cached plans, with the nodes %j", (counts) => {
-    const { model, policies } = compiledOf(scenario(counts, "aks"));
-    const run = (reference: boolean) =>
-      simulate({ ...model, horizonUs: 25 * MINUTE }, present(policies[0], "there is a policy"), 0, {
-        events: true,
-        reference,
-      }).events;
-    expect(run(false)).toEqual(run(true));
-  });
+  it.each([[[3, 0, 1]], [[2, 1, 0]], [[0, 0, 0]]])(
+    "behaves as it does without cached plans, with the nodes %j",
+    (counts) => {
+      const { model, policies } = compiledOf(scenario(counts, "aks"));
+      const run = (reference: boolean) =>
+        simulate({ ...model, horizonUs: 25 * MINUTE }, present(policies[0], "there is a policy"), 0, {
+          events: true,
+          reference,
+        }).events;
+      expect(run(false)).toEqual(run(true));
+    },
+  );
 
   it("helps the pod once it is one group for each zone", () => {
     const groups = ZONES.map((zone) => ({ ...GROUP, name: zone, zones: [zone] }));

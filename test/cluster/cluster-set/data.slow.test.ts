@@ -167,20 +167,23 @@ describe("a standby cluster", () => {
   it.each([
     ["a rule", {}],
     ["a rule for a Raft group", { rule: RAFT, workload: PLAIN }],
-  ])("that is scaled up from 0 under %s copies the store over the link once, and has nothing before that", (_, kind) => {
-    const small = { ...kind, clusters: [MAIN, { ...STANDBY, replicas: { [DB]: 0 } }], data: SIZED };
-    const runbooks = { "2m": [{ scaleUp: "dr" }, step("rebuildReplica", "dr"), step("switchover", "dr")] };
-    const { periods, failing, metric } = outcomeOf({ ...small, runbooks });
-    const [[from = 0, until = 0] = []] = periods("catchingUp").slice(-1);
-    expect(Number(until) - Number(periods("catchingUp")[0]?.[0] ?? from)).toBeCloseTo(60, -0.5);
-    expect([failing().at(-1)?.[0], metric("rpo")]).toEqual(["manualFailover", 0]);
-    const late = outcomeOf({
-      ...small,
-      failures: [MAIN_LOST],
-      runbooks: { "4m": [{ scaleUp: "dr" }, PROMOTE] },
-    });
-    expect([late.ends.at(-1), late.failing().at(-1)?.[0]]).toEqual(["noReplica", "standbyEmpty"]);
-  });
+  ])(
+    "that is scaled up from 0 under %s copies the store over the link once, and has nothing before that",
+    (_, kind) => {
+      const small = { ...kind, clusters: [MAIN, { ...STANDBY, replicas: { [DB]: 0 } }], data: SIZED };
+      const runbooks = { "2m": [{ scaleUp: "dr" }, step("rebuildReplica", "dr"), step("switchover", "dr")] };
+      const { periods, failing, metric } = outcomeOf({ ...small, runbooks });
+      const [[from = 0, until = 0] = []] = periods("catchingUp").slice(-1);
+      expect(Number(until) - Number(periods("catchingUp")[0]?.[0] ?? from)).toBeCloseTo(60, -0.5);
+      expect([failing().at(-1)?.[0], metric("rpo")]).toEqual(["manualFailover", 0]);
+      const late = outcomeOf({
+        ...small,
+        failures: [MAIN_LOST],
+        runbooks: { "4m": [{ scaleUp: "dr" }, PROMOTE] },
+      });
+      expect([late.ends.at(-1), late.failing().at(-1)?.[0]]).toEqual(["noReplica", "standbyEmpty"]);
+    },
+  );
 });
 
 describe("a former primary cluster", () => {
@@ -485,10 +488,10 @@ describe("a centre of network.standby", () => {
     ]);
   });
 
-  it.each([
-    { copies: { from: "a", to: "far", mode: "async" } },
-    { cache: true },
-  ])("serves with %j", (data) => {
-    expect(standby(data).failing()).toEqual([]);
-  });
+  it.each([{ copies: { from: "a", to: "far", mode: "async" } }, { cache: true }])(
+    "serves with %j",
+    (data) => {
+      expect(standby(data).failing()).toEqual([]);
+    },
+  );
 });

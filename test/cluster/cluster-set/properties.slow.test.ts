@@ -83,28 +83,29 @@ describe("several clusters", () => {
     expect(historyOf(together, "main")).toEqual(historyOf(alone));
   });
 
-  it.each(
-    SEEDS,
-  )("give the users of one cluster the recovery that they have without the other (seed %i)", (seed) => {
-    const staying = FAILURES.filter(
-      ({ scope }) => "node" in scope || "controlPlane" in scope || "between" in scope,
-    );
-    const spec = { seed, workload: WORKLOAD, failures: failuresFor(seed, staying) };
-    const usersOf = ({ failures, causes = [], requests }: Replication) => ({
-      failed: requests?.map(({ failed }) => Math.fround(failed)),
-      recoveries: failures
-        .filter(({ workload }) => workload === WEB)
-        .map(({ rtoUs, users }) => ({ rtoUs, users })),
-      causes: causes.map(({ kind, object, failure, failedRequests }) => ({
-        kind,
-        object,
-        failure,
-        failed: Math.fround(failedRequests),
-      })),
-    });
-    const alone = runOf({ ...spec, clusters: undefined, topology: { sites: [CITY] } });
-    expect(usersOf(runOf({ ...spec, clusters: [STANDBY, MAIN] }))).toEqual(usersOf(alone));
-  });
+  it.each(SEEDS)(
+    "give the users of one cluster the recovery that they have without the other (seed %i)",
+    (seed) => {
+      const staying = FAILURES.filter(
+        ({ scope }) => "node" in scope || "controlPlane" in scope || "between" in scope,
+      );
+      const spec = { seed, workload: WORKLOAD, failures: failuresFor(seed, staying) };
+      const usersOf = ({ failures, causes = [], requests }: Replication) => ({
+        failed: requests?.map(({ failed }) => Math.fround(failed)),
+        recoveries: failures
+          .filter(({ workload }) => workload === WEB)
+          .map(({ rtoUs, users }) => ({ rtoUs, users })),
+        causes: causes.map(({ kind, object, failure, failedRequests }) => ({
+          kind,
+          object,
+          failure,
+          failed: Math.fround(failedRequests),
+        })),
+      });
+      const alone = runOf({ ...spec, clusters: undefined, topology: { sites: [CITY] } });
+      expect(usersOf(runOf({ ...spec, clusters: [STANDBY, MAIN] }))).toEqual(usersOf(alone));
+    },
+  );
 
   it.each(SEEDS.slice(0, 2))("give the same history with and without idle fast-forward (seed %i)", (seed) => {
     const inside = FAILURES.filter(({ scope }) => "node" in scope);

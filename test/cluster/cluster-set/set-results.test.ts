@@ -54,12 +54,15 @@ it.each([
   ["unscheduled", 200, 250, undefined],
   ["unscheduled", 100, null, undefined],
   ["dataLost", 100, 150, undefined],
-] as const)("%s from %s to %s belongs to a cluster's loss from 100 to 200: %s", (name, from, until, expected) => {
-  const own = { conditions: [conditionRow(WEB, name, from, until)] };
-  const { conditions } = joined(
-    { failures: [failureRow({ lostClusters: ["east"], endedUs: seconds(200) })] },
-    own,
-    own,
-  );
-  expect(conditions?.map(({ facts }) => facts?.isClusterLost)).toEqual([expected, undefined]);
-});
+] as const)(
+  "%s from %s to %s belongs to a cluster's loss from 100 to 200: %s",
+  (name, from, until, expected) => {
+    const own = { conditions: [conditionRow(WEB, name, from, until)] };
+    const { conditions } = joined(
+      { failures: [failureRow({ lostClusters: ["east"], endedUs: seconds(200) })] },
+      own,
+      own,
+    );
+    expect(conditions?.map(({ facts }) => facts?.isClusterLost)).toEqual([expected, undefined]);
+  },
+);

@@ -60,20 +60,20 @@ describe("the users of three clusters", () => {
 });
 
 describe("a runbook that scales up a pilot light", () => {
-  it.each([
-    { serviceDown: { service: "web", for: "1m" } },
-    { unreachable: { location: "main", for: "1m" } },
-  ])("starts after the loss of the cluster, and not while its pods first start (%j)", (when) => {
-    const { runbooks = [] } = runOf({
-      ...DNS,
-      warmUp: "3m",
-      clusters: [MAIN, { ...STANDBY, replicas: 0 }],
-      workload: { ...WORKLOAD, timings: [{ of: WEB, ready: "90s" }] },
-      failures: [loss({ cluster: "main" }, "4m")],
-      actors: [{ name: "disaster", when, after: "10s", do: [{ scaleUp: "dr" }] }],
-    });
-    expect(runbooks.map(({ triggeredUs }) => triggeredUs / SECOND)).toEqual([300]);
-  });
+  it.each([{ serviceDown: { service: "web", for: "1m" } }, { unreachable: { location: "main", for: "1m" } }])(
+    "starts after the loss of the cluster, and not while its pods first start (%j)",
+    (when) => {
+      const { runbooks = [] } = runOf({
+        ...DNS,
+        warmUp: "3m",
+        clusters: [MAIN, { ...STANDBY, replicas: 0 }],
+        workload: { ...WORKLOAD, timings: [{ of: WEB, ready: "90s" }] },
+        failures: [loss({ cluster: "main" }, "4m")],
+        actors: [{ name: "disaster", when, after: "10s", do: [{ scaleUp: "dr" }] }],
+      });
+      expect(runbooks.map(({ triggeredUs }) => triggeredUs / SECOND)).toEqual([300]);
+    },
+  );
 });
 
 describe("a step on nodes", () => {

@@ -64,17 +64,13 @@ describe("a range for pods, Services and nodes", () => {
 });
 
 describe("CIDR notation", () => {
-  it.each([
-    "10.244.3.0/16",
-    "10.244.0.0",
-    "10.244.0.0/33",
-    "010.244.0.0/16",
-    "10.244/16",
-    "10.256.0.0/16",
-  ])("%s is rejected", (text) => {
-    expect(readRange(text)).toHaveProperty("problem");
-    expect(readRange(text)).toMatchSnapshot();
-  });
+  it.each(["10.244.3.0/16", "10.244.0.0", "10.244.0.0/33", "010.244.0.0/16", "10.244/16", "10.256.0.0/16"])(
+    "%s is rejected",
+    (text) => {
+      expect(readRange(text)).toHaveProperty("problem");
+      expect(readRange(text)).toMatchSnapshot();
+    },
+  );
 
   it("with host bits set gets a suggestion for the intended range", () => {
     expect(readRange("10.244.3.0/16")).toMatchObject({ suggestion: "10.244.0.0/16" });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { scaledSizes, shrinkOld } from "../../../src/cluster/controllers/deployment-sizes.js";
@@ -147,8 +147,8 @@ describe("successive rolling updates of any size, with API errors and slow syncs
     fc.record({ percent: fc.nat(100) }),
   );
 
-  it("never exceed replicas + maxSurge pods, and never have fewer than replicas − maxUnavailable Ready pods", () => {
-    fc.assert(
+  it("never exceed replicas + maxSurge pods, and never have fewer than replicas − maxUnavailable Ready pods", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 12 }),
         limit,

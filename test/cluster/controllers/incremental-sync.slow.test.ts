@@ -182,17 +182,17 @@ describe("an incremental sync", () => {
     expect(pods.pendingIndexes(2)).toEqual([0, 1]);
   });
 
-  it.each([
-    -3,
-    Number.NaN,
-  ])("of a Job returns valid indexes after a snapshot's pod with index %d", (index) => {
-    const world = new RandomPods(0, "Job", () => job("one", { completions: 2, completionMode: "Indexed" }));
-    const pods = new JobPods(world.store.job(0));
-    world.store.listen((change) => "pod" in change && pods.update(change.pod));
-    world.create(index, 0);
-    world.write({ type: "podStatus", pod: 0, phase: "Failed" });
-    expect(pods.pendingIndexes(2)).toEqual([0, 1]);
-  });
+  it.each([-3, Number.NaN])(
+    "of a Job returns valid indexes after a snapshot's pod with index %d",
+    (index) => {
+      const world = new RandomPods(0, "Job", () => job("one", { completions: 2, completionMode: "Indexed" }));
+      const pods = new JobPods(world.store.job(0));
+      world.store.listen((change) => "pod" in change && pods.update(change.pod));
+      world.create(index, 0);
+      world.write({ type: "podStatus", pod: 0, phase: "Failed" });
+      expect(pods.pendingIndexes(2)).toEqual([0, 1]);
+    },
+  );
 
   it("of a ReplicaSet counts as many available pods as a full scan", () => {
     for (let seed = 0; seed < 5; seed++) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { jobSurplus, replicaSetSurplus } from "../../../src/cluster/controllers/pod-ranking.js";
@@ -137,8 +137,8 @@ describe("a ReplicaSet under random scaling, deletions, failures and API errors"
     fc.record({ kind: fc.constant("wait" as const), ms: fc.nat(5_000) }),
   );
 
-  it("converges to its replicas, all Ready", () => {
-    fc.assert(
+  it("converges to its replicas, all Ready", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 12 }), fc.nat(1_000), (steps, seed) => {
         const harness = new Harness({
           objects: [replicaSet("web", 5)],

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { Harness, statefulSet } from "../workload-harness.js";
@@ -60,17 +60,20 @@ describe("the StatefulSet controller", () => {
   it.each([
     ["the old template if the strategy has no rollingUpdate settings", undefined, 1],
     ["the new template with the default partition of 0", 0, 2],
-  ] as const)("recreates a pod that is lost before the update has reached it from %s", (_, partition, revision) => {
-    const { partition: _without, ...object } = statefulSet("db", 3, { minReadySeconds: 30 });
-    const given = partition === undefined ? object : { ...object, partition };
-    const harness = new Harness({ objects: [given] }).start();
-    harness.runFor(5 * MINUTE);
-    harness.write({ type: "newRevision", kind: "StatefulSet", id: 0 });
-    harness.runFor(10 * SECOND);
-    harness.write({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND });
-    harness.runFor(10 * SECOND);
-    expect(alive(harness).at(-1)).toMatchObject({ ordinal: 0, incarnation: 1, revision });
-  });
+  ] as const)(
+    "recreates a pod that is lost before the update has reached it from %s",
+    (_, partition, revision) => {
+      const { partition: _without, ...object } = statefulSet("db", 3, { minReadySeconds: 30 });
+      const given = partition === undefined ? object : { ...object, partition };
+      const harness = new Harness({ objects: [given] }).start();
+      harness.runFor(5 * MINUTE);
+      harness.write({ type: "newRevision", kind: "StatefulSet", id: 0 });
+      harness.runFor(10 * SECOND);
+      harness.write({ type: "deletePod", pod: 0, gracePeriodUs: 30 * SECOND });
+      harness.runFor(10 * SECOND);
+      expect(alive(harness).at(-1)).toMatchObject({ ordinal: 0, incarnation: 1, revision });
+    },
+  );
 
   it("waits until each pod has been Ready for minReadySeconds, both at creation and in an update", () => {
     const harness = new Harness({ objects: [statefulSet("db", 3, { minReadySeconds: 60 })] }).start();
@@ -119,22 +122,25 @@ describe("the StatefulSet controller", () => {
     ["OrderedReady", { percent: 50 }, 3, [5, 4, 3, 2, 1, 0]],
     ["OrderedReady", { percent: 10 }, 1, [5, 4, 3, 2, 1, 0]],
     ["Parallel", { absolute: 2 }, 2, [5, 4, 3, 2, 1, 0]],
-  ] as const)("updates up to maxUnavailable pods at a time with the feature gate: %s, %j", (podManagementPolicy, maxUnavailable, limit, order) => {
-    const object = statefulSet("db", 6, { podManagementPolicy, maxUnavailable });
-    const harness = new Harness({ objects: [object], maxUnavailableStatefulSet: true }).start();
-    harness.runFor(MINUTE);
-    const deleted: number[] = [];
-    let fewest = 6;
-    harness.store.listen((change) => {
-      if (change.type === "podDeleting") deleted.push(change.pod.ordinal);
-      fewest = Math.min(fewest, available(harness));
-    });
-    harness.write({ type: "newRevision", kind: "StatefulSet", id: 0 });
-    harness.runFor(2 * MINUTE);
-    expect(alive(harness).every(({ revision, ready }) => revision === 2 && ready)).toBe(true);
-    expect(deleted).toEqual(order);
-    expect(fewest).toBe(6 - limit);
-  });
+  ] as const)(
+    "updates up to maxUnavailable pods at a time with the feature gate: %s, %j",
+    (podManagementPolicy, maxUnavailable, limit, order) => {
+      const object = statefulSet("db", 6, { podManagementPolicy, maxUnavailable });
+      const harness = new Harness({ objects: [object], maxUnavailableStatefulSet: true }).start();
+      harness.runFor(MINUTE);
+      const deleted: number[] = [];
+      let fewest = 6;
+      harness.store.listen((change) => {
+        if (change.type === "podDeleting") deleted.push(change.pod.ordinal);
+        fewest = Math.min(fewest, available(harness));
+      });
+      harness.write({ type: "newRevision", kind: "StatefulSet", id: 0 });
+      harness.runFor(2 * MINUTE);
+      expect(alive(harness).every(({ revision, ready }) => revision === 2 && ready)).toBe(true);
+      expect(deleted).toEqual(order);
+      expect(fewest).toBe(6 - limit);
+    },
+  );
 
   it("counts an already unavailable pod against maxUnavailable, and does not update pods below the partition", () => {
     const object = statefulSet("db", 5, {
@@ -189,13 +195,13 @@ describe("the StatefulSet controller", () => {
     );
   });
 
-  it("never has two pods of one ordinal and eventually fills every ordinal, under random operations", () => {
+  it("never has two pods of one ordinal and eventually fills every ordinal, under random operations", async () => {
     const step = fc.record({
       kind: fc.constantFrom("scale", "delete", "fail", "update", "leader"),
       number: fc.nat(6),
       pause: fc.nat(4_000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 8 }), fc.boolean(), fc.nat(1_000), (steps, parallel, seed) => {
         const harness = new Harness({
           objects: [statefulSet("db", 3, { podManagementPolicy: parallel ? "Parallel" : "OrderedReady" })],

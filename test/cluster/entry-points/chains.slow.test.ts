@@ -118,16 +118,16 @@ describe("the zonal addresses of AWS", () => {
     expect(result.causes?.map(({ kind }) => kind)).toEqual(["deadTarget"]);
   });
 
-  it.each([
-    "",
-    "{ name: gslb, kind: dns }, ",
-  ])("keep their users for the TTL after a shift, behind [%s]", (outer) => {
-    const result = runOf(`${outer}${aws("targets: nodes")}`, CUT, {
-      spec: ["actors: [{ name: oncall, at: 2m, do: [{ shiftTrafficFrom: a, duration: 20s }] }]"],
-    });
-    // The last of six groups of resolvers moves after 55s.
-    expect(rtoOf(result)).toBe(75e6);
-  });
+  it.each(["", "{ name: gslb, kind: dns }, "])(
+    "keep their users for the TTL after a shift, behind [%s]",
+    (outer) => {
+      const result = runOf(`${outer}${aws("targets: nodes")}`, CUT, {
+        spec: ["actors: [{ name: oncall, at: 2m, do: [{ shiftTrafficFrom: a, duration: 20s }] }]"],
+      });
+      // The last of six groups of resolvers moves after 55s.
+      expect(rtoOf(result)).toBe(75e6);
+    },
+  );
 });
 
 describe("a DNS name whose surviving centre has no ingress controller", () => {

@@ -71,14 +71,13 @@ describe("nginx in front of nodes that all forward to one dead pod", () => {
   it.each([
     { rate: 8.5, simulated: 0, byRules: 0.2 },
     { rate: 15, simulated: 0.42, byRules: 0.47 },
-  ])("is known to fail too few near the rate that just ejects all nodes: $rate/s", ({
-    rate,
-    simulated,
-    byRules,
-  }) => {
-    expect(failedInSimulator([10], 10, rate)).toBeCloseTo(simulated, 2);
-    expect(failedByRules(10, 10, rate)).toBeCloseTo(byRules, 2);
-  });
+  ])(
+    "is known to fail too few near the rate that just ejects all nodes: $rate/s",
+    ({ rate, simulated, byRules }) => {
+      expect(failedInSimulator([10], 10, rate)).toBeCloseTo(simulated, 2);
+      expect(failedByRules(10, 10, rate)).toBeCloseTo(byRules, 2);
+    },
+  );
 
   it("has only the nodes of its own centre, and gets all requests behind a virtual IP address", () => {
     const chain = "{ name: vip, kind: vrrp }, { name: lb, kind: nginx }";

@@ -46,22 +46,23 @@ const PARAMETERS: Readonly<Record<keyof FailureParameters, string>> = {
 
 describe("the table of failure kinds", () => {
   // Damage has no repair. Its tests are in ../applications/data-damage.test.ts.
-  it.each(
-    FAILURE_KIND_NAMES.filter((kind) => kind !== "dataDamage"),
-  )("injects, repairs and describes %s in each of its scopes", (kind) => {
-    const { scopes, parameters } = FAILURE_KINDS[kind];
-    const settings = parameters === undefined ? "" : PARAMETERS[parameters];
-    const run = runOf(
-      ...scopes.map((scope) => `kind: ${kind}, scope: { ${scope}: ${SCOPES[scope]} }${settings}`),
-    );
-    for (const [index, scope] of scopes.entries()) {
-      const atUs = startSeconds(index) * SECOND;
-      const row = [...run.failures, ...(run.unfelt ?? [])].find((one) => one.atUs === atUs);
-      expect(row, scope).toMatchObject({ endedUs: atUs + 5 * SECOND });
-      const sentence = incidentSentence(row === undefined ? [] : [{ ...row, kind, name: row.failure }]);
-      expect(sentence, scope).toMatch(new RegExp(`^\\w.* at ${1 + index}m.*, (for|renewed after) 5.*\\.$`));
-    }
-  });
+  it.each(FAILURE_KIND_NAMES.filter((kind) => kind !== "dataDamage"))(
+    "injects, repairs and describes %s in each of its scopes",
+    (kind) => {
+      const { scopes, parameters } = FAILURE_KINDS[kind];
+      const settings = parameters === undefined ? "" : PARAMETERS[parameters];
+      const run = runOf(
+        ...scopes.map((scope) => `kind: ${kind}, scope: { ${scope}: ${SCOPES[scope]} }${settings}`),
+      );
+      for (const [index, scope] of scopes.entries()) {
+        const atUs = startSeconds(index) * SECOND;
+        const row = [...run.failures, ...(run.unfelt ?? [])].find((one) => one.atUs === atUs);
+        expect(row, scope).toMatchObject({ endedUs: atUs + 5 * SECOND });
+        const sentence = incidentSentence(row === undefined ? [] : [{ ...row, kind, name: row.failure }]);
+        expect(sentence, scope).toMatch(new RegExp(`^\\w.* at ${1 + index}m.*, (for|renewed after) 5.*\\.$`));
+      }
+    },
+  );
 
   it("reports a crash of machines as a power failure", () => {
     expect(scenarioWith("kind: crash, scope: { rack: production-r1 }").model.failures[0]?.kind).toBe("power");

@@ -391,20 +391,26 @@ describe("a provider's repair of a node", () => {
     ["In", "c-web-0", false],
     ["In", "a-web-0", true],
     ["NotIn", "c-web-0", true],
-  ] as const)("with a volume on nodes %s [%s] brings a new instance: %s", (operator, hostname, isReplaced) => {
-    const nodeAffinity = [
-      {
-        matchExpressions: [{ key: "kubernetes.io/hostname", operator, values: [hostname] }],
-        matchFields: [],
-      },
-    ];
-    const { begin, callsOf, fire } = failuresOf({
-      provider: "eks",
-      objects: [{ kind: "Service" }, { kind: "PersistentVolume", metadata: { name: "local" }, nodeAffinity }],
-      failures: [failureModel("power", [NODE])],
-    });
-    begin();
-    expect(callsOf(() => fire("kubectl.wait"))).toContain("instances.terminate 4");
-    expect(callsOf(() => fire("kubectl.wait"))).toEqual(isReplaced ? ["instances.replace 4"] : []);
-  });
+  ] as const)(
+    "with a volume on nodes %s [%s] brings a new instance: %s",
+    (operator, hostname, isReplaced) => {
+      const nodeAffinity = [
+        {
+          matchExpressions: [{ key: "kubernetes.io/hostname", operator, values: [hostname] }],
+          matchFields: [],
+        },
+      ];
+      const { begin, callsOf, fire } = failuresOf({
+        provider: "eks",
+        objects: [
+          { kind: "Service" },
+          { kind: "PersistentVolume", metadata: { name: "local" }, nodeAffinity },
+        ],
+        failures: [failureModel("power", [NODE])],
+      });
+      begin();
+      expect(callsOf(() => fire("kubectl.wait"))).toContain("instances.terminate 4");
+      expect(callsOf(() => fire("kubectl.wait"))).toEqual(isReplaced ? ["instances.replace 4"] : []);
+    },
+  );
 });

@@ -90,7 +90,7 @@ function evicted(
   const nodes = nodesWith(running.map((pod, id) => ({ ...pod, id })));
   const round = deschedule({ nodes, namespaceLabels: new Map() }, policy);
   const granted: number[] = [];
-  for (let next = round.next(); next.done !== true; ) {
+  for (let next = round.next(); next.done !== true;) {
     const isGranted = !options.refused?.includes(next.value.pod);
     if (isGranted) granted.push(next.value.pod);
     next = round.next(isGranted);

@@ -33,19 +33,20 @@ describe("isolation-eight-ways", () => {
     ]);
   });
 
-  it.each(
-    DIMENSIONS,
-  )("%s is satisfied by the default policy, and violated by another policy or by a failure", (dimension) => {
-    const broken = allRows.filter((row) => row.dimension === dimension && row.violations > 0);
-    const brokenBeforeFailures = broken.filter((row) => row.after === "");
-    expect(brokenBeforeFailures.filter((row) => defaultRows.includes(row))).toEqual([]);
-    expect(broken.length).toBeGreaterThan(0);
-    for (const { violatedUs, worstPods, fromUs } of broken) {
-      expect(violatedUs).toBeGreaterThan(0);
-      expect(worstPods).toBeGreaterThan(0);
-      expect(fromUs).toBeGreaterThanOrEqual(compiled?.model.warmUpUs ?? 0);
-    }
-  });
+  it.each(DIMENSIONS)(
+    "%s is satisfied by the default policy, and violated by another policy or by a failure",
+    (dimension) => {
+      const broken = allRows.filter((row) => row.dimension === dimension && row.violations > 0);
+      const brokenBeforeFailures = broken.filter((row) => row.after === "");
+      expect(brokenBeforeFailures.filter((row) => defaultRows.includes(row))).toEqual([]);
+      expect(broken.length).toBeGreaterThan(0);
+      for (const { violatedUs, worstPods, fromUs } of broken) {
+        expect(violatedUs).toBeGreaterThan(0);
+        expect(worstPods).toBeGreaterThan(0);
+        expect(fromUs).toBeGreaterThanOrEqual(compiled?.model.warmUpUs ?? 0);
+      }
+    },
+  );
 
   it("is shown by compare with violations, Pending pods and used nodes per policy", async () => {
     const workspace = new Workspace();

@@ -24,13 +24,11 @@ it.each<[string, string, { disk?: string; writes?: string; more?: string }]>([
   ],
   ["its storage limit", "", { writes: "{ of: job/default/work, to: writableLayer, rate: 60Gi/h }" }],
   ["a reboot", "", { more: `failures: [{ kind: power, ${NODE}, for: 10s }]` }],
-])("a pod that is ended by %s has the disruption reason '%s'", (_, reason, {
-  disk = "",
-  writes = "",
-  more = "",
-}) => {
-  const { cluster } = clusterOf(
-    compiledOf(`apiVersion: seatrial.dev/v1alpha1
+])(
+  "a pod that is ended by %s has the disruption reason '%s'",
+  (_, reason, { disk = "", writes = "", more = "" }) => {
+    const { cluster } = clusterOf(
+      compiledOf(`apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: jobs }
 spec:
@@ -44,8 +42,9 @@ spec:
     objects: [${JOB}]
     diskWrites: [${writes}]
   ${more}`),
-  );
-  cluster.sim.run(5 * MINUTE);
-  expect(cluster.store.pods[0]).toMatchObject({ phase: "Failed", disruptionReason: reason });
-  expect(cluster.store.jobs[0]?.finished).toBe(reason === "" ? "Failed" : "");
-});
+    );
+    cluster.sim.run(5 * MINUTE);
+    expect(cluster.store.pods[0]).toMatchObject({ phase: "Failed", disruptionReason: reason });
+    expect(cluster.store.jobs[0]?.finished).toBe(reason === "" ? "Failed" : "");
+  },
+);

@@ -25,26 +25,29 @@ describe("with 3/4 of the users at pod 0, half of whom also need pod 2, and the 
     [[2, 4, 0], 1, 3 / 8 + 3 / 16, 0],
     [[0, 0, 2], 3 / 8, 3 / 16, 2],
     [[2, 0, 2], 3 / 4, (3 / 4) * (1 / 2 + 1 / 8), 0],
-  ])("the loads %j put %d of the requests in a growing queue, and %d are too many", (loads, passing, excess, worstPod) => {
-    const all = loads.map((load, id) =>
-      partly<PodLoad>({
-        ...podLoad(load),
-        pod: podRecord(id),
-        parts: [{ service: id === 2 ? 1 : 0, last: { demand: id === 0 ? 30 : 10 } }],
-      }),
-    );
-    const call = {
-      route: { call: { times: 2 } },
-      demand: 2,
-      to: { service: 1, pods: [{ pod: podRecord(2), fraction: 0.5 }] },
-    };
-    const growth = growthBehind(
-      0,
-      partly({ all, find: (id) => all[id] }),
-      partly({ ofCalls: ({ id }) => partly({ sent: id === 0 ? [call] : [] }) }),
-    );
-    expect([growth.passing, growth.excess, growth.at?.load.pod.id]).toEqual([passing, excess, worstPod]);
-  });
+  ])(
+    "the loads %j put %d of the requests in a growing queue, and %d are too many",
+    (loads, passing, excess, worstPod) => {
+      const all = loads.map((load, id) =>
+        partly<PodLoad>({
+          ...podLoad(load),
+          pod: podRecord(id),
+          parts: [{ service: id === 2 ? 1 : 0, last: { demand: id === 0 ? 30 : 10 } }],
+        }),
+      );
+      const call = {
+        route: { call: { times: 2 } },
+        demand: 2,
+        to: { service: 1, pods: [{ pod: podRecord(2), fraction: 0.5 }] },
+      };
+      const growth = growthBehind(
+        0,
+        partly({ all, find: (id) => all[id] }),
+        partly({ ofCalls: ({ id }) => partly({ sent: id === 0 ? [call] : [] }) }),
+      );
+      expect([growth.passing, growth.excess, growth.at?.load.pod.id]).toEqual([passing, excess, worstPod]);
+    },
+  );
 });
 
 describe("the requests beyond the capacity", () => {
@@ -72,12 +75,15 @@ describe("the requests beyond the capacity", () => {
     [100, 13, 20],
     [100, 14, 0],
     [0, 13, 0],
-  ])("fail at once only just after an outage (%d answered before it, step at %ds)", (answered, second, failed) => {
-    const step = counter();
-    step(1, { answered });
-    step(2, { answered: 50, failed: 50 });
-    expect(step(second, { answered: 80 }, OVERLOAD)[1]).toBe(failed);
-  });
+  ])(
+    "fail at once only just after an outage (%d answered before it, step at %ds)",
+    (answered, second, failed) => {
+      const step = counter();
+      step(1, { answered });
+      step(2, { answered: 50, failed: 50 });
+      expect(step(second, { answered: 80 }, OVERLOAD)[1]).toBe(failed);
+    },
+  );
 
   it.each([
     [0.2, 5, 20],

@@ -38,10 +38,13 @@ describe("the data of a pod whose earlier containers ran for 100 s", () => {
     ["emptyDir", 10, 1_000, 220, 2],
     ["emptyDir", undefined, 1_000, 200, 0],
     ["host", 10, 150, 150, 0],
-  ] as const)("in %s after %s more seconds, up to %i bytes, is %i bytes and grows by %i", (to, seconds, max, bytes, bytesPerSecond) => {
-    const time = { currentUs: seconds && seconds * SECOND, earlierUs: 100 * SECOND };
-    expect(writtenBy([write(to, max)], time)).toEqual({ bytes, bytesPerSecond });
-  });
+  ] as const)(
+    "in %s after %s more seconds, up to %i bytes, is %i bytes and grows by %i",
+    (to, seconds, max, bytes, bytesPerSecond) => {
+      const time = { currentUs: seconds && seconds * SECOND, earlierUs: 100 * SECOND };
+      expect(writtenBy([write(to, max)], time)).toEqual({ bytes, bytesPerSecond });
+    },
+  );
 });
 
 describe("the storage limits of a pod", () => {
@@ -76,9 +79,12 @@ describe("the holder of a resource", () => {
     [{ ageBytes: 30 }, undefined, undefined],
     [{ ageBytes: 10, queueBytes: 35 }, undefined, "queue"],
     [{ ageBytes: 5 }, 99, "age"],
-  ])("that uses 100 bytes, requests 40 and has %j under the limit %s grows with %s", (parts, limit, growsWith) => {
-    expect(holderOf(user("web", 100, 40, parts), limit).growsWith).toBe(growsWith);
-  });
+  ])(
+    "that uses 100 bytes, requests 40 and has %j under the limit %s grows with %s",
+    (parts, limit, growsWith) => {
+      expect(holderOf(user("web", 100, 40, parts), limit).growsWith).toBe(growsWith);
+    },
+  );
 
   it.each([
     [10, 10, "web"],

@@ -60,9 +60,12 @@ describe("the kernel", () => {
     ["Burstable", 0.001, 0, 999],
     ["Burstable", 10, 0, 3],
     ["Burstable", 1, 2_000_001_000, -997],
-  ] as const)("gives %s pods with a request of %s of 10 GiB and priority %s an oom_score_adj of %s", (qos, request, priority, score) => {
-    expect(oomScoreAdjustment({ qos, priority, requestBytes: request * GIB }, 10 * GIB)).toBe(score);
-  });
+  ] as const)(
+    "gives %s pods with a request of %s of 10 GiB and priority %s an oom_score_adj of %s",
+    (qos, request, priority, score) => {
+      expect(oomScoreAdjustment({ qos, priority, requestBytes: request * GIB }, 10 * GIB)).toBe(score);
+    },
+  );
 
   it("kills a pod far above a small request before a larger pod that is within its request", () => {
     const guaranteed = user("guaranteed", 5, 5, { qos: "Guaranteed" });

@@ -112,17 +112,17 @@ describe("a step", () => {
     expect(minutes(runbooks?.[0]?.endUs)).toBeGreaterThan(8);
   });
 
-  it.each([
-    { like: "a-app-0", centre: "far" },
-    { like: "far/app" },
-  ])("adds nodes %j that take the Pending pods", (template) => {
-    const scale = { scale: { ...SCALE_STANDBY.scale, replicas: 10 } };
-    const add = { addNodes: { ...template, count: 2 }, duration: "4m" };
-    const { pods } = runOf({ do: [scale, add] });
-    const onAdded = pods.filter(({ node }) => node.startsWith("far-added-"));
-    expect(onAdded).toHaveLength(6);
-    for (const { scheduledUs } of onAdded) expect(minutes(scheduledUs)).toBeGreaterThan(9);
-  });
+  it.each([{ like: "a-app-0", centre: "far" }, { like: "far/app" }])(
+    "adds nodes %j that take the Pending pods",
+    (template) => {
+      const scale = { scale: { ...SCALE_STANDBY.scale, replicas: 10 } };
+      const add = { addNodes: { ...template, count: 2 }, duration: "4m" };
+      const { pods } = runOf({ do: [scale, add] });
+      const onAdded = pods.filter(({ node }) => node.startsWith("far-added-"));
+      expect(onAdded).toHaveLength(6);
+      for (const { scheduledUs } of onAdded) expect(minutes(scheduledUs)).toBeGreaterThan(9);
+    },
+  );
 
   it("stops the runbook with a cause if it cannot work", () => {
     const add = { addNodes: { like: "a-app-0", count: 1 }, duration: "1m" };

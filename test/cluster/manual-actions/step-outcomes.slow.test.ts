@@ -88,14 +88,13 @@ it.each<[object[], string[], object[]?]>([
   expect(runOf(steps, failures).outcomes).toEqual(outcomes);
 });
 
-it.each([
-  { cordon: "observed" },
-  { removeMember: "observed" },
-  { deletePods: {} },
-])("refuses %j if the trigger has observed no such object", (step) => {
-  const failures = [{ kind: "power", scope: { site: "city" }, at: "40s" }];
-  expect(runOf([step], failures, { when: { noEtcdLeaderFor: "10s" } }).outcomes).toEqual(["noTarget"]);
-});
+it.each([{ cordon: "observed" }, { removeMember: "observed" }, { deletePods: {} }])(
+  "refuses %j if the trigger has observed no such object",
+  (step) => {
+    const failures = [{ kind: "power", scope: { site: "city" }, at: "40s" }];
+    expect(runOf([step], failures, { when: { noEtcdLeaderFor: "10s" } }).outcomes).toEqual(["noTarget"]);
+  },
+);
 
 const CITY = { site: "city" };
 const labels = { app: "web" };

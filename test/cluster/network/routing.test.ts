@@ -113,11 +113,14 @@ describe("a failed link", () => {
     ["ospf", "kept", [true, true]],
     ["bgp", "lost", [false, false]],
     ["bgp", "lostAtOneEnd", [true, false]],
-  ])("is, with %s and the carrier %s, still cut in these directions after a second: %j", (protocol, carrier, cut) => {
-    const { at } = routed({ protocol }, [linkDown("ba", "100s", { carrier })]);
-    expect([at(101).isCut(0, 1), at(101).isCut(1, 0)]).toEqual(cut);
-    expect(at(310).connected(0, 1)).toBe(true);
-  });
+  ])(
+    "is, with %s and the carrier %s, still cut in these directions after a second: %j",
+    (protocol, carrier, cut) => {
+      const { at } = routed({ protocol }, [linkDown("ba", "100s", { carrier })]);
+      expect([at(101).isCut(0, 1), at(101).isCut(1, 0)]).toEqual(cut);
+      expect(at(310).connected(0, 1)).toBe(true);
+    },
+  );
 
   it("keeps its delay for TCP until both directions are rerouted", () => {
     const { at } = routed({ protocol: "bgp" }, [linkDown("ab", "100s", { carrier: "lostAtOneEnd" })]);

@@ -122,16 +122,16 @@ describe("an upgrade", () => {
     expect(at(12 * MINUTE)).toMatchObject({ usable: 2, serving: 2, servingMin: 1 });
   });
 
-  it.each([
-    [""],
-    ["min: 2, max: 2", CLUSTER_AUTOSCALER],
-  ])("replaces the nodes with maxSurge (%s)", (pool, ...fields) => {
-    const upgrade = "{ upgrade: { nodes: { zone: z }, takes: 2m, maxSurge: 1 } }";
-    const at = run(pool, ...fields, step(`${upgrade}, { wait: 10m }, ${upgrade}`));
-    expect(at(3.9 * MINUTE)).toMatchObject({ usable: 2, servingMin: 2 });
-    expect(at(10 * MINUTE)).toMatchObject({ nodes: ["z-w-0-new", "z-w-1-new"], serving: 2, servingMin: 1 });
-    expect(at(25 * MINUTE)).toMatchObject({ nodes: ["z-w-0", "z-w-1"], usable: 2, serving: 2 });
-  });
+  it.each([[""], ["min: 2, max: 2", CLUSTER_AUTOSCALER]])(
+    "replaces the nodes with maxSurge (%s)",
+    (pool, ...fields) => {
+      const upgrade = "{ upgrade: { nodes: { zone: z }, takes: 2m, maxSurge: 1 } }";
+      const at = run(pool, ...fields, step(`${upgrade}, { wait: 10m }, ${upgrade}`));
+      expect(at(3.9 * MINUTE)).toMatchObject({ usable: 2, servingMin: 2 });
+      expect(at(10 * MINUTE)).toMatchObject({ nodes: ["z-w-0-new", "z-w-1-new"], serving: 2, servingMin: 1 });
+      expect(at(25 * MINUTE)).toMatchObject({ nodes: ["z-w-0", "z-w-1"], usable: 2, serving: 2 });
+    },
+  );
 });
 
 describe("a provider", () => {

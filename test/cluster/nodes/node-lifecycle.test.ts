@@ -103,48 +103,49 @@ describe("a single node", () => {
     expect(pod.ready).toBe(true);
   });
 
-  it.each([
-    0, 20,
-  ])("keeps a NoSchedule taint whose removal failed until its kubelet's next status report, handled %i s late", (pause) => {
-    const harness = new NodeHarness({ zones: [3, 3] });
-    // A paused controller manager handles its events when it resumes.
-    const { reported } = NoScheduleWorkers.prototype;
-    const spy = vi.spyOn(NoScheduleWorkers.prototype, "reported");
-    onTestFinished(() => spy.mockRestore());
-    spy.mockImplementation(function (this: NoScheduleWorkers, node, generation) {
-      harness.at(harness.sim.now / SECOND + pause, () => reported.call(this, node, generation));
-    });
-    const zone = [3, 4, 5];
-    harness.lead();
-    harness.at(60, () => {
-      for (const node of zone) harness.isolate(node);
-    });
-    // The controller adds one NoExecute taint every 10 s, and the nodes reconnect before the third node gets
-    // its own. Removing that taint would update the Node, which would make the controller retry the removal
-    // of the NoSchedule taint early.
-    harness.at(118, () => {
-      for (const node of zone) harness.reconnect(node);
-    });
-    // Whenever a node becomes Ready again, cut the controller off from the API for 0.5 s, so that its removal
-    // of the NoSchedule taint fails.
-    harness.core.store.listen((change) => {
-      if (change.type !== "nodeReady" || change.ready !== "True") return;
-      harness.setWritable(0, false);
-      harness.at(harness.sim.now / SECOND + 0.5, () => harness.setWritable(0, true));
-    });
-    harness.run(900);
-    const waits = zone.flatMap((node) => {
-      if (harness.when(`node ${node} taints [${UNREACHABLE_SCHEDULE} ${UNREACHABLE_EXECUTE}]`).length > 0)
-        return [];
-      const ready = harness.when(`node ${node} True`)[0] as number;
-      return [(harness.when(`node ${node} taints []`)[0] as number) - ready];
-    });
-    expect(waits).toHaveLength(1);
-    for (const wait of waits) {
-      expect(wait).toBeGreaterThan(300 + pause);
-      expect(wait).toBeLessThan(310.1 + pause);
-    }
-  });
+  it.each([0, 20])(
+    "keeps a NoSchedule taint whose removal failed until its kubelet's next status report, handled %i s late",
+    (pause) => {
+      const harness = new NodeHarness({ zones: [3, 3] });
+      // A paused controller manager handles its events when it resumes.
+      const { reported } = NoScheduleWorkers.prototype;
+      const spy = vi.spyOn(NoScheduleWorkers.prototype, "reported");
+      onTestFinished(() => spy.mockRestore());
+      spy.mockImplementation(function (this: NoScheduleWorkers, node, generation) {
+        harness.at(harness.sim.now / SECOND + pause, () => reported.call(this, node, generation));
+      });
+      const zone = [3, 4, 5];
+      harness.lead();
+      harness.at(60, () => {
+        for (const node of zone) harness.isolate(node);
+      });
+      // The controller adds one NoExecute taint every 10 s, and the nodes reconnect before the third node gets
+      // its own. Removing that taint would update the Node, which would make the controller retry the removal
+      // of the NoSchedule taint early.
+      harness.at(118, () => {
+        for (const node of zone) harness.reconnect(node);
+      });
+      // Whenever a node becomes Ready again, cut the controller off from the API for 0.5 s, so that its removal
+      // of the NoSchedule taint fails.
+      harness.core.store.listen((change) => {
+        if (change.type !== "nodeReady" || change.ready !== "True") return;
+        harness.setWritable(0, false);
+        harness.at(harness.sim.now / SECOND + 0.5, () => harness.setWritable(0, true));
+      });
+      harness.run(900);
+      const waits = zone.flatMap((node) => {
+        if (harness.when(`node ${node} taints [${UNREACHABLE_SCHEDULE} ${UNREACHABLE_EXECUTE}]`).length > 0)
+          return [];
+        const ready = harness.when(`node ${node} True`)[0] as number;
+        return [(harness.when(`node ${node} taints []`)[0] as number) - ready];
+      });
+      expect(waits).toHaveLength(1);
+      for (const wait of waits) {
+        expect(wait).toBeGreaterThan(300 + pause);
+        expect(wait).toBeLessThan(310.1 + pause);
+      }
+    },
+  );
 
   it("whose clock is set back becomes Unknown about once a minute until the clock has caught up", () => {
     const harness = new NodeHarness({ zones: [10] });

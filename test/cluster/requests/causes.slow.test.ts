@@ -54,19 +54,18 @@ it.each([
   { when: "was broken already", drain: "4m", rollout: "2m" },
   { when: "was broken, but Ready without a probe", drain: "4m", rollout: "2m", container: "" },
   { when: "had a replacement that the rollout deleted", drain: "2m", rollout: "140s" },
-])("blames no failure for a broken version if the pod that it took $when", ({
-  drain,
-  rollout,
-  container = READINESS,
-}) => {
-  const { causes = [] } = run({
-    objects: app("web", { replicas: 1, container, deployment: "strategy: { type: Recreate }" }),
-    workload: [`rollouts: [{ at: ${rollout}, deployment: default/web, change: { ready: false } }]`],
-    spec: [MANAGED, SLOW_START, fail("drain", WEB_NODE, `at: ${drain}`)],
-  });
-  const lasting = causes.filter(({ ongoing }) => ongoing);
-  expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["brokenVersion", undefined]]);
-});
+])(
+  "blames no failure for a broken version if the pod that it took $when",
+  ({ drain, rollout, container = READINESS }) => {
+    const { causes = [] } = run({
+      objects: app("web", { replicas: 1, container, deployment: "strategy: { type: Recreate }" }),
+      workload: [`rollouts: [{ at: ${rollout}, deployment: default/web, change: { ready: false } }]`],
+      spec: [MANAGED, SLOW_START, fail("drain", WEB_NODE, `at: ${drain}`)],
+    });
+    const lasting = causes.filter(({ ongoing }) => ongoing);
+    expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["brokenVersion", undefined]]);
+  },
+);
 
 const CASES: readonly CauseCase[] = [
   [

@@ -21,19 +21,19 @@ describe("a Service with publishNotReadyAddresses", () => {
     expect(published?.capacity?.spans.at(-1)?.stage).toBe("ready");
   });
 
-  it.each([
-    PUBLISHING,
-    `${PUBLISHING}, trafficDistribution: PreferClose`,
-  ])("sends requests to a new pod before its readiness probe succeeds: %s", (service) => {
-    const scaleUp: Parts = {
-      spec: ["kubelet: { readiness: 40s }"],
-      workload: ["rollouts: [{ at: 2m, deployment: default/web, change: { replicas: 3 } }]"],
-    };
-    const result = run({ ...scaleUp, objects: app("web", { service }) });
-    expect(totalsOf(run(scaleUp)).failed).toBe(0);
-    expect(result.causes).toMatchObject([{ kind: "notReadyPublished" }]);
-    // A third of 50 requests per second fail for the 40 s of the start-up.
-    expect(totalsOf(result).failed / ((50 / 3) * 40)).toBeCloseTo(1, 1);
-    expect(result.causes?.[0]?.fromUs).toBeLessThan(2 * MINUTE + 10 * SECOND);
-  });
+  it.each([PUBLISHING, `${PUBLISHING}, trafficDistribution: PreferClose`])(
+    "sends requests to a new pod before its readiness probe succeeds: %s",
+    (service) => {
+      const scaleUp: Parts = {
+        spec: ["kubelet: { readiness: 40s }"],
+        workload: ["rollouts: [{ at: 2m, deployment: default/web, change: { replicas: 3 } }]"],
+      };
+      const result = run({ ...scaleUp, objects: app("web", { service }) });
+      expect(totalsOf(run(scaleUp)).failed).toBe(0);
+      expect(result.causes).toMatchObject([{ kind: "notReadyPublished" }]);
+      // A third of 50 requests per second fail for the 40 s of the start-up.
+      expect(totalsOf(result).failed / ((50 / 3) * 40)).toBeCloseTo(1, 1);
+      expect(result.causes?.[0]?.fromUs).toBeLessThan(2 * MINUTE + 10 * SECOND);
+    },
+  );
 });

@@ -140,19 +140,19 @@ describe("the isolation audit", () => {
 });
 
 describe("the invariants of --check", () => {
-  it.each([
-    [["etcd-east-0"]],
-    [["etcd-east-0", "etcd-east-1", "etcd-east-2"]],
-  ])("hold across a restore of %j", (restore) => {
-    const run = runOf((d) =>
-      d.add("actors", {
-        name: "admin",
-        at: "2m",
-        do: [{ backup: "etcd-east-0" }, { wait: "1m" }, { restore }],
-      }),
-    );
-    expect(run.conditions?.map(({ cause }) => cause)).toContain("restored");
-  });
+  it.each([[["etcd-east-0"]], [["etcd-east-0", "etcd-east-1", "etcd-east-2"]]])(
+    "hold across a restore of %j",
+    (restore) => {
+      const run = runOf((d) =>
+        d.add("actors", {
+          name: "admin",
+          at: "2m",
+          do: [{ backup: "etcd-east-0" }, { wait: "1m" }, { restore }],
+        }),
+      );
+      expect(run.conditions?.map(({ cause }) => cause)).toContain("restored");
+    },
+  );
 });
 
 describe("the invariants of the results", () => {

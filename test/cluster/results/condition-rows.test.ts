@@ -157,15 +157,18 @@ describe("the pods that are stuck at the end", () => {
     [5, [], "evictionsHeldBack 1 100-end 3 of 5 nodes of a are not Ready"],
     [4, [], "tolerated"],
     [5, NO_EXECUTE, "tolerated"],
-  ])("in an unhealthy zone of 5 nodes, if up to %d are a small cluster and the taints are %j: %s", (size, taints, text) => {
-    const model = modelWith({
-      topology: { ...TOPOLOGY, nodes: TOPOLOGY.nodes.map((node) => ({ ...node, centre: 0 })) },
-      controlPlane: {
-        controllerManager: { ...CONTROL_PLANE.controllerManager, largeClusterSizeThreshold: size },
-      },
-    });
-    expect(rowsOf(storeOf({ pods: [podRecord(0)] }, [0, 1, 3], taints), false, model)[0]).toContain(text);
-  });
+  ])(
+    "in an unhealthy zone of 5 nodes, if up to %d are a small cluster and the taints are %j: %s",
+    (size, taints, text) => {
+      const model = modelWith({
+        topology: { ...TOPOLOGY, nodes: TOPOLOGY.nodes.map((node) => ({ ...node, centre: 0 })) },
+        controlPlane: {
+          controllerManager: { ...CONTROL_PLANE.controllerManager, largeClusterSizeThreshold: size },
+        },
+      });
+      expect(rowsOf(storeOf({ pods: [podRecord(0)] }, [0, 1, 3], taints), false, model)[0]).toContain(text);
+    },
+  );
 });
 
 describe("a controller that waits for an old pod", () => {
@@ -452,17 +455,20 @@ describe("Jobs", () => {
     ["Allow", [], "missedRuns 2 200-940 3"],
     ["Forbid", [200], "missedRuns 2 200-940 3"],
     ["Forbid", [200, 940], "missedRuns noControllers 2 200-940 3"],
-  ] as const)("of a CronJob with %s, and without controllers at %j, give: %s", (concurrencyPolicy, gaps, expected) => {
-    const jobs = runs.map(({ job }) => ({ namespace: "shop", name: job, suspended: job !== "run-100" }));
-    const model = modelWith({
-      cronJobs: [
-        { ...cronJob, concurrencyPolicy },
-        { ...cronJob, runs: [] },
-      ],
-    });
-    const rows = missedRunRows(model, storeOf({ jobs }), (atUs) => gaps.some((at) => seconds(at) === atUs));
-    expect(rows.map(textOf)).toEqual([expected]);
-  });
+  ] as const)(
+    "of a CronJob with %s, and without controllers at %j, give: %s",
+    (concurrencyPolicy, gaps, expected) => {
+      const jobs = runs.map(({ job }) => ({ namespace: "shop", name: job, suspended: job !== "run-100" }));
+      const model = modelWith({
+        cronJobs: [
+          { ...cronJob, concurrencyPolicy },
+          { ...cronJob, runs: [] },
+        ],
+      });
+      const rows = missedRunRows(model, storeOf({ jobs }), (atUs) => gaps.some((at) => seconds(at) === atUs));
+      expect(rows.map(textOf)).toEqual([expected]);
+    },
+  );
 
   it("fail by disruptions only if those alone exceed the backoffLimit, and share a row with the same cause", () => {
     const failed = (id: number, name: string, at: number, fields: Partly<JobRecord> = {}) =>
@@ -617,13 +623,16 @@ describe("the conditions that are recorded during a run", () => {
     ["overQuota", 160, ["overQuota 1 100-160"]],
     ["drain", 120, ["drain 1 100-120"]],
     ["overQuota", undefined, ["overQuota 1 100-end"]],
-  ] as const)("turn reports of %s with 3 and then 1 pods, from 100s until %s, into %j", (condition, until, expected) => {
-    const { conditions, rows } = conditionsOf();
-    conditions.report("key", conditionRow(WEB, condition, 0, 0, { amount: 3 }), seconds(100));
-    conditions.report("key", conditionRow(WEB, condition, 0, 0), seconds(110));
-    if (until !== undefined) conditions.report("key", undefined, seconds(until));
-    expect(rows()).toEqual(expected);
-  });
+  ] as const)(
+    "turn reports of %s with 3 and then 1 pods, from 100s until %s, into %j",
+    (condition, until, expected) => {
+      const { conditions, rows } = conditionsOf();
+      conditions.report("key", conditionRow(WEB, condition, 0, 0, { amount: 3 }), seconds(100));
+      conditions.report("key", conditionRow(WEB, condition, 0, 0), seconds(110));
+      if (until !== undefined) conditions.report("key", undefined, seconds(until));
+      expect(rows()).toEqual(expected);
+    },
+  );
 
   it.each<[string, number[], Partly<Model>, number[]]>([
     ["unheard", [3, 0], {}, [0]],

@@ -166,9 +166,12 @@ describe("the data in etcd", () => {
     ["2+2+1", [0, 0, 1, 1, 2], [0, 1], [0.001, 0.01, 900]],
     ["2+0+1", [0, 0, 2], [0], [0.002, 0.02, 900]],
     ["3", [0, 0, 0], [0], [">= 100", ">= 1000", 900]],
-  ])("with the members %s %j loses one link latency of writes if %j hold half of them", (_, members, down, expected) => {
-    expect(lossOf({}, [[100, down]], members).values).toEqual(expected);
-  });
+  ])(
+    "with the members %s %j loses one link latency of writes if %j hold half of them",
+    (_, members, down, expected) => {
+      expect(lossOf({}, [[100, down]], members).values).toEqual(expected);
+    },
+  );
 
   it("loses the writes of every restore, and has the longest period with any as its RPO", () => {
     const losses = unstartedCluster(threeCentresScenario("    []")).etcdLosses;

@@ -105,11 +105,14 @@ describe("a period in which the scheduler has no leader", () => {
     [200, [[160, null]], true],
     [200, [[159, null]], false],
     [159, [[0, 50]], false],
-  ])("until %s, with etcd leaderless in %j, lasts the 60s that are reported: %s", (until, etcd, isReported) => {
-    const rows = etcd.map(([from, to]) => conditionRow("etcd", "noLeader", from, to));
-    const row = conditionRow("kube-scheduler", "noLeader", 100, until, { cause: "noApi", unit: "members" });
-    expect(gapsUntil(until).rows(seconds(1000), rows)).toEqual(isReported ? [row] : []);
-  });
+  ])(
+    "until %s, with etcd leaderless in %j, lasts the 60s that are reported: %s",
+    (until, etcd, isReported) => {
+      const rows = etcd.map(([from, to]) => conditionRow("etcd", "noLeader", from, to));
+      const row = conditionRow("kube-scheduler", "noLeader", 100, until, { cause: "noApi", unit: "members" });
+      expect(gapsUntil(until).rows(seconds(1000), rows)).toEqual(isReported ? [row] : []);
+    },
+  );
 
   it("includes its start but not its end", () => {
     const isOpenAt = (at: number) => gapsUntil(160).isOpenAt("kube-scheduler", seconds(at));

@@ -43,20 +43,23 @@ it.each<[[number, number][], number, boolean]>([
     20,
     false,
   ],
-])("a Service that served half of its requests, and then has the rates %j, is down for %ds", (steps, length, needsRepair) => {
-  const row = failureRow({ preShare: 0.5 });
-  const histories = new Map([[SERVICE, successHistory([0, 0.5], [100, 0], ...steps)]]);
-  const failures = [
-    { ...row, endedUs: seconds(200), users: [{ stage: "repaired" }] },
-    { ...row, endedUs: seconds(105) },
-  ] as const;
-  const { measure } = serviceOutage(row, row, [SERVICE], modelWith().metrics);
-  expect(measure(partly({ histories, failures, endUs: seconds(1000) }), seconds(400))).toEqual({
-    lengthUs: seconds(length),
-    needsRepair,
-    ...(length === 300 && { isOngoing: true }),
-  });
-});
+])(
+  "a Service that served half of its requests, and then has the rates %j, is down for %ds",
+  (steps, length, needsRepair) => {
+    const row = failureRow({ preShare: 0.5 });
+    const histories = new Map([[SERVICE, successHistory([0, 0.5], [100, 0], ...steps)]]);
+    const failures = [
+      { ...row, endedUs: seconds(200), users: [{ stage: "repaired" }] },
+      { ...row, endedUs: seconds(105) },
+    ] as const;
+    const { measure } = serviceOutage(row, row, [SERVICE], modelWith().metrics);
+    expect(measure(partly({ histories, failures, endUs: seconds(1000) }), seconds(400))).toEqual({
+      lengthUs: seconds(length),
+      needsRepair,
+      ...(length === 300 && { isOngoing: true }),
+    });
+  },
+);
 
 it.each([
   [DB, 100, 199, 99, false],

@@ -248,16 +248,19 @@ describe("why a quorum was lost", () => {
     [3, 2, [0], [], { kind: "noRule", domain: "node" }],
     [4, 3, [0, 1, 4], [], { kind: "noRule", domain: "zone" }],
     [3, 2, [0, 1], [2, 3, 4], { kind: "nowhereElse" }],
-  ])("of %d members that need %d, if the nodes %j fail and %j are down already", (members, quorum, failed, downNodes, expected) => {
-    const placements = new Placements(modelWith({ downNodes }));
-    expect(
-      placements.explainQuorum(webPod(), ({ id }) => failed.includes(id), {
-        workloads: [WEB],
-        members,
-        quorum,
-      }),
-    ).toEqual(expected);
-  });
+  ])(
+    "of %d members that need %d, if the nodes %j fail and %j are down already",
+    (members, quorum, failed, downNodes, expected) => {
+      const placements = new Placements(modelWith({ downNodes }));
+      expect(
+        placements.explainQuorum(webPod(), ({ id }) => failed.includes(id), {
+          workloads: [WEB],
+          members,
+          quorum,
+        }),
+      ).toEqual(expected);
+    },
+  );
 });
 
 describe("the facts of a cause", () => {

@@ -2,7 +2,7 @@
  * For each failure, a run splits two recovery times into stages: the time until users are served again, and
  * the time until all lost pods are replaced. These tests check that the stages add up to those totals.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { StageSpan } from "../../../src/base/metrics/recovery-breakdown.js";
 import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
@@ -35,7 +35,7 @@ const seconds = (spans: readonly StageSpan[] = []) =>
   Object.fromEntries(spans.map(({ stage, fromUs, toUs }) => [stage, Math.round((toUs - fromUs) / SECOND)]));
 
 describe("the users and capacity breakdowns", () => {
-  it("add up exactly to the RTO and the time to full capacity, under random failures", () => {
+  it("add up exactly to the RTO and the time to full capacity, under random failures", async () => {
     const scope = fc.constantFrom(
       "{ node: production-web-0 }",
       "{ node: remote-dr-web-1 }",
@@ -56,7 +56,7 @@ describe("the users and capacity breakdowns", () => {
     );
     let recovered = 0;
     let restored = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(failure, { minLength: 1, maxLength: 3 }), (failures) => {
         const lines = failures.map(
           ([kind, where, at, until], index) =>

@@ -247,22 +247,25 @@ describe("a failure", () => {
     ["power", [true, true, true, true, false]],
     ["isolate", [false, false, true, true, false]],
     ["clock", [false, false, true, false, true]],
-  ] as const)("of the kind %s marks its nodes until the grace period and a minute after its repair", (kind, expected) => {
-    const { tracker } = failureOf([], kind);
-    const stateOf = (node: number, time: number) => [
-      tracker.failedNodes.isDown(node),
-      tracker.failedNodes.isStopped(podRecord(0, { node, boundUs: plus(0) })),
-      tracker.failedNodes.isAffected(node, plus(time)),
-      tracker.failedNodes.isDisrupted(node, plus(time)),
-      tracker.failedNodes.isClockSkewed(node),
-    ];
-    expect(stateOf(1, 5)).toEqual(expected);
-    expect(stateOf(2, 5)).not.toContain(true);
-    expect(tracker.failedNodes.isStopped(podRecord(0, { boundUs: plus(1) }))).toBe(false);
-    tracker.end(0, 0, plus(10));
-    expect(stateOf(1, 109)).toEqual([false, false, ...expected.slice(2)]);
-    expect(stateOf(1, 110)).not.toContain(true);
-  });
+  ] as const)(
+    "of the kind %s marks its nodes until the grace period and a minute after its repair",
+    (kind, expected) => {
+      const { tracker } = failureOf([], kind);
+      const stateOf = (node: number, time: number) => [
+        tracker.failedNodes.isDown(node),
+        tracker.failedNodes.isStopped(podRecord(0, { node, boundUs: plus(0) })),
+        tracker.failedNodes.isAffected(node, plus(time)),
+        tracker.failedNodes.isDisrupted(node, plus(time)),
+        tracker.failedNodes.isClockSkewed(node),
+      ];
+      expect(stateOf(1, 5)).toEqual(expected);
+      expect(stateOf(2, 5)).not.toContain(true);
+      expect(tracker.failedNodes.isStopped(podRecord(0, { boundUs: plus(1) }))).toBe(false);
+      tracker.end(0, 0, plus(10));
+      expect(stateOf(1, 109)).toEqual([false, false, ...expected.slice(2)]);
+      expect(stateOf(1, 110)).not.toContain(true);
+    },
+  );
 
   it("is numbered from its second occurrence, and the oldest active one explains a node", () => {
     const { tracker, begin } = failureOf([]);

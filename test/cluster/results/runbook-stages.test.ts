@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { FailureRow } from "../../../src/base/metrics/replication.js";
 import type { RunbookRun, RunbookStep } from "../../../src/base/metrics/runbooks.js";
@@ -110,7 +110,7 @@ describe("the stages of a recovery by runbook", () => {
     );
   });
 
-  it("add up to the RTO and never overlap, for any runbooks", () => {
+  it("add up to the RTO and never overlap, for any runbooks", async () => {
     const time = fc.integer({ min: 0, max: 6 }).map((count) => 100 * count);
     const step = fc.tuple(
       fc.constantFrom("forceNewCluster", "scale", "wait", "waitUntil", "outOfService"),
@@ -118,7 +118,7 @@ describe("the stages of a recovery by runbook", () => {
     );
     const runbooks = fc.array(fc.tuple(time, time, time, fc.array(step, { maxLength: 4 })), { maxLength: 4 });
     let credited = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(runbooks, fc.constantFrom(0, 300), fc.boolean(), (all, after, isRepaired) => {
         const own = spansEndingAt([isRepaired ? "repaired" : "controlPlane", 500], ["podsReady", 821]);
         const spans = spansWith(

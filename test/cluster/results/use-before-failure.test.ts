@@ -42,17 +42,17 @@ function runsOf(controlPlane: object, process: object) {
   };
 }
 
-it.each([
-  { etcd: { members: { a: 1 } } },
-  { managed: true },
-])("equals the reference with the control plane %j", (plane) => {
-  const { use, reference } = runsOf(plane, { poisson: "20/min" });
-  expect(reference.map(({ metric }) => metric)).toEqual(
-    expect.arrayContaining(["nodesUsed", "podsPlaced", "nodeHours", "cost"]),
-  );
-  expect(use.until(AT_US)?.filter(isImprovedByHarm)).toEqual(reference);
-  expect([use.until(AT_US - 1), use.until(seconds(70))]).toEqual([undefined, undefined]);
-});
+it.each([{ etcd: { members: { a: 1 } } }, { managed: true }])(
+  "equals the reference with the control plane %j",
+  (plane) => {
+    const { use, reference } = runsOf(plane, { poisson: "20/min" });
+    expect(reference.map(({ metric }) => metric)).toEqual(
+      expect.arrayContaining(["nodesUsed", "podsPlaced", "nodeHours", "cost"]),
+    );
+    expect(use.until(AT_US)?.filter(isImprovedByHarm)).toEqual(reference);
+    expect([use.until(AT_US - 1), use.until(seconds(70))]).toEqual([undefined, undefined]);
+  },
+);
 
 it("leaves it to the reference if anything else, such as an arrival, happens at the instant of the failure", () => {
   expect(runsOf({ managed: true }, { every: "10s" }).use.until(AT_US)).toBeUndefined();

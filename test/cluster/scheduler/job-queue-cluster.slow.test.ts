@@ -100,23 +100,23 @@ it("Fcfs keeps the place of a pod that lacks a whole GPU, although the node's to
   expect(boundAt({ policy: "Fcfs", allocatable, ...pods })).toEqual([0, 0, 0, 10, 10]);
 });
 
-it.each([
-  "Fcfs",
-  "EasyBackfill",
-])("%s keeps the place of a gang whose pods are still being created", (policy) => {
-  const log = [
-    { at: 60, run: 300, size: 60 },
-    { at: 61, run: 1_200, size: 1 },
-  ];
-  const minutes = boundAt({
-    policy,
-    allocatable: { cpu: "60" },
-    controlPlane: { managed: true },
-    workload: { traces: [{ tasks: { file: "tasks.csv", order: "recorded" } }] },
-    files: { "tasks.csv": tasksOf(log) },
-  });
-  expect(minutes.toSorted()).toEqual([...Array(60).fill(1), 6]);
-});
+it.each(["Fcfs", "EasyBackfill"])(
+  "%s keeps the place of a gang whose pods are still being created",
+  (policy) => {
+    const log = [
+      { at: 60, run: 300, size: 60 },
+      { at: 61, run: 1_200, size: 1 },
+    ];
+    const minutes = boundAt({
+      policy,
+      allocatable: { cpu: "60" },
+      controlPlane: { managed: true },
+      workload: { traces: [{ tasks: { file: "tasks.csv", order: "recorded" } }] },
+      files: { "tasks.csv": tasksOf(log) },
+    });
+    expect(minutes.toSorted()).toEqual([...Array(60).fill(1), 6]);
+  },
+);
 
 it("Fcfs does not start a part of a PodGroup in a cluster that has Coscheduling", () => {
   const group = {

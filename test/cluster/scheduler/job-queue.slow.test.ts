@@ -31,7 +31,7 @@ function referenceStarts(
   const starts = new Map<LoggedJob, number>();
   const startOf = (job: LoggedJob): number => starts.get(job) ?? Number.POSITIVE_INFINITY;
   const sum = (jobs: readonly LoggedJob[]): number => jobs.reduce((total, { size }) => total + size, 0);
-  for (let now = 0; starts.size < log.length; ) {
+  for (let now = 0; starts.size < log.length;) {
     const running = log.filter((job) => startOf(job) <= now && startOf(job) + job.run > now);
     const free = cpus - sum(running);
     const [head, ...others] = log.filter((job) => job.at <= now && !starts.has(job)).sort(order);

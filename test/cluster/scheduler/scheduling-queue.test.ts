@@ -2,7 +2,7 @@
  * Tests the scheduling queue's rules one by one, and compares the queue with a reference implementation under
  * random sequences of operations.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import {
@@ -398,9 +398,9 @@ function byPriority(a: ReferencePod, b: ReferencePod): number {
 }
 
 describe("the scheduling queue and its reference implementation", () => {
-  it("agree on the sub-queue of every pod after every step of a random script", () => {
+  it("agree on the sub-queue of every pod after every step of a random script", async () => {
     const timed = fc.tuple(fc.constantFrom(0, 0, 1, 150, 700, 1000, 2000, 200_000), step);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(timed, { maxLength: 120 }), (script) => {
         const queue = new SchedulingQueue(LIMITS, RULES);
         const reference = new ReferenceQueue();

@@ -2,7 +2,7 @@
  * Tests which endpoints kube-proxy knows in each centre, at which centre user requests enter the cluster, and
  * the resulting success rate.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
 import { EndpointIndex } from "../../../src/cluster/controllers/endpoint-index.js";
@@ -203,9 +203,9 @@ describe("a Service's request totals", () => {
     expect(totalsAt(traffic, 60 * SECOND).answered).toBeCloseTo(4 * (20 + 10 * (5 / 6)), 9);
   });
 
-  it("equal a step-by-step sum of the success rate under random failures", () => {
+  it("equal a step-by-step sum of the success rate under random failures", async () => {
     const step = fc.record({ kind: fc.constantFrom("serve", "power", "cut", "isolate"), which: fc.nat(20) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 15 }), fc.nat(1_000), (steps, seed) => {
         const { harness, traffic, proxies, powerOff, powerOn } = setUp({
           seed: String(seed),

@@ -129,27 +129,27 @@ describe("the zone of a volume with Immediate binding", () => {
 });
 
 describe("a scenario that is opened as a snapshot", () => {
-  it.each([
-    "Immediate",
-    "WaitForFirstConsumer",
-  ])("keeps the volumes of its placed pods with %s", (volumeBindingMode) => {
-    const spec = {
-      containers: [{ name: "main", image: "db:1" }],
-      volumes: [{ name: "data", persistentVolumeClaim: { claimName: "a" } }],
-    };
-    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "db" }, spec };
-    const text = scenarioText({ ...EBS, volumeBindingMode }, [claim("a"), pod]);
-    const from = { readFile: () => text, list: () => undefined };
-    const { snapshot } = scenarioSnapshot(
-      "scenario.yaml",
-      from,
-      { isSettled: true, atUs: undefined },
-      () => {},
-    );
-    expect(snapshot.objects.filter(({ kind }) => kind === "PersistentVolume")).toMatchObject([
-      { claimRef: { name: "a" }, nodeAffinity: [{ matchExpressions: [{ key: ZONE }] }] },
-    ]);
-  });
+  it.each(["Immediate", "WaitForFirstConsumer"])(
+    "keeps the volumes of its placed pods with %s",
+    (volumeBindingMode) => {
+      const spec = {
+        containers: [{ name: "main", image: "db:1" }],
+        volumes: [{ name: "data", persistentVolumeClaim: { claimName: "a" } }],
+      };
+      const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "db" }, spec };
+      const text = scenarioText({ ...EBS, volumeBindingMode }, [claim("a"), pod]);
+      const from = { readFile: () => text, list: () => undefined };
+      const { snapshot } = scenarioSnapshot(
+        "scenario.yaml",
+        from,
+        { isSettled: true, atUs: undefined },
+        () => {},
+      );
+      expect(snapshot.objects.filter(({ kind }) => kind === "PersistentVolume")).toMatchObject([
+        { claimRef: { name: "a" }, nodeAffinity: [{ matchExpressions: [{ key: ZONE }] }] },
+      ]);
+    },
+  );
 });
 
 describe("a pod whose volume is in a zone", () => {

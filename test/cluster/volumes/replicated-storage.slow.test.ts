@@ -306,14 +306,14 @@ describe("the class of an existing claim", () => {
 });
 
 describe("spec.storage", () => {
-  it.each([
-    {},
-    { centres: ["a", "b"] },
-  ])("adds a standby to Portworx, whose workers still vote: %j", (more) => {
-    const entry = { class: "disk", standby: { centres: ["c"], lag: "1s" }, ...more };
-    const { model } = load(portworx("2", "a,b"), [entry]);
-    expect(model?.placedStores).toMatchObject([{ witnesses: [2], standby: { centres: [2] } }]);
-  });
+  it.each([{}, { centres: ["a", "b"] }])(
+    "adds a standby to Portworx, whose workers still vote: %j",
+    (more) => {
+      const entry = { class: "disk", standby: { centres: ["c"], lag: "1s" }, ...more };
+      const { model } = load(portworx("2", "a,b"), [entry]);
+      expect(model?.placedStores).toMatchObject([{ witnesses: [2], standby: { centres: [2] } }]);
+    },
+  );
 
   it("rejects a cluster that reaches only a standby", () => {
     const clusters = ["city", "remote"].map((site) => ({ name: `in-${site}`, centres: [site] }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { CallResult, WatchEnd } from "../../../src/etcd/clients/client.js";
 import type { PutRequest, WatchResponse } from "../../../src/etcd/requests.js";
@@ -164,8 +164,8 @@ describe("client calls to a member with random behaviour", () => {
     afterUs: fc.integer({ min: 0, max: 60_000 }),
   });
 
-  it("each call ends once, no later than its deadline, and times out exactly at the deadline", () => {
-    fc.assert(
+  it("each call ends once, no later than its deadline, and times out exactly at the deadline", async () => {
+    await fc.assert(
       fc.property(
         fc.array(behaviour, { minLength: 1, maxLength: 30 }),
         fc.boolean(),

@@ -42,9 +42,12 @@ describe("the strict reconfiguration check", () => {
     [0, 0, false],
     [4, 3, true],
     [4, 2, false],
-  ])("with %i remaining voters of which %i have started, allows the removal: %s", (voters, started, allowed) => {
-    expect(isReadyToRemoveVoter({ voters, started })).toBe(allowed);
-  });
+  ])(
+    "with %i remaining voters of which %i have started, allows the removal: %s",
+    (voters, started, allowed) => {
+      expect(isReadyToRemoveVoter({ voters, started })).toBe(allowed);
+    },
+  );
 
   it.each([
     [1, 1, true],
@@ -52,9 +55,12 @@ describe("the strict reconfiguration check", () => {
     [3, 2, true],
     [3, 1, false],
     [2, 1, true],
-  ])("with %i voters of which %i have started, allows promoting a started learner: %s", (voters, started, allowed) => {
-    expect(isReadyToPromote({ voters, started })).toBe(allowed);
-  });
+  ])(
+    "with %i voters of which %i have started, allows promoting a started learner: %s",
+    (voters, started, allowed) => {
+      expect(isReadyToPromote({ voters, started })).toBe(allowed);
+    },
+  );
 
   it("allows adding a member with 1 of 1, 3 of 3 or 4 of 5 voters connected", () => {
     expect(isConnectedAfterAdding(1, 1)).toBe(true);

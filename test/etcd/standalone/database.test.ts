@@ -44,14 +44,14 @@ describe("growth", () => {
     expect(alarm?.facts?.database?.missingSteps).toEqual(["compact", "defragment", "disarm"]);
   });
 
-  it.each([
-    "compactionInterval",
-    "autoCompactionRetention",
-  ])("keeps one to two periods of history with %s", (field) => {
-    const run = runStudy(study("7m10s", `liveData: 100Mi, rewrites: 60Mi/m, ${field}: 1m`));
-    expect(run.conditions).toBeUndefined();
-    expect([mebibytes(run, "fileSize"), mebibytes(run, "sizeInUse")]).toEqual([220, 160]);
-  });
+  it.each(["compactionInterval", "autoCompactionRetention"])(
+    "keeps one to two periods of history with %s",
+    (field) => {
+      const run = runStudy(study("7m10s", `liveData: 100Mi, rewrites: 60Mi/m, ${field}: 1m`));
+      expect(run.conditions).toBeUndefined();
+      expect([mebibytes(run, "fileSize"), mebibytes(run, "sizeInUse")]).toEqual([220, 160]);
+    },
+  );
 
   it.each([
     ["compactionInterval", ["compact", "defragment", "disarm"]],
@@ -149,26 +149,25 @@ describe("a member that was down during the defragmentation", () => {
   const runWith = (etcd: string) =>
     runStudy(study("2m", `quota: 128Mi, fileSize: 128Mi, rewrites: 1Mi/s, ${etcd}`, events));
 
-  it.each([
-    "",
-    "writeSize: 8Ki",
-    "version: 3.6",
-  ])("keeps its file and raises the alarm with { %s }", (etcd) => {
-    const run = runWith(etcd);
-    const [, alarm] = rowsOf(run, "noSpace");
-    expect(alarm).toMatchObject({ cause: "freePages", untilUs: null });
-    expect((alarm?.fromUs ?? 0) / SECOND).toBeCloseTo(101, -0.5);
-    expect(mebibytes(run, "fileSize")).toBe(128);
-  });
+  it.each(["", "writeSize: 8Ki", "version: 3.6"])(
+    "keeps its file and raises the alarm with { %s }",
+    (etcd) => {
+      const run = runWith(etcd);
+      const [, alarm] = rowsOf(run, "noSpace");
+      expect(alarm).toMatchObject({ cause: "freePages", untilUs: null });
+      expect((alarm?.fromUs ?? 0) / SECOND).toBeCloseTo(101, -0.5);
+      expect(mebibytes(run, "fileSize")).toBe(128);
+    },
+  );
 
-  it.each([
-    "version: 3.6",
-    "snapshotCount: 1000",
-  ])("gets the leader's file once the log is compacted, with { %s }", (etcd) => {
-    const run = runWith(`writeSize: 8Ki, ${etcd}`);
-    expect(rowsOf(run, "noSpace")).toHaveLength(1);
-    expect(metric(run, "fileSize")).toBe(metric(run, "sizeInUse"));
-  });
+  it.each(["version: 3.6", "snapshotCount: 1000"])(
+    "gets the leader's file once the log is compacted, with { %s }",
+    (etcd) => {
+      const run = runWith(`writeSize: 8Ki, ${etcd}`);
+      expect(rowsOf(run, "noSpace")).toHaveLength(1);
+      expect(metric(run, "fileSize")).toBe(metric(run, "sizeInUse"));
+    },
+  );
 });
 
 describe("a defragmentation", () => {

@@ -78,24 +78,25 @@ function study(seed: number, events: number): string {
 }
 
 describe("random studies", () => {
-  it.each(
-    Array.from({ length: gateOrNightly(4, 12) }, (_, seed) => seed),
-  )("seed %i runs to the end and gives finite metrics", (seed) => {
-    const text = study(seed, 7);
-    let run: EtcdReplication;
-    try {
-      run = runStudy(text);
-    } catch (error) {
-      throw new Error(`${text}\n${error instanceof Error ? error.stack : String(error)}`);
-    }
-    for (const { metric, of, value } of run.metrics)
-      expect(Number.isFinite(value), `${metric} of ${of}`).toBe(true);
-    expect(run.occurrences.length).toBeGreaterThan(0);
-    for (const { atUs, endedUs, leaderUs, writeUs } of run.occurrences) {
-      for (const spanUs of [leaderUs, writeUs]) expect(spanUs ?? 0).toBeGreaterThanOrEqual(0);
-      if (endedUs !== null) expect(endedUs).toBeGreaterThanOrEqual(atUs);
-    }
-  });
+  it.each(Array.from({ length: gateOrNightly(4, 12) }, (_, seed) => seed))(
+    "seed %i runs to the end and gives finite metrics",
+    (seed) => {
+      const text = study(seed, 7);
+      let run: EtcdReplication;
+      try {
+        run = runStudy(text);
+      } catch (error) {
+        throw new Error(`${text}\n${error instanceof Error ? error.stack : String(error)}`);
+      }
+      for (const { metric, of, value } of run.metrics)
+        expect(Number.isFinite(value), `${metric} of ${of}`).toBe(true);
+      expect(run.occurrences.length).toBeGreaterThan(0);
+      for (const { atUs, endedUs, leaderUs, writeUs } of run.occurrences) {
+        for (const spanUs of [leaderUs, writeUs]) expect(spanUs ?? 0).toBeGreaterThanOrEqual(0);
+        if (endedUs !== null) expect(endedUs).toBeGreaterThanOrEqual(atUs);
+      }
+    },
+  );
 
   it("seed 3 gives the same run twice", () => {
     expect(runStudy(study(3, 7))).toEqual(runStudy(study(3, 7)));

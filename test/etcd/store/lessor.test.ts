@@ -197,7 +197,7 @@ describe("large numbers of leases", () => {
     expect(lessor.expired(10 * SECOND)).toEqual([1]);
   });
 
-  it("expire as in a reference implementation, ordered by time and id", () => {
+  it("expire as in a reference implementation, ordered by time and id", async () => {
     const step = fc.oneof(
       fc.record({
         type: fc.constant("grant" as const),
@@ -210,7 +210,7 @@ describe("large numbers of leases", () => {
       fc.record({ type: fc.constant("demote" as const) }),
       fc.record({ type: fc.constant("check" as const), limit: fc.integer({ min: 1, max: 3 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 0, max: 4 * SECOND }), step), { maxLength: 60 }),
         (steps) => {

@@ -27,8 +27,8 @@ function put(key: string, value = "v", lease = 0): LoggedRequest {
 }
 
 describe("the store and its reference implementation", () => {
-  it("return the same outcomes, events and revisions", () => {
-    fc.assert(
+  it("return the same outcomes, events and revisions", async () => {
+    await fc.assert(
       fc.property(log, (requests) => {
         const store = new Store(MODEL);
         const reference = new NaiveStore();
@@ -46,8 +46,8 @@ describe("the store and its reference implementation", () => {
     );
   });
 
-  it("return the same data or the same error at every revision", () => {
-    fc.assert(
+  it("return the same data or the same error at every revision", async () => {
+    await fc.assert(
       fc.property(log, fc.array(anyRange, { minLength: 1, maxLength: 5 }), (requests, ranges) => {
         const store = new Store(MODEL);
         const reference = new NaiveStore();
@@ -61,8 +61,8 @@ describe("the store and its reference implementation", () => {
     );
   });
 
-  it("return the same changes from the compaction revision on", () => {
-    fc.assert(
+  it("return the same changes from the compaction revision on", async () => {
+    await fc.assert(
       fc.property(log, (requests) => {
         const store = new Store(MODEL);
         const reference = new NaiveStore();
@@ -78,8 +78,8 @@ describe("the store and its reference implementation", () => {
     );
   });
 
-  it("return the same result for a read-only transaction, without a new revision", () => {
-    fc.assert(
+  it("return the same result for a read-only transaction, without a new revision", async () => {
+    await fc.assert(
       fc.property(log, anyTxn, (requests, txn) => {
         const reading = {
           ...txn,
@@ -101,8 +101,8 @@ describe("the store and its reference implementation", () => {
 });
 
 describe("members that applied the same log", () => {
-  it("have the same digest and the same hash at every revision", () => {
-    fc.assert(
+  it("have the same digest and the same hash at every revision", async () => {
+    await fc.assert(
       fc.property(log, (requests) => {
         const [one, other] = [new Store(MODEL), new Store({ ...MODEL, quotaBytes: -1 })];
         applied(requests, one);
@@ -138,8 +138,8 @@ describe("members that applied the same log", () => {
     expect(new Set(digests).size).toBe(last.length);
   });
 
-  it("are equal even if one of them was restored from a snapshot on the way", () => {
-    fc.assert(
+  it("are equal even if one of them was restored from a snapshot on the way", async () => {
+    await fc.assert(
       fc.property(log, fc.nat(), (requests, cut) => {
         const at = cut % (requests.length + 1);
         const original = new Store(MODEL);

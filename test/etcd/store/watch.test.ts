@@ -74,8 +74,8 @@ describe("watches and the reference implementation", () => {
     },
   );
 
-  it("agree under any sequence of requests, compactions, cancellations and snapshots", () => {
-    fc.assert(
+  it("agree under any sequence of requests, compactions, cancellations and snapshots", async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 80 }), (actions) => {
         const local = new Process();
         const reference = new NaiveStore();

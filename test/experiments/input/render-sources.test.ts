@@ -233,13 +233,13 @@ describe("an overlay in a scenario", () => {
     expect(result.unmodelled).toBeUndefined();
   });
 
-  it.each([
-    "replicas: [{ name: web, count: 3 }]",
-    "namePrefix: live-",
-  ])("needs kustomize for %s", async (field) => {
-    const problems = await problemsOf(overlay(`{ resources: [../base], ${field} }`));
-    expect(problems).toMatchObject([{ severity: "error", message: expect.stringContaining("kubectl") }]);
-  });
+  it.each(["replicas: [{ name: web, count: 3 }]", "namePrefix: live-"])(
+    "needs kustomize for %s",
+    async (field) => {
+      const problems = await problemsOf(overlay(`{ resources: [../base], ${field} }`));
+      expect(problems).toMatchObject([{ severity: "error", message: expect.stringContaining("kubectl") }]);
+    },
+  );
 
   it("may share an object with another overlay", async () => {
     const file = overlay("{ resources: [../base], namespace: shop }", {

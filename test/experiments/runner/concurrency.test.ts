@@ -26,19 +26,20 @@ describe("independent work", () => {
     expect([results, most]).toEqual([range(10), expected]);
   });
 
-  it.each([
-    0, 1, 2,
-  ])("throws the error of the earliest item once all have ended (%i workers)", async (workers) => {
-    const [begun, ended]: [number[], number[]] = [[], []];
-    const work = concurrently(range(10), { workers }, async (item) => {
-      begun.push(item);
-      ended.push(await afterTurns(item));
-      if (item > 0) throw new Error(`item ${item}`);
-    });
-    await expect(work).rejects.toThrow("item 1");
-    expect(ended.toSorted()).toEqual(begun);
-    expect(begun).toEqual(range(Math.max(2, 2 * workers)));
-  });
+  it.each([0, 1, 2])(
+    "throws the error of the earliest item once all have ended (%i workers)",
+    async (workers) => {
+      const [begun, ended]: [number[], number[]] = [[], []];
+      const work = concurrently(range(10), { workers }, async (item) => {
+        begun.push(item);
+        ended.push(await afterTurns(item));
+        if (item > 0) throw new Error(`item ${item}`);
+      });
+      await expect(work).rejects.toThrow("item 1");
+      expect(ended.toSorted()).toEqual(begun);
+      expect(begun).toEqual(range(Math.max(2, 2 * workers)));
+    },
+  );
 
   it("gives a choice its evidence in the order of the contenders", async () => {
     const assessed = await choose(() => [1, 5, 3], afterTurns, { workers: 2 });

@@ -122,7 +122,8 @@ describe("idle workers", () => {
       await run("one", [job]);
       await vi.waitFor(() => expect(aliveCount()).toBe(0), 20_000);
       expect(await run("two", ["a"])).toMatchObject([{ common: "two" }]);
-    }));
+    }),
+  );
 
   it("start early, up to the expected number of runs and the worker limit, and then run the jobs", async () => {
     await withEarlyWorkers({ workers: 3 }, async (expectRuns) => {

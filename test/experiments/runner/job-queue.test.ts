@@ -1,5 +1,5 @@
 /** Tests how the job queue distributes runs among lanes (one lane per worker), using a simulated clock. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { JobQueue } from "../../../src/experiments/runner/job-queue.js";
 import { planRuns, type RunIndex, startOrder } from "../../../src/experiments/runner/runs.js";
@@ -67,7 +67,7 @@ describe("the job queue", () => {
     expect([1, 1, 0, 0].map((lane) => queue.take(lane))).toEqual([2, 0, 1, undefined]);
   });
 
-  it("assigns each run once, leaves no lane idle while a run waits, and stays within two rounds of the order", () => {
+  it("assigns each run once, leaves no lane idle while a run waits, and stays within two rounds of the order", async () => {
     const upTo = (max: number) => fc.integer({ min: 1, max });
     const lengths = fc.array(upTo(50), { minLength: 1, maxLength: 30 });
     const property = fc.property(upTo(7), upTo(20), upTo(9), lengths, (policies, reps, lanes, durations) => {
@@ -84,6 +84,6 @@ describe("the job queue", () => {
       }
       expect(waiting.size).toBe(0);
     });
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
   });
 });

@@ -55,21 +55,22 @@ describe("the pool", () => {
     expect(new Set(finished).size).toBe(6);
   });
 
-  it.each([
-    0, 2,
-  ])("keeps the converted result of each run, and fails only the run whose conversion throws (%i workers)", async (workers) => {
-    const keep = ({ policy }: { policy: string }, { replication }: RunIndex): string => {
-      if (replication === 1) throw new Error("conversion failed");
-      return `${policy} ${replication}`;
-    };
-    const plan = scenarioPlan(scenarioOf(["ok"], 3), planRuns(1, 3), keep);
-    const outcomes = (await runPlan(plan, { workers, task })).map(scenarioOutcome);
-    expect(outcomes).toMatchObject([
-      { status: "done", replication: "ok 0" },
-      { status: "failed", error: expect.stringContaining("conversion failed") },
-      { status: "done", replication: "ok 2" },
-    ]);
-  });
+  it.each([0, 2])(
+    "keeps the converted result of each run, and fails only the run whose conversion throws (%i workers)",
+    async (workers) => {
+      const keep = ({ policy }: { policy: string }, { replication }: RunIndex): string => {
+        if (replication === 1) throw new Error("conversion failed");
+        return `${policy} ${replication}`;
+      };
+      const plan = scenarioPlan(scenarioOf(["ok"], 3), planRuns(1, 3), keep);
+      const outcomes = (await runPlan(plan, { workers, task })).map(scenarioOutcome);
+      expect(outcomes).toMatchObject([
+        { status: "done", replication: "ok 0" },
+        { status: "failed", error: expect.stringContaining("conversion failed") },
+        { status: "done", replication: "ok 2" },
+      ]);
+    },
+  );
 
   it("sends a worker its next job before handling the previous result", async () => {
     const steps: string[] = [];
@@ -143,21 +144,22 @@ describe("the pool", () => {
     expect(errorOf(outcomes[0])).toContain("missing.mjs");
   });
 
-  it.each([
-    1, 2,
-  ])("keeps finished runs and skips the others when it is aborted (%i workers)", async (workers) => {
-    const stop = new AbortController();
-    const outcomes = await runScenario(scenarioOf(["ok", "endless"], 2), planRuns(2, 2), {
-      workers,
-      task,
-      signal: stop.signal,
-      onOutcome: () => setTimeout(() => stop.abort(), 20),
-    });
-    expect(outcomes[0]).toMatchObject({ status: "done", cell: { policyIndex: 0, replication: 0 } });
-    expect(
-      outcomes.filter((outcome) => outcome.cell.policyIndex === 1).map((outcome) => outcome.status),
-    ).toEqual(["skipped", "skipped"]);
-  });
+  it.each([1, 2])(
+    "keeps finished runs and skips the others when it is aborted (%i workers)",
+    async (workers) => {
+      const stop = new AbortController();
+      const outcomes = await runScenario(scenarioOf(["ok", "endless"], 2), planRuns(2, 2), {
+        workers,
+        task,
+        signal: stop.signal,
+        onOutcome: () => setTimeout(() => stop.abort(), 20),
+      });
+      expect(outcomes[0]).toMatchObject({ status: "done", cell: { policyIndex: 0, replication: 0 } });
+      expect(
+        outcomes.filter((outcome) => outcome.cell.policyIndex === 1).map((outcome) => outcome.status),
+      ).toEqual(["skipped", "skipped"]);
+    },
+  );
 
   it("finishes the current run and then stops when it is aborted without workers", async () => {
     const stop = new AbortController();

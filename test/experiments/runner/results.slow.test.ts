@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { writeResult } from "../../../src/app/experiments/scenario-files.js";
 import { asTextCell } from "../../../src/base/csv-text.js";
@@ -451,7 +451,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     expect(files["timeseries.csv"]).toBe("policy,replication,timeSeconds\n");
   });
 
-  it("are the same if runs are formatted as they end, for any subset and order of runs", () => {
+  it("are the same if runs are formatted as they end, for any subset and order of runs", async () => {
     const [first, ...others] = runs() as [Replication, ...Replication[]];
     const spread = { workload: "deployment/shop/web", over: "centre", meanShare: 1 / 3, worstShare: 0.5 };
     const worst = { worstPods: 1, worstPlace: "production", worstUs: 7, leftPods: 1 };
@@ -461,7 +461,7 @@ default,0,0.000042,bind,shop/web-1,web-7
       ...others,
     ];
     const planned = planRuns(2, 2);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray([0, 1, 2, 3], { minLength: 1 }), fc.boolean(), (ended, events) => {
         const filesOf = <Run extends WritableRun>(keep: (run: Replication, cell: RunIndex) => Run) => {
           const outcomes = planned.map((cell): ScenarioOutcome<Run> => ({ status: "skipped", cell }));
@@ -487,7 +487,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     expect(lines.at(-1)).toBe("");
   });
 
-  it("quote the same fields as csv-stringify", () => {
+  it("quote the same fields as csv-stringify", async () => {
     const text = fc.string({ unit: fc.constantFrom(..."ab,;\"\n\r\t' =-#é"), maxLength: 4 });
     const cell = fc.oneof(text, fc.integer(), fc.constantFrom(null, true));
     const table = fc
@@ -495,7 +495,7 @@ default,0,0.000042,bind,shop/web-1,web-7
       .chain((columns) =>
         fc.array(fc.array(cell, { minLength: columns, maxLength: columns }), { minLength: 1, maxLength: 5 }),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(table, (rows) => {
         const header = (rows[0] ?? []).map((_, column) => `c${column}`);
         const written = [...csvChunks({ file: "x", header, rows })].join("");

@@ -61,15 +61,16 @@ describe("the runner", () => {
     expect(warnings).toHaveLength(1);
   });
 
-  it.each([
-    0, 2,
-  ])("stops if a run or a variant turns out to be invalid input (%i workers)", async (workers) => {
-    const refuse = (): never => {
-      throw new BadInput(["invalid"]);
-    };
-    await expect(runPlan(planOf(refuse), { workers, task: TASK })).rejects.toThrow("invalid");
-    await expect(
-      runPlan({ ...planOf(() => 0), simulation: refuse }, { workers, task: TASK }),
-    ).rejects.toThrow("invalid");
-  });
+  it.each([0, 2])(
+    "stops if a run or a variant turns out to be invalid input (%i workers)",
+    async (workers) => {
+      const refuse = (): never => {
+        throw new BadInput(["invalid"]);
+      };
+      await expect(runPlan(planOf(refuse), { workers, task: TASK })).rejects.toThrow("invalid");
+      await expect(
+        runPlan({ ...planOf(() => 0), simulation: refuse }, { workers, task: TASK }),
+      ).rejects.toThrow("invalid");
+    },
+  );
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { writeTables } from "../../../src/experiments/results/csv.js";
 import { readStudyRuns, runRowOf, runTables } from "../../../src/experiments/results/study-runs.js";
@@ -11,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), "seatrial-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("the stored runs of a study", () => {
-  it("are read back unchanged, including quotes, commas, line breaks and spaces", () => {
+  it("are read back unchanged, including quotes, commas, line breaks and spaces", async () => {
     const text = fc.string({ unit: fc.constantFrom(...'a," \r\né'), minLength: 1, maxLength: 5 });
     const property = fc.property(text, text, text, (label, of, warning) => {
       const names = { axes: ["axis"], labels: [[label]], policies: ["default"] };
@@ -22,6 +22,6 @@ describe("the stored runs of a study", () => {
       writeTables(folder, runTables(names, runs, rows), () => ({}));
       expect(resultsOf(readStudyRuns(folder, names))).toEqual([result, result]);
     });
-    fc.assert(property, { seed: 1, numRuns: 60 });
+    await fc.assert(property, { seed: 1, numRuns: 60 });
   });
 });

@@ -54,9 +54,12 @@ describe("a clear difference", () => {
     [0, 0, 0, false],
     [1e9, Infinity, 5, true],
     [Infinity, Infinity, 0, false],
-  ])("between the single values %d and %d, at a resolution of %d: %s", (value, other, resolution, isClear) => {
-    expect(isClearlyLower(value, other, resolution)).toBe(isClear);
-  });
+  ])(
+    "between the single values %d and %d, at a resolution of %d: %s",
+    (value, other, resolution, isClear) => {
+      expect(isClearlyLower(value, other, resolution)).toBe(isClear);
+    },
+  );
 
   it("between means is marked exactly if the interval that is shown excludes 0", () => {
     const random = new RandomStreams("choice").counted("costs");

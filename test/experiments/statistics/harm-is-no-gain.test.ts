@@ -25,9 +25,15 @@ describe("the metrics before a failure", () => {
     ["4m", 0.5],
     ["2m", 0],
     ["1m", 0],
-  ])("count the nodes that a failure at %s takes, and leave the released metric as it is", async (at, nodesUsed) => {
-    expect(await valuesOf(specOf(IN_A, lossAt(at)))).toMatchObject({ nodesUsed, nodesUsedBeforeFailure: 2 });
-  });
+  ])(
+    "count the nodes that a failure at %s takes, and leave the released metric as it is",
+    async (at, nodesUsed) => {
+      expect(await valuesOf(specOf(IN_A, lossAt(at)))).toMatchObject({
+        nodesUsed,
+        nodesUsedBeforeFailure: 2,
+      });
+    },
+  );
 
   it("scale the cost to the length of the run", async () => {
     const spec = specOf(IN_A, lossAt("4m"), {}, { a: 2 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import {
@@ -83,10 +83,10 @@ describe("Student's t", () => {
     }
   });
 
-  it("comes close to the normal with many degrees of freedom, and is its own mirror image", () => {
+  it("comes close to the normal with many degrees of freedom, and is its own mirror image", async () => {
     expect(studentQuantile(1e6, 0.975)).toBeCloseTo(1.959966, 5);
     expect(studentQuantile(8, 0.1)).toBe(-studentQuantile(8, 0.9));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 200 }),
         fc.double({ min: 0.001, max: 0.999, noNaN: true }),
@@ -242,9 +242,9 @@ describe("paired differences", () => {
     expect(effectSize).toBeCloseTo(2 / Math.sqrt(5), 12);
   });
 
-  it("are significant exactly where their probability is below 0.05", () => {
+  it("are significant exactly where their probability is below 0.05", async () => {
     const values = fc.array(fc.integer({ min: -20, max: 40 }), { minLength: 2, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(values, (differences) => {
         const zeros = byReplication(seen(...differences.map(() => 0)));
         const { pValue, significant } = pairedDifference(zeros, byReplication(seen(...differences)));

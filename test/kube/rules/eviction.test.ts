@@ -12,13 +12,16 @@ describe("the status of a disruption budget", () => {
     [{ maxUnavailable: { absolute: 1 } }, 0, 0, 0],
     [{ maxUnavailable: { absolute: 1 } }, undefined, 0, 0],
     [{}, 7, 0, 0],
-  ])("%j with 5 healthy pods and a scale of %s wants %i and allows %i", (spec, scale, desiredHealthy, disruptionsAllowed) => {
-    expect(budgetStatus(spec, 5, () => scale)).toEqual({
-      currentHealthy: 5,
-      desiredHealthy,
-      disruptionsAllowed,
-    });
-  });
+  ])(
+    "%j with 5 healthy pods and a scale of %s wants %i and allows %i",
+    (spec, scale, desiredHealthy, disruptionsAllowed) => {
+      expect(budgetStatus(spec, 5, () => scale)).toEqual({
+        currentHealthy: 5,
+        desiredHealthy,
+        disruptionsAllowed,
+      });
+    },
+  );
 });
 
 describe("the eviction API", () => {

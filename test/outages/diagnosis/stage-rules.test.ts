@@ -285,13 +285,16 @@ describe("the stages that are shown", () => {
     ["created", "nodeFailure", "pod/shop/web", [], /bare pod/],
     ["serving", "oomKill", WEB, [], /^At the end, /],
     ["serving", "oomKill", WEB, [FULL], /^$/],
-  ])("say what an outage still waits for: %s after %s of %s, with the chain %j", (stage, kind, object, chain, expected) => {
-    const atEnd: Diagnosis = { cause: causeRow(kind, 0, 1, { object }), object, chain, field: undefined };
-    const text = outageText({ ...atEnd, atEnd, stages: [{ stage, durationUs: 1, isOpen: true }] });
-    expect(text).toMatch(expected);
-    // The hand-made row of an OOM kill has no limit to name.
-    if (kind !== "oomKill") expect(text).toMatchSnapshot();
-  });
+  ])(
+    "say what an outage still waits for: %s after %s of %s, with the chain %j",
+    (stage, kind, object, chain, expected) => {
+      const atEnd: Diagnosis = { cause: causeRow(kind, 0, 1, { object }), object, chain, field: undefined };
+      const text = outageText({ ...atEnd, atEnd, stages: [{ stage, durationUs: 1, isOpen: true }] });
+      expect(text).toMatch(expected);
+      // The hand-made row of an OOM kill has no limit to name.
+      if (kind !== "oomKill") expect(text).toMatchSnapshot();
+    },
+  );
 
   it("do not repeat the reason that the reader already knows, and say nothing without a named stage", () => {
     const field = { object: WEB, setting: "volumes" } as const;

@@ -451,17 +451,20 @@ describe("the diagnosis of a bad state", () => {
   it.each([
     [0, undefined],
     [1, 1],
-  ])("counts only the evictions of the descheduler that maxUnavailable: %i allows", (maxUnavailable, count) => {
-    const budget = `{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { maxUnavailable: ${maxUnavailable}, selector: { matchLabels: { app: web } } } }`;
-    const { conditions = [] } = run({
-      objects: [...app("web", { replicas: 3, resources: SMALL }), budget],
-      spec: [
-        "descheduler: { every: 1m }",
-        "actors: [{ name: cordon, at: 90s, do: [{ cordon: { node: a-w-0 } }] }]",
-      ],
-    });
-    expect(conditions.find(({ condition }) => condition === "evicted")?.amount).toBe(count);
-  });
+  ])(
+    "counts only the evictions of the descheduler that maxUnavailable: %i allows",
+    (maxUnavailable, count) => {
+      const budget = `{ apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: { name: web }, spec: { maxUnavailable: ${maxUnavailable}, selector: { matchLabels: { app: web } } } }`;
+      const { conditions = [] } = run({
+        objects: [...app("web", { replicas: 3, resources: SMALL }), budget],
+        spec: [
+          "descheduler: { every: 1m }",
+          "actors: [{ name: cordon, at: 90s, do: [{ cordon: { node: a-w-0 } }] }]",
+        ],
+      });
+      expect(conditions.find(({ condition }) => condition === "evicted")?.amount).toBe(count);
+    },
+  );
 
   it("blames no failure unless a run without it was simulated, and lacks the state", () => {
     const result = run({

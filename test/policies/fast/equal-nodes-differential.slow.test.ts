@@ -53,56 +53,59 @@ describe.each([
   // Without topology spreading, no zone scores higher than another, so nodes of all zones tie.
   [100, "heap", "not spread"],
   [30, "random", "not spread"],
-] as const)("scoring %i %% of hundreds of identical nodes, with ties broken by %s and pods %s", (percentage, tieBreak, how) => {
-  it("chooses the same nodes as the reference scan while pods and nodes come and go", () => {
-    const random = new RandomStreams("equals").stream("steps");
-    const cluster = new SmallCluster([]);
-    const { cache } = cluster;
-    const join = (id: number): void => {
-      const labels = { [LABEL_HOSTNAME]: `n${id}`, [LABEL_ZONE]: ["x", "y", "z"][id % 3] as string };
-      const allocatable = { cpu: fromWhole(16), memory: fromWhole(2 ** 34), pods: fromWhole(12) };
-      const facts = { name: `n${id}`, labels, taints: [], unschedulable: false, allocatable, images: [] };
-      cache.addNode(compileNode(facts, id, cluster.resources));
-    };
-    for (let id = 0; id < NODES; id++) join(id);
-    const [fast, reference] = [false, true].map(
-      (referenceScan) =>
-        new SchedulingFramework(
-          { ...defaultProfile(), percentageOfNodesToScore: percentage, tieBreak },
-          registryWith(),
-          {
-            cache,
-            nominator: new Nominator(),
-            streams: new RandomStreams("equals"),
-            podDisruptionBudgets: () => [],
-            referenceScan,
-          },
-        ),
-    ) as [SchedulingFramework, SchedulingFramework];
-    const placed: { readonly pod: PodInfo; readonly node: number }[] = [];
-    for (let step = 0; step < STEPS; step++) {
-      // The Deployments take turns for most of the steps, and are then chosen at random. Deployment "d"
-      // goes first. Once the other nodes are equally full, the nodes that its anti-affinity rules out are
-      // among those tied for the best score.
-      const testPod =
-        PODS[step < 1.75 * NODES ? (3 + Math.floor(step / PODS_PER_TURN)) % 4 : random.below(4)];
-      const pod = cluster.pod({
-        ...testPod,
-        ...(how !== "spread" && { defaultSpreadSelector: () => false }),
-      });
-      const decision = fast.schedule(pod);
-      expect(decision).toEqual(reference.schedule(pod));
-      if (decision.kind !== "scheduled") continue;
-      cache.addPod(pod, decision.node);
-      placed.push({ pod, node: decision.node });
-      const action = random.below(40);
-      const leaving = placed[random.below(placed.length)];
-      if (action < 12 && leaving !== undefined) {
-        placed.splice(placed.indexOf(leaving), 1);
-        cache.removePod(leaving.pod, leaving.node);
+] as const)(
+  "scoring %i %% of hundreds of identical nodes, with ties broken by %s and pods %s",
+  (percentage, tieBreak, how) => {
+    it("chooses the same nodes as the reference scan while pods and nodes come and go", () => {
+      const random = new RandomStreams("equals").stream("steps");
+      const cluster = new SmallCluster([]);
+      const { cache } = cluster;
+      const join = (id: number): void => {
+        const labels = { [LABEL_HOSTNAME]: `n${id}`, [LABEL_ZONE]: ["x", "y", "z"][id % 3] as string };
+        const allocatable = { cpu: fromWhole(16), memory: fromWhole(2 ** 34), pods: fromWhole(12) };
+        const facts = { name: `n${id}`, labels, taints: [], unschedulable: false, allocatable, images: [] };
+        cache.addNode(compileNode(facts, id, cluster.resources));
+      };
+      for (let id = 0; id < NODES; id++) join(id);
+      const [fast, reference] = [false, true].map(
+        (referenceScan) =>
+          new SchedulingFramework(
+            { ...defaultProfile(), percentageOfNodesToScore: percentage, tieBreak },
+            registryWith(),
+            {
+              cache,
+              nominator: new Nominator(),
+              streams: new RandomStreams("equals"),
+              podDisruptionBudgets: () => [],
+              referenceScan,
+            },
+          ),
+      ) as [SchedulingFramework, SchedulingFramework];
+      const placed: { readonly pod: PodInfo; readonly node: number }[] = [];
+      for (let step = 0; step < STEPS; step++) {
+        // The Deployments take turns for most of the steps, and are then chosen at random. Deployment "d"
+        // goes first. Once the other nodes are equally full, the nodes that its anti-affinity rules out are
+        // among those tied for the best score.
+        const testPod =
+          PODS[step < 1.75 * NODES ? (3 + Math.floor(step / PODS_PER_TURN)) % 4 : random.below(4)];
+        const pod = cluster.pod({
+          ...testPod,
+          ...(how !== "spread" && { defaultSpreadSelector: () => false }),
+        });
+        const decision = fast.schedule(pod);
+        expect(decision).toEqual(reference.schedule(pod));
+        if (decision.kind !== "scheduled") continue;
+        cache.addPod(pod, decision.node);
+        placed.push({ pod, node: decision.node });
+        const action = random.below(40);
+        const leaving = placed[random.below(placed.length)];
+        if (action < 12 && leaving !== undefined) {
+          placed.splice(placed.indexOf(leaving), 1);
+          cache.removePod(leaving.pod, leaving.node);
+        }
+        if (action === 39) join(cache.nodeIdsEnd);
       }
-      if (action === 39) join(cache.nodeIdsEnd);
-    }
-    expect(placed.length).toBeGreaterThan(NODES);
-  });
-});
+      expect(placed.length).toBeGreaterThan(NODES);
+    });
+  },
+);

@@ -238,18 +238,19 @@ const PROFILES: readonly (readonly [string, ProfileSpec, typeof DEPLOYMENTS?])[]
 
 for (const [title, profile, deployments] of PROFILES)
   describe(`with ${title}`, () => {
-    it.each(
-      Array.from({ length: RUNS }, (_, nth) => nth),
-    )("both scans make the same decisions in run %i", (nth) => {
-      const score = vi.spyOn(FastScan.prototype, "score");
-      try {
-        const run = new DifferentialRun(`${title}/${nth}`, profile, deployments);
-        for (let id = 0; id < STEPS; id++) run.step(id);
-        expect(score.mock.calls.length, "decisions made by the fast scan").toBeGreaterThan(STEPS / 10);
-      } finally {
-        vi.restoreAllMocks();
-      }
-    });
+    it.each(Array.from({ length: RUNS }, (_, nth) => nth))(
+      "both scans make the same decisions in run %i",
+      (nth) => {
+        const score = vi.spyOn(FastScan.prototype, "score");
+        try {
+          const run = new DifferentialRun(`${title}/${nth}`, profile, deployments);
+          for (let id = 0; id < STEPS; id++) run.step(id);
+          expect(score.mock.calls.length, "decisions made by the fast scan").toBeGreaterThan(STEPS / 10);
+        } finally {
+          vi.restoreAllMocks();
+        }
+      },
+    );
   });
 
 it("both scans agree when a Deployment runs on more nodes than are scored", () => {

@@ -239,22 +239,23 @@ describe.each([
   [120, 100],
   [200, 5],
 ])("%i nodes, %i per cent scored", (nodes, percentage) => {
-  it.each(
-    Array.from({ length: RUNS }, (_, run) => run),
-  )("both scans make the same decisions in run %i", (seed) => {
-    const scan = vi.spyOn(FastScan.prototype, "scanWithRejections");
-    const run = new DifferentialRun(`preemption/${seed}`, nodes, percentage);
-    for (let step = 0; step < STEPS; step++) run.step(true);
-    run.vacateAll();
-    for (let step = 0; step < STEPS / 4; step++) run.step(false);
-    expect(run.seen.scheduled).toBeGreaterThan(STEPS / 10);
-    expect(run.seen.unschedulable).toBeGreaterThan(STEPS / 10);
-    expect(scan.mock.calls.length).toBeGreaterThan(STEPS / 2);
-    // Not every seed has the rare cases. The first one, which is always run, must have them.
-    if (seed > 0) return;
-    expect(run.seen.gpuFit).toBeGreaterThan(0);
-    if (percentage < 100) expect(run.seen.elsewhere).toBeGreaterThan(0);
-  });
+  it.each(Array.from({ length: RUNS }, (_, run) => run))(
+    "both scans make the same decisions in run %i",
+    (seed) => {
+      const scan = vi.spyOn(FastScan.prototype, "scanWithRejections");
+      const run = new DifferentialRun(`preemption/${seed}`, nodes, percentage);
+      for (let step = 0; step < STEPS; step++) run.step(true);
+      run.vacateAll();
+      for (let step = 0; step < STEPS / 4; step++) run.step(false);
+      expect(run.seen.scheduled).toBeGreaterThan(STEPS / 10);
+      expect(run.seen.unschedulable).toBeGreaterThan(STEPS / 10);
+      expect(scan.mock.calls.length).toBeGreaterThan(STEPS / 2);
+      // Not every seed has the rare cases. The first one, which is always run, must have them.
+      if (seed > 0) return;
+      expect(run.seen.gpuFit).toBeGreaterThan(0);
+      if (percentage < 100) expect(run.seen.elsewhere).toBeGreaterThan(0);
+    },
+  );
 });
 
 function schedulerOf({ cache }: SmallCluster, referenceScan = false): SchedulingFramework {
@@ -267,20 +268,21 @@ function schedulerOf({ cache }: SmallCluster, referenceScan = false): Scheduling
   });
 }
 
-it.each([
-  0, 99, 100, 199,
-])("counts the infeasible nominated node %i once, whether it is inside or outside the sample of nodes", (node) => {
-  const nodes = Array.from({ length: 200 }, (_, id) => ({ name: `n${id}`, cpu: id === node ? "1" : "4" }));
-  const [fast, reference] = [false, true].map((referenceScan) => {
-    const cluster = new SmallCluster(nodes);
-    const scheduler = schedulerOf(cluster, referenceScan);
-    const pod = cluster.pod({ cpu: "3" });
-    scheduler.nominate(pod, node);
-    return [scheduler.schedule(pod), scheduler.schedule(cluster.pod({ cpu: "3" }))];
-  });
-  expect(fast?.[0]).toMatchObject({ feasible: 100, evaluated: 101 });
-  expect(fast).toEqual(reference);
-});
+it.each([0, 99, 100, 199])(
+  "counts the infeasible nominated node %i once, whether it is inside or outside the sample of nodes",
+  (node) => {
+    const nodes = Array.from({ length: 200 }, (_, id) => ({ name: `n${id}`, cpu: id === node ? "1" : "4" }));
+    const [fast, reference] = [false, true].map((referenceScan) => {
+      const cluster = new SmallCluster(nodes);
+      const scheduler = schedulerOf(cluster, referenceScan);
+      const pod = cluster.pod({ cpu: "3" });
+      scheduler.nominate(pod, node);
+      return [scheduler.schedule(pod), scheduler.schedule(cluster.pod({ cpu: "3" }))];
+    });
+    expect(fast?.[0]).toMatchObject({ feasible: 100, evaluated: 101 });
+    expect(fast).toEqual(reference);
+  },
+);
 
 it("lets a nominated pod preempt right after a pod of the same shape failed because of that nomination", () => {
   const cluster = new SmallCluster([{ name: "n", cpu: "4", pods: [{ name: "weak", cpu: "2" }] }]);

@@ -2,7 +2,7 @@
  * The fast scan builds PreFilter states from counts of pods with the same namespace and labels.
  * These states must equal those that the plugins build by iterating over all pods.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ClusterGroups } from "../../../src/policies/fast/cluster-groups.js";
 import { compileNode } from "../../../src/policies/framework/node.js";
@@ -16,7 +16,7 @@ const RUNS = gateOrNightly(45, 150);
 const RULES = { spread: true, affinity: true };
 
 describe.each([interPodAffinity, podTopologySpread])("$name", (factory) => {
-  it("builds the same state from class counts as from all pods, before and after nodes change", () => {
+  it("builds the same state from class counts as from all pods, before and after nodes change", async () => {
     let states = 0;
     const property = fc.property(
       nodes(pods(RULES)),
@@ -42,7 +42,7 @@ describe.each([interPodAffinity, podTopologySpread])("$name", (factory) => {
         compare();
       },
     );
-    fc.assert(property, { seed: 20_261_225, numRuns: RUNS });
+    await fc.assert(property, { seed: 20_261_225, numRuns: RUNS });
     expect(states).toBeGreaterThan((2 * RUNS) / 3);
   });
 });

@@ -2,7 +2,7 @@
  * A differential test of the scheduler's optimised (fast) node scan. After random changes to the cluster, it
  * must make the same decisions as the reference scan, which runs the plugins on one node after another.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { fromWhole } from "../../../src/base/units/quantity.js";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -67,8 +67,8 @@ const extra: fc.Arbitrary<Partial<TestPod>> = fc.record({
  * A mix of random pods. Half may have topology spread constraints, and a sixth may also have pod affinity
  * terms. Two thirds get a selector for default spreading, as if they belonged to a Service.
  */
-const PODS = fc
-  .sample(
+const PODS = (
+  await fc.sample(
     fc.oneof(
       { weight: 3, arbitrary: podsWith({ extra }) },
       { weight: 2, arbitrary: podsWith({ spread: true, extra }) },
@@ -76,12 +76,12 @@ const PODS = fc
     ),
     { seed: 20_261_217, numRuns: 400 },
   )
-  .map((testPod, i) => ({
-    ...testPod,
-    volumes: testPod.namespace === "default" ? (testPod.volumes ?? []) : [],
-    terminating: false,
-    ...(i % 3 > 0 && { defaultSpreadSelector: (labels: Labels) => labels.app === testPod.labels?.app }),
-  }));
+).map((testPod, i) => ({
+  ...testPod,
+  volumes: testPod.namespace === "default" ? (testPod.volumes ?? []) : [],
+  terminating: false,
+  ...(i % 3 > 0 && { defaultSpreadSelector: (labels: Labels) => labels.app === testPod.labels?.app }),
+}));
 
 const userPolicy: PluginFactory = definePolicy({
   name: "LikesShortNames",

@@ -175,34 +175,37 @@ describe("pods with volumes", () => {
     [40, 100, 1],
     [64, 100, 4],
     [200, 0, 3],
-  ])("get the same decisions from both scans on %i nodes, with %i per cent scored and volume limits from %s", (nodes, percentage, limit) => {
-    const score = vi.spyOn(FastScan.prototype, "score");
-    const run = new VolumeRun(nodes, nodes, limit);
-    const { cache } = run.cluster;
-    const profile = { ...defaultProfile(), percentageOfNodesToScore: percentage };
-    const schedulers = [false, true].map(
-      (referenceScan) =>
-        new SchedulingFramework(profile, registryWith([]), {
-          cache,
-          nominator: new Nominator(),
-          streams: new RandomStreams("volumes"),
-          podDisruptionBudgets: () => [],
-          referenceScan,
-        }),
-    );
-    for (let step = 0; step < (nodes > 100 ? 100 : 250); step++) {
-      const pod = run.next(run.random.pick(1, 1, 2));
-      const [fast, reference] = schedulers.map((scheduler) => scheduler.schedule(pod)) as [
-        Decision,
-        Decision,
-      ];
-      expect(plain(fast)).toEqual(plain(reference));
-      if (fast.kind !== "scheduled") continue;
-      bindPodVolumes(run.table, pod, cache, fast.node);
-      run.place(pod, fast.node);
-    }
-    const scored = score.mock.calls.length;
-    score.mockRestore();
-    expect(scored, "decisions made by the fast scan").toBeGreaterThan(15);
-  });
+  ])(
+    "get the same decisions from both scans on %i nodes, with %i per cent scored and volume limits from %s",
+    (nodes, percentage, limit) => {
+      const score = vi.spyOn(FastScan.prototype, "score");
+      const run = new VolumeRun(nodes, nodes, limit);
+      const { cache } = run.cluster;
+      const profile = { ...defaultProfile(), percentageOfNodesToScore: percentage };
+      const schedulers = [false, true].map(
+        (referenceScan) =>
+          new SchedulingFramework(profile, registryWith([]), {
+            cache,
+            nominator: new Nominator(),
+            streams: new RandomStreams("volumes"),
+            podDisruptionBudgets: () => [],
+            referenceScan,
+          }),
+      );
+      for (let step = 0; step < (nodes > 100 ? 100 : 250); step++) {
+        const pod = run.next(run.random.pick(1, 1, 2));
+        const [fast, reference] = schedulers.map((scheduler) => scheduler.schedule(pod)) as [
+          Decision,
+          Decision,
+        ];
+        expect(plain(fast)).toEqual(plain(reference));
+        if (fast.kind !== "scheduled") continue;
+        bindPodVolumes(run.table, pod, cache, fast.node);
+        run.place(pod, fast.node);
+      }
+      const scored = score.mock.calls.length;
+      score.mockRestore();
+      expect(scored, "decisions made by the fast scan").toBeGreaterThan(15);
+    },
+  );
 });

@@ -46,19 +46,20 @@ const COMPARISONS = [
   ],
 ] as const;
 
-it.each(
-  COMPARISONS,
-)("recomputes a comparison with %s, which has the same columns on every seed", async (name, args, boundSeconds) => {
-  const headers = new Set<string>();
-  for (const seed of SEEDS) {
-    const result = await resultOf(["compare", ...args], seed, name.replaceAll(" ", "-"));
-    const [row = {}] = result.csv("policies.csv");
-    headers.add(Object.keys(row).join());
-    expect(row).toMatchObject({ seed, "nodesUsedBeforeFailure.meanNodes": expect.stringMatching(/\d/) });
-    expect(policyViolations(result, boundSeconds), `seed ${seed}`).toEqual([]);
-  }
-  expect(headers.size).toBe(1);
-});
+it.each(COMPARISONS)(
+  "recomputes a comparison with %s, which has the same columns on every seed",
+  async (name, args, boundSeconds) => {
+    const headers = new Set<string>();
+    for (const seed of SEEDS) {
+      const result = await resultOf(["compare", ...args], seed, name.replaceAll(" ", "-"));
+      const [row = {}] = result.csv("policies.csv");
+      headers.add(Object.keys(row).join());
+      expect(row).toMatchObject({ seed, "nodesUsedBeforeFailure.meanNodes": expect.stringMatching(/\d/) });
+      expect(policyViolations(result, boundSeconds), `seed ${seed}`).toEqual([]);
+    }
+    expect(headers.size).toBe(1);
+  },
+);
 
 it("recomputes a study whose failures take turns", async () => {
   for (const seed of SEEDS) {

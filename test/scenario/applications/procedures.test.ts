@@ -56,20 +56,21 @@ describe.each(BUILT_IN_PROFILES)("the procedures of $name", (profile) => {
   });
 });
 
-it.each(
-  Object.entries(EXTERNAL_PRESETS),
-)("the preset %s documents a promotion, but no forced quorum", (preset, product) => {
-  expect(procedures.parse(product.procedures)).toEqual(product.procedures);
-  const external = [{ name: "orders", preset, centres: ["a"], standby: { centres: ["c"], lag: "1s" } }];
-  const stores = storeRulesOf(compiledOf(scenarioText([], { external })).model);
-  expect(
-    stores.map((one) => [
-      isDocumented(one, "promoteCluster"),
-      isDocumented(one, "forceQuorum"),
-      restoresAlone(one),
-    ]),
-  ).toEqual([[true, false, true]]);
-});
+it.each(Object.entries(EXTERNAL_PRESETS))(
+  "the preset %s documents a promotion, but no forced quorum",
+  (preset, product) => {
+    expect(procedures.parse(product.procedures)).toEqual(product.procedures);
+    const external = [{ name: "orders", preset, centres: ["a"], standby: { centres: ["c"], lag: "1s" } }];
+    const stores = storeRulesOf(compiledOf(scenarioText([], { external })).model);
+    expect(
+      stores.map((one) => [
+        isDocumented(one, "promoteCluster"),
+        isDocumented(one, "forceQuorum"),
+        restoresAlone(one),
+      ]),
+    ).toEqual([[true, false, true]]);
+  },
+);
 
 describe("the procedures in a profile file", () => {
   const REFUSED = "refused: { because: it has no such command, instead: restore a backup }";

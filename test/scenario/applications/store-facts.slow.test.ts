@@ -9,31 +9,29 @@ import { generateScenario } from "../../../src/scenario/init/generate.js";
 import { company } from "../../outages/company.js";
 import { accepting, client, DB, lose, measured, STORE_FACTS, store } from "./stores.js";
 
-describe.each(Object.entries(STORE_FACTS))("The fact of %s", (_, {
-  objects,
-  spec,
-  field,
-  denied,
-  accepts,
-  harms,
-}) => {
-  const compiled = (more = {}) => company(2, objects, { ...spec, ...more });
-  const isListed = (more = {}) =>
-    unconditional(compiled(more).assumptions).some((one) => one.field === field);
+describe.each(Object.entries(STORE_FACTS))(
+  "The fact of %s",
+  (_, { objects, spec, field, denied, accepts, harms }) => {
+    const compiled = (more = {}) => company(2, objects, { ...spec, ...more });
+    const isListed = (more = {}) =>
+      unconditional(compiled(more).assumptions).some((one) => one.field === field);
 
-  it("does harm, unless the scenario denies it", () => {
-    // A fact with steps of its own does its harm without a failure.
-    const losses =
-      spec && "actors" in spec ? [{ ...lose("a"), failures: [] }] : ["a", "b", "c"].map((zone) => lose(zone));
-    const harm = (loss: object) =>
-      measured(compiled(loss), harms) - measured(compiled({ ...loss, ...denied }), harms);
-    expect(losses.some((loss) => harm(loss) > (harms === "rpo" ? 0.9 : 200))).toBe(true);
-  });
+    it("does harm, unless the scenario denies it", () => {
+      // A fact with steps of its own does its harm without a failure.
+      const losses =
+        spec && "actors" in spec
+          ? [{ ...lose("a"), failures: [] }]
+          : ["a", "b", "c"].map((zone) => lose(zone));
+      const harm = (loss: object) =>
+        measured(compiled(loss), harms) - measured(compiled({ ...loss, ...denied }), harms);
+      expect(losses.some((loss) => harm(loss) > (harms === "rpo" ? 0.9 : 200))).toBe(true);
+    });
 
-  it("is listed with its field, unless it is denied or accepted", () => {
-    expect([{}, denied, accepting(accepts)].map(isListed)).toEqual([true, false, false]);
-  });
-});
+    it("is listed with its field, unless it is denied or accepted", () => {
+      expect([{}, denied, accepting(accepts)].map(isListed)).toEqual([true, false, false]);
+    });
+  },
+);
 
 describe("A reduced copy of the manifests", () => {
   it.each(Object.entries(STORE_FACTS))("has the fact of %s", (_, { objects }) => {
@@ -83,23 +81,26 @@ describe("The worse reading of a doubt", () => {
     ["ingesters", "replication_factor: 2", "factor=2", []],
     ["zookeeper", "a:2888:3888 b:2888:3888 c:2888:3888:observer", "observers", []],
     ["etcd", "", "address of db-0", client("web", { DB_HOST: "http://db-0.db:80" })],
-  ])("in %s with %j (%s) fails the requests that the first reading serves", (profile, text, name, others, replicas = 3) => {
-    const compiled = (...more: object[]) =>
-      company(2, [...store("db:1", [text], replicas).map(headless), ...others], {
-        ...lose("c"),
-        applications: {
-          rules: [{ of: DB, profile, ...(profile.startsWith("re") && { primaryIn: ["a"] }) }, ...more],
-        },
-      });
-    const doubtIn = ({ model }: ScenarioModel) =>
-      model.storeRisks?.find((one) => one.worse && one.setting.includes(name));
-    const first = compiled();
-    const { of, worse, harms } = present(doubtIn(first), "it is a doubt");
-    const second = compiled({ of, ...worse });
-    expect(harms).toBe("requests");
-    expect(measured(second, "requestsLost")).toBeGreaterThan(measured(first, "requestsLost") + 100);
-    expect(doubtIn(second)).toBeUndefined();
-  });
+  ])(
+    "in %s with %j (%s) fails the requests that the first reading serves",
+    (profile, text, name, others, replicas = 3) => {
+      const compiled = (...more: object[]) =>
+        company(2, [...store("db:1", [text], replicas).map(headless), ...others], {
+          ...lose("c"),
+          applications: {
+            rules: [{ of: DB, profile, ...(profile.startsWith("re") && { primaryIn: ["a"] }) }, ...more],
+          },
+        });
+      const doubtIn = ({ model }: ScenarioModel) =>
+        model.storeRisks?.find((one) => one.worse && one.setting.includes(name));
+      const first = compiled();
+      const { of, worse, harms } = present(doubtIn(first), "it is a doubt");
+      const second = compiled({ of, ...worse });
+      expect(harms).toBe("requests");
+      expect(measured(second, "requestsLost")).toBeGreaterThan(measured(first, "requestsLost") + 100);
+      expect(doubtIn(second)).toBeUndefined();
+    },
+  );
 
   const headless = (object: object): object => {
     const { kind, spec } = object as { kind: string; spec: object };

@@ -262,15 +262,18 @@ describe("A setting for which the model has a mechanism", () => {
     [4, 2, 5],
     [4, 4, 4],
     [3, 2, 4],
-  ])("gives six MinIO servers with %i drives and EC:%i a quorum of %i", (volumesPerServer, parity, quorum) => {
-    const spec = { configuration: { name: "env" }, pools: [{ servers: 6, volumesPerServer }] };
-    const stringData = { "config.env": `export MINIO_STORAGE_CLASS_STANDARD="EC:${parity}"` };
-    const objects = [
-      resource("minio.min.io/v2", "Tenant", "db", { spec }),
-      resource("v1", "Secret", "env", { stringData }),
-    ];
-    expect(ruleOf(company(2, objects))?.quorum).toBe(quorum);
-  });
+  ])(
+    "gives six MinIO servers with %i drives and EC:%i a quorum of %i",
+    (volumesPerServer, parity, quorum) => {
+      const spec = { configuration: { name: "env" }, pools: [{ servers: 6, volumesPerServer }] };
+      const stringData = { "config.env": `export MINIO_STORAGE_CLASS_STANDARD="EC:${parity}"` };
+      const objects = [
+        resource("minio.min.io/v2", "Tenant", "db", { spec }),
+        resource("v1", "Secret", "env", { stringData }),
+      ];
+      expect(ruleOf(company(2, objects))?.quorum).toBe(quorum);
+    },
+  );
 
   it("stops a master with too few replicas, although its Sentinels run apart", () => {
     const refuses = (needed: number) => {

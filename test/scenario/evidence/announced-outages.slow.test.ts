@@ -20,26 +20,29 @@ const NAMES = ["narrow", "wide", "plain"];
 it.each([
   ["a", ["narrow"]],
   ["b", []],
-])("the loss of centre %s ends the requests to %j, and to no Service with another address", (centre, lost) => {
-  const { model, policies } = company(
-    1,
-    [...OBJECTS, ...app("plain", 3, { service: { type: "NodePort" } })],
-    { controlPlane: { managed: true }, failures: [{ kind: "power", scope: { centre }, at: "2m" }] },
-    {
-      defaultTraffic: undefined,
-      traffic: NAMES.map((name) => ({ service: `default/${name}`, from: { city: "9/s" } })),
-    },
-  );
-  const { causes = [] } = simulate(model, present(policies[0], "a policy"), 0);
-  const lasting = causes.filter(({ ongoing }) => ongoing);
-  expect([...new Set(lasting.map(({ of }) => of))]).toEqual(lost.map((name) => `service/default/${name}`));
-  for (const cause of lasting) {
-    expect(causeText(cause)).toContain("L2Advertisement narrow");
-    expect(adviceFor({ object: cause.object, chain: [], field: undefined, cause })).toContain(
-      "L2Advertisement narrow",
+])(
+  "the loss of centre %s ends the requests to %j, and to no Service with another address",
+  (centre, lost) => {
+    const { model, policies } = company(
+      1,
+      [...OBJECTS, ...app("plain", 3, { service: { type: "NodePort" } })],
+      { controlPlane: { managed: true }, failures: [{ kind: "power", scope: { centre }, at: "2m" }] },
+      {
+        defaultTraffic: undefined,
+        traffic: NAMES.map((name) => ({ service: `default/${name}`, from: { city: "9/s" } })),
+      },
     );
-  }
-});
+    const { causes = [] } = simulate(model, present(policies[0], "a policy"), 0);
+    const lasting = causes.filter(({ ongoing }) => ongoing);
+    expect([...new Set(lasting.map(({ of }) => of))]).toEqual(lost.map((name) => `service/default/${name}`));
+    for (const cause of lasting) {
+      expect(causeText(cause)).toContain("L2Advertisement narrow");
+      expect(adviceFor({ object: cause.object, chain: [], field: undefined, cause })).toContain(
+        "L2Advertisement narrow",
+      );
+    }
+  },
+);
 
 it("the announcing nodes of a centre are alike, apart from the first holder", () => {
   const { model } = company(5, [...exposed(app("web", 1), {}), metalLb("L2Advertisement", "all")], {

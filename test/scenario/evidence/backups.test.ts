@@ -110,12 +110,15 @@ describe("a backup that CloudNativePG schedules", () => {
       { pointInTime: LOG },
       "archives no log",
     ],
-  ])("qualifies the verdict if the scenario states a better one, and asks about the damage (%#)", (objects, fields, text) => {
-    const item = { backup: { ...BACKUP, ...fields } };
-    expect(warningsOf(compiled(objects, item))).toEqual([expect.stringContaining(text)]);
-    const objectives = [{ metric: "rpo", of: DB, atMost: "1h", under: "anyNode" }];
-    expect(warningsOf(compiled(objects, item, { objectives }))).toEqual([]);
-  });
+  ])(
+    "qualifies the verdict if the scenario states a better one, and asks about the damage (%#)",
+    (objects, fields, text) => {
+      const item = { backup: { ...BACKUP, ...fields } };
+      expect(warningsOf(compiled(objects, item))).toEqual([expect.stringContaining(text)]);
+      const objectives = [{ metric: "rpo", of: DB, atMost: "1h", under: "anyNode" }];
+      expect(warningsOf(compiled(objects, item, { objectives }))).toEqual([]);
+    },
+  );
 
   it("leaves no warning about the plugin's ObjectStore or a delayed replica cluster", () => {
     const objects = [

@@ -236,17 +236,20 @@ describe("a call that leaves the cluster", () => {
     [["mesh", "out"], [ADD_ON]],
     [undefined, [ADD_ON]],
     [["out"], []],
-  ])("needs Istio's egress gateway for its host only if the gateways %j cover the mesh", (gateways, needs) => {
-    const http = [{ route: [{ destination: { host: "add-on.default.svc.cluster.local" } }] }];
-    const spec = { hosts: ["pay.example"], gateways, http };
-    const objects = [
-      ...web(),
-      ...addOn("gateway"),
-      object("networking.istio.io/v1", "VirtualService", "out", { spec }),
-    ];
-    expect(calling(objects)).toEqual(needs);
-    expect(calling(objects, "other.example")).toEqual([]);
-  });
+  ])(
+    "needs Istio's egress gateway for its host only if the gateways %j cover the mesh",
+    (gateways, needs) => {
+      const http = [{ route: [{ destination: { host: "add-on.default.svc.cluster.local" } }] }];
+      const spec = { hosts: ["pay.example"], gateways, http };
+      const objects = [
+        ...web(),
+        ...addOn("gateway"),
+        object("networking.istio.io/v1", "VirtualService", "out", { spec }),
+      ];
+      expect(calling(objects)).toEqual(needs);
+      expect(calling(objects, "other.example")).toEqual([]);
+    },
+  );
 });
 
 it.each([

@@ -217,8 +217,11 @@ describe("kube-vip", () => {
   it.each([
     ["90", { kind: "constant", value: 90 * SECOND }],
     ["15", { kind: "uniform" }],
-  ])("delays the failover of the API by a Lease of %s s if that is longer than the default", (seconds, expected) => {
-    const { model } = company(1, [...web(), kubeVip({ cp_enable: "true", vip_leaseduration: seconds })]);
-    expect(model.controlPlane.apiServers.failoverUs).toMatchObject(expected);
-  });
+  ])(
+    "delays the failover of the API by a Lease of %s s if that is longer than the default",
+    (seconds, expected) => {
+      const { model } = company(1, [...web(), kubeVip({ cp_enable: "true", vip_leaseduration: seconds })]);
+      expect(model.controlPlane.apiServers.failoverUs).toMatchObject(expected);
+    },
+  );
 });

@@ -57,33 +57,33 @@ it("gives the way back the time to copy the data, also beside a warning", async 
   await expectWayBack("warned.yaml", /^WARN/);
 });
 
-it.each([
-  "standby.yaml",
-  "cluster-per-centre.yaml",
-])("promotes the database of %s in the study's times", async (file) => {
-  // It takes 3m to decide, 1m to fence and 1m to promote. The users then follow global DNS.
-  const { timeline } = await run(file, "--failure", "city-lost", "--horizon", "14m");
-  const stages = timeline?.stages ?? [];
-  expect(timeline?.of).toBe("service/default/web");
-  expect(stages.map(({ runbook }) => runbook)).toContain("recover-city");
-  expect(stages.at(-1)?.toSeconds).toBeGreaterThanOrEqual(300);
-  expect(stages.at(-1)?.toSeconds).toBeLessThan(420);
-});
+it.each(["standby.yaml", "cluster-per-centre.yaml"])(
+  "promotes the database of %s in the study's times",
+  async (file) => {
+    // It takes 3m to decide, 1m to fence and 1m to promote. The users then follow global DNS.
+    const { timeline } = await run(file, "--failure", "city-lost", "--horizon", "14m");
+    const stages = timeline?.stages ?? [];
+    expect(timeline?.of).toBe("service/default/web");
+    expect(stages.map(({ runbook }) => runbook)).toContain("recover-city");
+    expect(stages.at(-1)?.toSeconds).toBeGreaterThanOrEqual(300);
+    expect(stages.at(-1)?.toSeconds).toBeLessThan(420);
+  },
+);
 
-it.each([
-  "centre-lost/a",
-  "centre-cut-off/a",
-])("loses no write of the standby's synchronous database under %s", async (failure) => {
-  const flags = ["--failure", failure, "--horizon", "16m", "--no-challenge", "--out", "results"];
-  const { json } = await workspace.withJson(["run", "standby.yaml", ...flags]);
-  const { objectives } = json as {
-    objectives: { objective: { metric: string }; of: string; value: number }[];
-  };
-  const rpos = objectives.filter(
-    ({ objective, of }) => objective.metric === "rpo" && of.endsWith("/patroni"),
-  );
-  expect(rpos.flatMap(({ value }) => value ?? [])).toEqual([0]);
-});
+it.each(["centre-lost/a", "centre-cut-off/a"])(
+  "loses no write of the standby's synchronous database under %s",
+  async (failure) => {
+    const flags = ["--failure", failure, "--horizon", "16m", "--no-challenge", "--out", "results"];
+    const { json } = await workspace.withJson(["run", "standby.yaml", ...flags]);
+    const { objectives } = json as {
+      objectives: { objective: { metric: string }; of: string; value: number }[];
+    };
+    const rpos = objectives.filter(
+      ({ objective, of }) => objective.metric === "rpo" && of.endsWith("/patroni"),
+    );
+    expect(rpos.flatMap(({ value }) => value ?? [])).toEqual([0]);
+  },
+);
 
 it("completes the runbook and the way back of a store that the user has made asynchronous", async () => {
   const rule = "{ of: statefulset/default/patroni, replication: { mode: async, lag: 2s } }";

@@ -202,40 +202,41 @@ describe("the scenario of manifests", () => {
   });
 });
 
-it.each(
-  Array.from({ length: gateOrNightly(8, 40) }, (_, seed) => seed),
-)("writes a scenario that loads and runs, seed %i", (seed) => {
-  const stream = new RandomStreams(String(seed)).counted("objects");
-  let draws = 0;
-  const pick = <Item>(items: readonly Item[]): Item =>
-    items[Math.floor(stream.uniform(draws++) * items.length)] as Item;
-  const zones = pick([["a"], ["1", "2"], ["EU-AD-1", "true", "z_3"]]);
-  const nodes = pick([
-    [],
-    zones.map((zone, index) => node(`n${index}`, zone, pick([true, true, index === 0]))),
-  ]);
-  const apps = ["web", "db", "on"].flatMap((name) => {
-    const kind = pick(["Deployment", "StatefulSet", "DaemonSet"]);
-    const spec = pick([
-      {},
-      claim(name),
-      { priorityClassName: name },
-      { nodeSelector: { "topology.kubernetes.io/zone": pick(zones) } },
+it.each(Array.from({ length: gateOrNightly(8, 40) }, (_, seed) => seed))(
+  "writes a scenario that loads and runs, seed %i",
+  (seed) => {
+    const stream = new RandomStreams(String(seed)).counted("objects");
+    let draws = 0;
+    const pick = <Item>(items: readonly Item[]): Item =>
+      items[Math.floor(stream.uniform(draws++) * items.length)] as Item;
+    const zones = pick([["a"], ["1", "2"], ["EU-AD-1", "true", "z_3"]]);
+    const nodes = pick([
+      [],
+      zones.map((zone, index) => node(`n${index}`, zone, pick([true, true, index === 0]))),
     ]);
-    const owner = pick([
-      `${kind === "Deployment" ? "ReplicaSet" : kind}/${name}${kind === "Deployment" ? "-77c" : ""}`,
-      `Custom/${name}`,
-      `Job/${name}`,
-      undefined,
-    ]);
-    const own = pod(`${name}-0`, name, pick(["n0", "gone"]), { spec, ...(owner && { owner }) });
-    const definition = workload(kind, name, pick([0, 1, 3]), spec);
-    return [
-      ...pick([[definition], [own], [definition, own]]),
-      service(name, name, pick([{}, { clusterIP: "None" }, { type: "LoadBalancer" }])),
-    ];
-  });
-  const { run, model } = load(init([...nodes, ...apps]));
-  expect(model.failures.length).toBeGreaterThan(0);
-  expect(run(seed).steps).toBeGreaterThan(0);
-});
+    const apps = ["web", "db", "on"].flatMap((name) => {
+      const kind = pick(["Deployment", "StatefulSet", "DaemonSet"]);
+      const spec = pick([
+        {},
+        claim(name),
+        { priorityClassName: name },
+        { nodeSelector: { "topology.kubernetes.io/zone": pick(zones) } },
+      ]);
+      const owner = pick([
+        `${kind === "Deployment" ? "ReplicaSet" : kind}/${name}${kind === "Deployment" ? "-77c" : ""}`,
+        `Custom/${name}`,
+        `Job/${name}`,
+        undefined,
+      ]);
+      const own = pod(`${name}-0`, name, pick(["n0", "gone"]), { spec, ...(owner && { owner }) });
+      const definition = workload(kind, name, pick([0, 1, 3]), spec);
+      return [
+        ...pick([[definition], [own], [definition, own]]),
+        service(name, name, pick([{}, { clusterIP: "None" }, { type: "LoadBalancer" }])),
+      ];
+    });
+    const { run, model } = load(init([...nodes, ...apps]));
+    expect(model.failures.length).toBeGreaterThan(0);
+    expect(run(seed).steps).toBeGreaterThan(0);
+  },
+);

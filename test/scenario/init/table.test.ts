@@ -187,17 +187,10 @@ describe("a range of replicas", () => {
     expect(warnings).toEqual([expect.stringContaining("a minimum of 0 replicas is read as 1")]);
   });
 
-  it.each([
-    "20-Feb",
-    "Feb-20",
-    "2/20/2027",
-    "02. Okt",
-    "20.02.2027",
-    "2027-02-20",
-    "46438",
-    "2月20日",
-  ])("is refused if it has become the date %s", (date) =>
-    expect(rowWith("Pods", date).errors).toEqual([expect.stringMatching(/^t.csv:2: .*\bdate\b/)]));
+  it.each(["20-Feb", "Feb-20", "2/20/2027", "02. Okt", "20.02.2027", "2027-02-20", "46438", "2月20日"])(
+    "is refused if it has become the date %s",
+    (date) => expect(rowWith("Pods", date).errors).toEqual([expect.stringMatching(/^t.csv:2: .*\bdate\b/)]),
+  );
 
   it("is refused with advice if it has become a date", () => {
     expect(rowWith("Pods", "20-Feb").errors).toMatchSnapshot();
@@ -269,7 +262,8 @@ describe("a name with spaces or brackets", () => {
     expect(table(`web;1;1;1Gi;${calls}`).rows?.[2]?.calls).toEqual([
       { to: "default/ci-cd-buro" },
       { to: "default/mailer-batch-eu", fraction: "30%" },
-    ]));
+    ]),
+  );
 
   it.each([
     ["mailer batch [eu];1;1;1Gi;", "default/mailer-batch-eu is also on line 2"],

@@ -1,5 +1,5 @@
 /** Tests the linearizability checker with random histories of an atomic store, and against brute force. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { checkLinearizability } from "../../../tools/consistency/linearizability.js";
@@ -17,8 +17,8 @@ const shapes = fc.record({
 });
 
 describe("linearizability of random histories", () => {
-  it("accepts every history of an atomic store, with and without revisions", () => {
-    fc.assert(
+  it("accepts every history of an atomic store, with and without revisions", async () => {
+    await fc.assert(
       fc.property(shapes, fc.integer({ min: 1, max: 120 }), fc.boolean(), (shape, operations, revisions) => {
         const history = randomHistory({ ...shape, operations });
         const result = checkLinearizability(history, { revisions });
@@ -29,8 +29,8 @@ describe("linearizability of random histories", () => {
     );
   });
 
-  it("returns an order that respects real time and reproduces every response", () => {
-    fc.assert(
+  it("returns an order that respects real time and reproduces every response", async () => {
+    await fc.assert(
       fc.property(shapes, fc.integer({ min: 1, max: 60 }), (shape, operations) => {
         const history = randomHistory({ ...shape, operations });
         const result = checkLinearizability(history);
@@ -57,28 +57,28 @@ describe("linearizability of random histories", () => {
     );
   });
 
-  it.each([
-    true,
-    false,
-  ])("agrees with the brute-force checker on valid and corrupted histories (revisions: %s)", (revisions) => {
-    let refused = 0;
-    let accepted = 0;
-    fc.assert(
-      fc.property(shapes, fc.integer({ min: 1, max: 7 }), fc.nat(4), (shape, operations, corruption) => {
-        const unknown = Math.min(4, shape.unknown);
-        const valid = randomHistory({ ...shape, operations, unknown, values: 2 + (shape.seed % 6) });
-        const random = new RandomStreams(`lie/${shape.seed}`).stream("all");
-        const history = corruption === 0 ? valid : corrupt(valid, random);
-        const expected = isLinearizableByBruteForce(history, revisions);
-        if (expected) accepted += 1;
-        else refused += 1;
-        expect(checkLinearizability(history, { revisions }).verdict).toBe(
-          expected ? "linearizable" : "violation",
-        );
-      }),
-      { numRuns: 2500 },
-    );
-    expect(refused).toBeGreaterThan(100);
-    expect(accepted).toBeGreaterThan(100);
-  });
+  it.each([true, false])(
+    "agrees with the brute-force checker on valid and corrupted histories (revisions: %s)",
+    async (revisions) => {
+      let refused = 0;
+      let accepted = 0;
+      await fc.assert(
+        fc.property(shapes, fc.integer({ min: 1, max: 7 }), fc.nat(4), (shape, operations, corruption) => {
+          const unknown = Math.min(4, shape.unknown);
+          const valid = randomHistory({ ...shape, operations, unknown, values: 2 + (shape.seed % 6) });
+          const random = new RandomStreams(`lie/${shape.seed}`).stream("all");
+          const history = corruption === 0 ? valid : corrupt(valid, random);
+          const expected = isLinearizableByBruteForce(history, revisions);
+          if (expected) accepted += 1;
+          else refused += 1;
+          expect(checkLinearizability(history, { revisions }).verdict).toBe(
+            expected ? "linearizable" : "violation",
+          );
+        }),
+        { numRuns: 2500 },
+      );
+      expect(refused).toBeGreaterThan(100);
+      expect(accepted).toBeGreaterThan(100);
+    },
+  );
 });

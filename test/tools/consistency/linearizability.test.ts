@@ -61,20 +61,20 @@ describe("linearizability", () => {
     expect(verdict(history, false)).toBe("linearizable");
   });
 
-  it.each([
-    true,
-    false,
-  ])("rejects a read of a value that was overwritten before the read began (revisions: %s)", (revisions) => {
-    const history = [
-      op("a", 0, 10, put("x", "1"), done(2)),
-      op("a", 20, 30, put("x", "2"), done(3)),
-      op("b", 31, 40, get("x"), saw(2, kv("x", "1", 2))),
-    ];
-    expect(verdict(history, revisions)).toBe("violation");
-    // A call at the same time as another operation's return counts as concurrent with it.
-    const overlapping = history.with(2, { ...(history[2] as Operation), callUs: 30 });
-    expect(verdict(overlapping, revisions)).toBe("linearizable");
-  });
+  it.each([true, false])(
+    "rejects a read of a value that was overwritten before the read began (revisions: %s)",
+    (revisions) => {
+      const history = [
+        op("a", 0, 10, put("x", "1"), done(2)),
+        op("a", 20, 30, put("x", "2"), done(3)),
+        op("b", 31, 40, get("x"), saw(2, kv("x", "1", 2))),
+      ];
+      expect(verdict(history, revisions)).toBe("violation");
+      // A call at the same time as another operation's return counts as concurrent with it.
+      const overlapping = history.with(2, { ...(history[2] as Operation), callUs: 30 });
+      expect(verdict(overlapping, revisions)).toBe("linearizable");
+    },
+  );
 
   it("rejects two successive reads of which only the first sees a concurrent write", () => {
     const history = [
@@ -188,16 +188,16 @@ describe("linearizability", () => {
     { operations: 2000, clients: 10, keys: 1, unknown: 20, steps: 20_000 },
     { operations: 2000, clients: 10, keys: 5, unknown: 20, steps: 20_000 },
     { operations: 2000, clients: 10, keys: 5, unknown: 100, steps: 100_000 },
-  ])("needs at most $steps steps for $operations operations, $clients clients, $keys keys and $unknown unknown outcomes", ({
-    steps,
-    ...shape
-  }) => {
-    for (const seed of [1, 2, 3]) {
-      const result = checkLinearizability(randomHistory({ seed, ...shape }));
-      expect(result.verdict).toBe("linearizable");
-      expect(result.steps).toBeLessThanOrEqual(steps);
-    }
-  });
+  ])(
+    "needs at most $steps steps for $operations operations, $clients clients, $keys keys and $unknown unknown outcomes",
+    ({ steps, ...shape }) => {
+      for (const seed of [1, 2, 3]) {
+        const result = checkLinearizability(randomHistory({ seed, ...shape }));
+        expect(result.verdict).toBe("linearizable");
+        expect(result.steps).toBeLessThanOrEqual(steps);
+      }
+    },
+  );
 
   it("distinguishes states by lease even without revisions, because a put of the same value can detach a key", () => {
     const again: KvRequest = {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { StoreHistory, tombstone } from "../../../tools/consistency/changes.js";
@@ -77,8 +77,8 @@ describe("serializable reads", () => {
     expect(rules([old(4, [])])).toEqual(["serializable-future"]);
   });
 
-  it("from a lagging member are accepted, and rejected if one of them is corrupted", () => {
-    fc.assert(
+  it("from a lagging member are accepted, and rejected if one of them is corrupted", async () => {
+    await fc.assert(
       fc.property(fc.nat(1_000_000), fc.nat(29), fc.integer({ min: 1, max: 3 }), (seed, at, by) => {
         const { store } = randomStore(seed);
         const reads = staleReads(store, new RandomStreams(`reads/${seed}`).stream("all"), 30);

@@ -2,7 +2,7 @@
  * Tests the checker of etcd's watch guarantees. Hand-written watches violate each guarantee in turn, and a
  * property test corrupts one response of a random watch.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { type ChangeEvent, StoreHistory, tombstone } from "../../../tools/consistency/changes.js";
@@ -116,9 +116,9 @@ describe("watches", () => {
     ).toEqual(["watch-future"]);
   });
 
-  it("of random stores are accepted, and rejected if a response is dropped, duplicated or truncated", () => {
+  it("of random stores are accepted, and rejected if a response is dropped, duplicated or truncated", async () => {
     let corrupted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(1_000_000), fc.nat(100), fc.integer({ min: 0, max: 2 }), (seed, at, how) => {
         const { store } = randomStore(seed);
         const random = new RandomStreams(`watch/${seed}`).stream("all");

@@ -12,14 +12,12 @@ const trialOf = (name: string) =>
   );
 
 describe("the recording of a dropped table in PostgreSQL", () => {
-  it.each([
-    "base-backup",
-    "archived-log",
-    "delayed-standby",
-    "delay-has-passed",
-  ])("agrees with the model on the clean copy and the lost writes of %s", (name) => {
-    expect(differencesFrom(trialOf(name), writesPerSecond)).toEqual([]);
-  });
+  it.each(["base-backup", "archived-log", "delayed-standby", "delay-has-passed"])(
+    "agrees with the model on the clean copy and the lost writes of %s",
+    (name) => {
+      expect(differencesFrom(trialOf(name), writesPerSecond)).toEqual([]);
+    },
+  );
 
   it("differs from a model whose backups are two seconds further apart", () => {
     const { setup, ...recorded } = trialOf("base-backup");

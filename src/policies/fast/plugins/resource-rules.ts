@@ -68,7 +68,7 @@ export class ResourceScoreRule implements GroupedRule {
     }
     const scores = groups.results.current(results.table);
     const end = nodes.length;
-    for (let i = 0; i < end; ) {
+    for (let i = 0; i < end;) {
       // The inner loop contains no function call, because V8 would then repeat its checks of the arrays for
       // every node.
       for (; i < end; i++) {
@@ -123,7 +123,7 @@ export class GroupedFitRule extends ResourceScoreRule {
     const { state, table } = this.#fitsOf(groups, pod);
     const fits = groups.results.current(table);
     let kept = from | 0;
-    for (let i = kept; i < end; ) {
+    for (let i = kept; i < end;) {
       // As in `score`, the inner loop contains no function call.
       for (; i < end; i++) {
         const node = nodes[i] as number;

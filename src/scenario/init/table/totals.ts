@@ -36,7 +36,7 @@ export function totalsAmong(rows: readonly Row[]): PossibleTotal[] {
   const labelled = rows.filter((row) => labelOf(row) !== "");
   const totals = new Set(labelled.filter(cannotBeService));
   // A sum over several groups is found only after their subtotals.
-  for (let before = -1; before < totals.size; ) {
+  for (let before = -1; before < totals.size;) {
     before = totals.size;
     for (const row of labelled) if (!totals.has(row) && isSum(row, rows, totals)) totals.add(row);
   }

@@ -113,20 +113,20 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     expect(read("chart/values.yaml")).toMatch(/^retries: 1\nsize: 2 # for now\ntopologySpreadConstraints:\n/);
   });
 
-  it.each([
-    "chart/values-production.yaml",
-    "deploy/values-production.yaml",
-  ])("edits nothing if no source uses %s, unless the user chooses the environment", async (values) => {
-    const { plan } = checker({
-      ...chart(NEEDS_REPLICA),
-      [values]: "retries: 2\n",
-      "application.yaml": argo("retries: 3"),
-    });
-    const { findings, texts } = await plan();
-    expect(texts).toEqual({});
-    expect(findings[0]?.fix?.obstacle).toContain(values);
-    expect((await plan({ environment: findings[0]?.environments ?? [] })).texts).not.toEqual({});
-  });
+  it.each(["chart/values-production.yaml", "deploy/values-production.yaml"])(
+    "edits nothing if no source uses %s, unless the user chooses the environment",
+    async (values) => {
+      const { plan } = checker({
+        ...chart(NEEDS_REPLICA),
+        [values]: "retries: 2\n",
+        "application.yaml": argo("retries: 3"),
+      });
+      const { findings, texts } = await plan();
+      expect(texts).toEqual({});
+      expect(findings[0]?.fix?.obstacle).toContain(values);
+      expect((await plan({ environment: findings[0]?.environments ?? [] })).texts).not.toEqual({});
+    },
+  );
 
   it("leaves the defaults alone if some values of production were not checked", async () => {
     const { texts } = await checker({

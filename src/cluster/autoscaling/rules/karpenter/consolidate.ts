@@ -41,7 +41,7 @@ export function consolidateSeveral(
   candidates: readonly DisruptionCandidate[],
 ): Consolidation | undefined {
   let found: Consolidation | undefined;
-  for (let low = 1, high = Math.min(candidates.length - 1, MULTI_NODE_MAX); low <= high; ) {
+  for (let low = 1, high = Math.min(candidates.length - 1, MULTI_NODE_MAX); low <= high;) {
     const middle = (low + high) >> 1;
     const tried = consolidate(cluster, candidates.slice(0, middle + 1));
     const valid = "reason" in tried ? undefined : withoutSameType(tried);

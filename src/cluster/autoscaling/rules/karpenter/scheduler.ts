@@ -29,7 +29,7 @@ export function schedule(
   const pass = new Pass(cluster, pods, removed);
   const refused = new Map<PodState, readonly Refusal[]>();
   // A pod may fit once others are placed, so the refused ones are tried again until a round places none.
-  for (let queue = largestFirst(pods), before = -1; queue.length !== before; ) {
+  for (let queue = largestFirst(pods), before = -1; queue.length !== before;) {
     before = queue.length;
     queue = queue.filter((pod) => {
       const refusals = pass.add(pod);
@@ -84,7 +84,7 @@ class Pass {
           detail: "Karpenter does not plan for pods with resourceClaims",
         },
       ];
-    for (let { spec } = pod; ; ) {
+    for (let { spec } = pod; ;) {
       const attempt = this.#attemptOf(pod, spec);
       if (this.#addToExistingNode(attempt) || this.#addToPlannedClaim(attempt)) return undefined;
       const refusals = this.#addToNewClaim(attempt);

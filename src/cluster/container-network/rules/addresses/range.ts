@@ -16,8 +16,7 @@ export interface AddressRange {
 
 /** A parsed range, or the reason why the text is invalid. */
 export type ReadRange =
-  | { readonly range: AddressRange }
-  | { readonly problem: string; readonly suggestion?: string };
+  { readonly range: AddressRange } | { readonly problem: string; readonly suggestion?: string };
 
 export const BITS: Readonly<Record<Family, number>> = { IPv4: 32, IPv6: 128 };
 
