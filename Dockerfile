@@ -1,12 +1,12 @@
 # The image for `seatrial job`. See docs/how-to/run-on-many-machines.md.
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /opt/seatrial
 COPY . .
 RUN npm ci --ignore-scripts --no-audit --no-fund && npm run build && npm prune --omit=dev --ignore-scripts
 # The files keep the permissions of the clone, which may let only their owner read them.
 RUN chmod -R a+rX package.json LICENSE scenarios
 
-FROM node:24-slim
+FROM node:26-slim
 COPY --from=build /opt/seatrial/package.json /opt/seatrial/LICENSE /opt/seatrial/
 COPY --from=build /opt/seatrial/node_modules /opt/seatrial/node_modules
 COPY --from=build /opt/seatrial/dist /opt/seatrial/dist

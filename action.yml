@@ -70,7 +70,7 @@ runs:
         cd "$GITHUB_ACTION_PATH"
         [ -f dist/cli/main.js ] || npm ci --include=dev --ignore-scripts=false --no-audit --no-fund
 
-    # Node.js 24 simulates fastest. This action runs on the runner's own copy of it. Unlike setup-node, it downloads
+    # This action runs on the runner's own Node.js 24, which is faster than 20 and 22. Unlike setup-node, it downloads
     # nothing and does not change the Node.js of the job's later steps.
     - name: Find Node.js 24
       continue-on-error: true

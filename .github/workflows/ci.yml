@@ -22,7 +22,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: "20.19"
+          node-version: "26"
       # With micromamba on the PATH, the script installs etcd, Kubernetes, Helm, kustomize and actionlint.
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
@@ -40,7 +40,7 @@ jobs:
       fail-fast: false
       matrix:
         # The tests include digests, so this also checks that every version gives the same results.
-        node: ["20.19", "22", "24"]
+        node: ["20.19", "24", "26"]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: "24"
+          node-version: "26"
       - uses: mamba-org/setup-micromamba@v2
       - name: Install kube-scheduler, Helm and kustomize
         run: |

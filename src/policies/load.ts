@@ -1,6 +1,6 @@
 /**
- * Loads a user's policy file, written in TypeScript or JavaScript. It uses jiti, because Node 20 and its
- * worker threads cannot load TypeScript. In a policy file, `import { definePolicy } from "seatrial"` resolves
+ * Loads a user's policy file, written in TypeScript or JavaScript. It uses jiti, because Node.js only strips
+ * types, and so refuses an enum. In a policy file, `import { definePolicy } from "seatrial"` resolves
  * to the authoring API of the running package, wherever the file is. A file in another language runs as a program.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";

@@ -33,7 +33,7 @@ const { metafile } = await build({
   format: "esm",
   platform: "node",
   packages: "external",
-  target: "node20",
+  target: "node26",
   charset: "utf8",
   logLevel: "warning",
   metafile: true,

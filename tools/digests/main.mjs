@@ -1,5 +1,5 @@
 /**
- * Checks that the shipped scenarios give the digests of test/digests.json on Node.js 20, 22 and 24.
+ * Checks that the shipped scenarios give the digests of test/digests.json on Node.js 20, 24 and 26.
  *
  *   npm run digests                      compare under three versions of Node.js (fetched into a temporary folder)
  *   npm run digests -- --versions 22     compare under other versions
@@ -16,7 +16,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from "./cases.mjs";
 
-const VERSIONS = "20,22,24";
+const VERSIONS = "20,24,26";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const expectedFile = join(root, "test", "digests.json");
 
