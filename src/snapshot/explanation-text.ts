@@ -168,7 +168,9 @@ function needsText(nodes: readonly NodeAnswer[]): string[] {
 
 function rangeText(group: readonly Refused[], resource: string): string {
   const amounts = group.map(({ shortages }) => amountOf(shortages, resource));
+  // biome-ignore lint/complexity/useMathMinMax: Math takes no bigint.
   const least = amounts.reduce((a, b) => (b < a ? b : a));
+  // biome-ignore lint/complexity/useMathMinMax: Math takes no bigint.
   const most = amounts.reduce((a, b) => (b > a ? b : a));
   const range =
     least === most ? formatQuantity(least) : `${formatQuantity(least)} to ${formatQuantity(most)}`;

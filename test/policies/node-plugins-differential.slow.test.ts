@@ -238,6 +238,7 @@ function request(pod: PodFixture, name: string, assumed: Amounts = {}, podLevel 
   const sums = moments.map((running) =>
     running.reduce((sum, { requests: own = {} }) => sum + exact(own[name] ?? assumed[name] ?? "0"), 0n),
   );
+  // biome-ignore lint/complexity/useMathMinMax: Math takes no bigint.
   let amount = sums.reduce((a, b) => (a > b ? a : b), 0n);
   const ofPod = podLevel ? pod.podLevel?.[name] : undefined;
   if (ofPod !== undefined) amount = exact(ofPod);

@@ -88,6 +88,7 @@ function byTime(ofContainer: readonly Measurements[]): Map<number, number> {
 }
 
 function peakOf(values: readonly number[]): number {
+  // biome-ignore lint/complexity/useMathMinMax: With Math.max, one NaN would make the peak NaN.
   return values.reduce((peak, value) => (value > peak ? value : peak), 0);
 }
 

@@ -88,6 +88,7 @@ export function machinesOfNodes(
     ]);
   return Array.from(groupedBy(nodes, kindOf).values(), (same): Machine => {
     const least = (name: string, first: bigint): bigint =>
+      // biome-ignore lint/complexity/useMathMinMax: Math takes no bigint.
       same.map(({ allocatable }) => allocatable[name] ?? 0n).reduce((a, b) => (b < a ? b : a), first);
     const amounts = Object.entries(same[0]?.allocatable ?? {});
     const labels = Object.entries(same[0]?.labels ?? {}).filter(

@@ -282,6 +282,7 @@ function smallestAllocatable(nodes: readonly Node[]): Record<string, string> {
   return Object.fromEntries(
     Object.keys(first?.allocatable ?? {}).map((resource) => {
       const amounts = nodes.map(({ allocatable }) => allocatable[resource] ?? 0n);
+      // biome-ignore lint/complexity/useMathMinMax: Math takes no bigint.
       return [resource, formatQuantity(amounts.reduce((least, one) => (one < least ? one : least)))];
     }),
   );

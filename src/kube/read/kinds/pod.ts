@@ -100,6 +100,7 @@ function heldAmounts(status: Field): ResourceList {
   return Object.fromEntries(
     Object.keys({ ...allocated, ...actual }).map((resource) => {
       const [a = 0n, b = 0n] = [allocated[resource], actual[resource]];
+      // biome-ignore lint/complexity/useMathMinMax: Math takes no bigint.
       return [resource, a > b ? a : b];
     }),
   );

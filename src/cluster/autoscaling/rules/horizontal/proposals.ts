@@ -71,7 +71,7 @@ function utilizationRule(targetPercent: number, requests: ReadonlyMap<string, nu
       }
       return requested === 0 ? undefined : percentOf(used, requested) / targetPercent;
     },
-    assumed: ({ name }) => applyPercent(requests.get(name) ?? 0, targetPercent > 100 ? targetPercent : 100),
+    assumed: ({ name }) => applyPercent(requests.get(name) ?? 0, Math.max(targetPercent, 100)),
   };
 }
 
