@@ -60,8 +60,8 @@ const MANY_SIMULATIONS = [
   "--single-threaded-gc",
 ];
 
-/** Vitest and fast-check use built-ins that Node.js 20 lacks. The commands that a test starts do not get them. */
 const require = createRequire(import.meta.url);
+/** Vitest and fast-check use built-ins that Node.js 20 lacks. The commands that a test starts do not get them. */
 const POLYFILLS = "groupBy" in Map ? [] : [require.resolve("core-js/stable")];
 for (const path of POLYFILLS) require(path);
 
