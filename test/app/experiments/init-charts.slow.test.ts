@@ -38,9 +38,18 @@ describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
   it("states its default values without a warning, if the values may be for another chart", async () => {
     expect(await study({ ...PRODUCTION, ...chart("charts/cart") }, "charts/web")).toEqual({
       replicas: ["default 3"],
-      stated: [expect.stringMatching(/chart web .* default values/)],
+      stated: [expect.stringMatching(/chart web .* default values .* under set/)],
       missing: [],
     });
+  });
+
+  it("states them too if --values names only its own values.yaml", async () => {
+    const root = repository({ ".git/HEAD": "", ...chart("charts/web", "replicas: 3\n") });
+    const options = { out: root, warn: () => {}, values: [join(root, "charts/web/values.yaml")] };
+    const { assumptions } = await initScenario([join(root, "charts/web")], options);
+    expect(assumptions.filter(({ decidesResult }) => decidesResult)).toMatchObject([
+      { text: expect.stringContaining("default values") },
+    ]);
   });
 });
 

@@ -27,6 +27,7 @@ import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
 import { chartField, isOtherJson, normalised, scan } from "../../../repository/discovery/scan.js";
 import { isLoadTest, isOtherStage } from "../../../repository/discovery/stages.js";
 import { nameOf, sourceFolder, sourcePath } from "../../../repository/environments.js";
+import { defaultsOf } from "../../../repository/fixes/other-readers.js";
 import { rootOf } from "../../../repository/fixes/verify.js";
 import { isAmong } from "../../../repository/given-sources.js";
 import type { RenderedRepository } from "../../../repository/repository.js";
@@ -304,7 +305,7 @@ function contentOfSources(
       assumptions.push({ text, field: FIELD, decidesResult: true });
     } else {
       const set = source.kind === "chart" ? valuesToWrite(source, placeholders, from, warn) : {};
-      assumptions.push(...defaultValuesOf(source, Object.keys(set).length > 0, from));
+      assumptions.push(...defaultValuesOf(source, from));
       const environment = hasDeployers(root) ? environmentOf(root) : undefined;
       entries.push({
         ...entry,
@@ -317,11 +318,12 @@ function contentOfSources(
 }
 
 /** Production seldom runs a chart's defaults, and they often have other replicas. */
-function defaultValuesOf(source: Source, hasSet: boolean, from: FileSource): Guess[] {
-  if (source.kind !== "chart" || typeof source.chart !== "string" || valuesFilesIn(source).length > 0)
-    return [];
+function defaultValuesOf(source: Source, from: FileSource): Guess[] {
+  if (source.kind !== "chart" || typeof source.chart !== "string") return [];
+  if (valuesFilesIn(source).some((file) => file !== defaultsOf(source))) return [];
   const name = chartField(source.chart, "name", from);
-  const text = `the chart ${name} runs with its default values${hasSet ? ", apart from those under set" : ""}`;
+  // A patch can add `set` later, and the verdict must then still say what has to be deployed.
+  const text = `the chart ${name} is deployed with its default values and with any that the scenario has under set`;
   return [{ text, field: FIELD, decidesResult: true }];
 }
 
