@@ -21,7 +21,7 @@ import { unlessSystemError } from "../../experiments/results/system-errors.js";
 const SIZE_MAX_BYTES = 100 * 2 ** 20;
 /** Listing the folder is slow, so each eviction frees this fraction of the limit for the entries that follow. */
 const EVICTED_FRACTION = 0.1;
-const CHECKSUM_BYTES = 32;
+export const CHECKSUM_BYTES = 32;
 /** Matches the entries, and the temporary files that a killed process leaves. No other file is ever deleted. */
 const OWN_FILE = /^[0-9a-f]{64}(?:\.[0-9a-f-]{36})?$/;
 

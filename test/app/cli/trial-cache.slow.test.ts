@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { deserialize } from "node:v8";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { TrialCache } from "../../../src/app/cli/trial-cache.js";
+import { CHECKSUM_BYTES, TrialCache } from "../../../src/app/cli/trial-cache.js";
 import { cacheFolder } from "../../../src/app/cli/user-cache.js";
 import { checkManifests } from "../../../src/app/experiments/check.js";
 import type { TrialResults } from "../../../src/check/trials/types.js";
@@ -25,6 +26,12 @@ afterEach(() => {
 const entries = (): string[] => readdirSync(folder).map((name) => join(folder, name));
 /** An entry that is simulated again is written to a new file. */
 const inodes = (): number[] => entries().map((path) => statSync(path).ino);
+/**
+ * Equal results can have different bytes. V8 writes a whole number as a double once any object of the same shape has
+ * held a fraction, so the bytes depend on what the process has run before.
+ */
+const storedResults = (): unknown[] =>
+  entries().map((path) => deserialize(readFileSync(path).subarray(CHECKSUM_BYTES)));
 
 describe("the cache of trial results", () => {
   const resultsOf = (value: unknown) => [value] as TrialResults[];
@@ -119,11 +126,11 @@ describe("seatrial check with a cache", () => {
     expect(inodes()).toEqual(written);
 
     const [first = "", second = ""] = entries();
-    const intact = entries().map((path) => statSync(path).size);
+    const intact = storedResults();
     writeFileSync(first, readFileSync(second));
     writeFileSync(second, readFileSync(second).subarray(0, 100));
     expect(await check()).toEqual(expected);
-    expect(entries().map((path) => statSync(path).size)).toEqual(intact);
+    expect(storedResults()).toStrictEqual(intact);
 
     vi.stubEnv("XDG_CACHE_HOME", join(space.folder, "app.yaml"));
     expect(await check("--no-fixes")).toEqual(await check("--no-fixes", "--no-cache"));
