@@ -28,20 +28,26 @@ export function hasNoValues({ rto, wasDown, store, didNotOccur, noQuorum }: Fail
   return rto === null && store === null && !wasDown && !didNotOccur && !noQuorum?.value;
 }
 
-/** Counts the rows that a table has no room for. */
-export function hiddenText(hidden: readonly RecoveryRow[], noun: string): string {
+/** Counts what a table has no room for. `countOf` is for rows that can each stand for several things. */
+export function hiddenText<Row extends RecoveryRow>(
+  hidden: readonly Row[],
+  noun: string,
+  countOf: (rows: readonly Row[]) => number = (rows) => rows.length,
+): string {
   if (hidden.length === 0) return "";
-  const results = hidden.map(({ result, atRisk }) => (atRisk && result !== "missed" ? "atRisk" : result));
-  const count = (result: RecoveryResult | "atRisk"): number => results.filter((one) => one === result).length;
+  const resultOf = ({ result, atRisk }: Row) => (atRisk && result !== "missed" ? "atRisk" : result);
+  const count = (result: RecoveryResult | "atRisk"): number =>
+    countOf(hidden.filter((row) => resultOf(row) === result));
   const parts = [
     ...(count("missed") > 0 ? [`${count("missed")} missed`] : []),
     ...(count("atRisk") > 0 ? [`${count("atRisk")} at risk`] : []),
     ...(count("warn") > 0 ? [`${count("warn")} with a warning`] : []),
     ...(count("met") > 0 ? [`${count("met")} met`] : []),
   ];
-  if (hidden.length > 1 && count("met") === hidden.length)
-    return `… and ${counted(hidden.length, `more ${noun}`)}, all met.`;
-  return `… and ${counted(hidden.length, `more ${noun}`)}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
+  const total = countOf(hidden);
+  const more = `… and ${counted(total, `more ${noun}`)}`;
+  if (total > 1 && count("met") === total) return `${more}, all met.`;
+  return `${more}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
 }
 
 /** Says how long to run if an RTO is unknown, or returns "". */

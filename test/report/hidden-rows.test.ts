@@ -1,10 +1,18 @@
 import { expect, it } from "vitest";
-import type { RecoveryRow } from "../../src/outages/types.js";
+import type { FailureOutcome, RecoveryRow } from "../../src/outages/types.js";
+import { failureCount } from "../../src/report/failure-groups.js";
 import { hiddenText } from "../../src/report/recovery-text.js";
 
 it("does not count a hidden row that is at risk as met", () => {
   const rows = [{ result: "met" }, { result: "met", atRisk: true }, { result: "missed", atRisk: true }];
   expect(hiddenText(rows as RecoveryRow[], "failure")).toBe(
     "… and 3 more failures: 1 missed, 1 at risk, 1 met.",
+  );
+});
+
+it("counts the equivalent machines for which a hidden failure stands", () => {
+  const failures = [{ result: "met", standsFor: 3 }, { result: "met" }, { result: "missed", standsFor: 2 }];
+  expect(hiddenText(failures as FailureOutcome[], "failure", failureCount)).toBe(
+    "… and 6 more failures: 2 missed, 4 met.",
   );
 });

@@ -5,7 +5,7 @@ import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/sce
 import { nameText, rangeText } from "../../base/words.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
-import { failureGroups, worstStores } from "../failure-groups.js";
+import { failureCount, failureGroups, worstStores } from "../failure-groups.js";
 import {
   availabilityText,
   awaitsRepair,
@@ -103,7 +103,7 @@ export function recoveryOf(input: ScenarioResults, remarks: readonly string[] = 
     columns: columns.map(({ title }) => title),
     failures: outcomes.map(({ policy, outcome }) => linesOf(policy, outcome)),
     shown: shown.map(({ policy, outcome, label }) => linesOf(policy, outcome, label)),
-    hidden: hiddenText(hidden, isComparison ? "row" : "failure"),
+    hidden: isComparison ? hiddenText(hidden, "row") : hiddenText(hidden, "failure", failureCount),
     scope: Math.max(...runs) > 1 || sampled !== "" ? `worst of ${rangeText(runs, "run")}${sampled}` : "",
     yearly: [...selectionSentences(tables[0] ?? {}), yearlyText(tables)].join(" ").trim(),
     remarks,

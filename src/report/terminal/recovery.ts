@@ -8,7 +8,13 @@ import {
   type RecoveryRow,
   type RecoveryTable,
 } from "../../outages/types.js";
-import { type FailureGroup, failureGroups, shownOutcome, worstStores } from "../failure-groups.js";
+import {
+  type FailureGroup,
+  failureCount,
+  failureGroups,
+  shownOutcome,
+  worstStores,
+} from "../failure-groups.js";
 import {
   failingCell,
   hasNoValues,
@@ -158,6 +164,7 @@ function groupSection(
     const more = hiddenText(
       hidden.flatMap(({ members }) => members),
       "failure",
+      failureCount,
     );
     return fittedTable("FAILURE", columns, entries, [more, ...scope], width);
   });
