@@ -27,6 +27,8 @@ export interface Terminal {
   readonly preview?: ((linesFor: (width: number, height: number) => readonly Line[]) => void) | undefined;
   /** The number of columns that a table may use. */
   readonly width: number;
+  /** Replaces the time after which a search prints its interim results, so that the output need not depend on the clock. */
+  readonly quietMs?: number;
   /** The shell words that start Seatrial in this terminal. The default is `seatrial`. */
   readonly program?: string | undefined;
   /** Receives what `--json` prints, whichever format was asked for, so that one simulation can give both. */

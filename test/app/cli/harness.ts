@@ -188,6 +188,7 @@ async function runMain(args: readonly string[], observers: Observers = {}): Prom
     err: (text: string) => stderr.push(`${text}\n`),
     status: () => {},
     width: 80,
+    quietMs: Infinity,
     ...observers,
   };
   const code = await main(withoutDefaultWorkers(args), terminal);

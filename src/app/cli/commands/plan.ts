@@ -326,12 +326,18 @@ function simulationProgress(display: ProgressDisplay): Partial<PlanHooks> {
 /** A search that takes longer than this prints each improvement. A quicker one prints only its result. */
 const QUIET_MS = 3_000;
 
-function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<PlanHooks["onSearching"]> {
+/** Returns a function that says whether the search has been quiet for long enough. */
+function quietPeriod({ quietMs = QUIET_MS }: Terminal): () => boolean {
   const startedMs = Date.now();
+  return () => Date.now() - startedMs >= quietMs;
+}
+
+function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<PlanHooks["onSearching"]> {
+  const isDue = quietPeriod(terminal);
   let printed = "";
   return async (best) => {
     const line = best === undefined ? printed : bestSoFarLine(best);
-    if (!isSilent && line !== printed && Date.now() - startedMs > QUIET_MS) {
+    if (!isSilent && line !== printed && isDue()) {
       terminal.err(line);
       printed = line;
     }
@@ -341,11 +347,10 @@ function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<Plan
 }
 
 function searchOutput(terminal: Terminal, isSimulated: boolean): Partial<PlanHooks> {
-  const startedMs = Date.now();
+  const isDue = quietPeriod(terminal);
   return {
     onPlaced: (totals, prices) => {
-      if (isSimulated || Date.now() - startedMs > QUIET_MS)
-        terminal.err(placedLine(totals, prices, isSimulated));
+      if (isSimulated || isDue()) terminal.err(placedLine(totals, prices, isSimulated));
     },
     onWarning: (line) => terminal.err(line),
     onSearch: (range, compiled) => terminal.err(searchHeading(range, compiled)),
