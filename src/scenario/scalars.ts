@@ -118,6 +118,10 @@ export const quantity = z
   .meta({ title: "quantity" });
 
 /** A Kubernetes-style name of lower-case letters, digits, "-" and ".". */
+const SEED_EXPECTED = "expected text or a whole number";
+/** For a fraction, zod reports the error of the only alternative that takes numbers, instead of that of the union. */
+export const seed = z.union([z.string(), z.int(SEED_EXPECTED)], SEED_EXPECTED);
+
 export const name = text(NAME_PATTERN, NAME_EXPECTED).meta({ title: "name" });
 
 /** The name of a rack, centre or site. It is a label value, so it may have capitals, as in `EU-MADRID-1-AD-1`. */

@@ -90,6 +90,15 @@ describe("a compiled scenario", () => {
     expect(compiled.model.topology.nodes.filter(({ centre }) => centre === 1)).toHaveLength(2);
   });
 
+  it.each([
+    ["seed: 1.5", "text or a whole number"],
+    ["isolation: [{ name: a, of: deployment/default/web, over: centre, survivors: 0.5 }]", '"2/3"'],
+  ])("names every valid form for the fraction in %s", (field, form) => {
+    expect(messages(edited("horizon: 10m", `${field}\n  horizon: 10m`))).toEqual([
+      expect.stringContaining(form),
+    ]);
+  });
+
   it("converts a numeric seed to the same text", () => {
     expect(model("horizon: 10m", "seed: 2026\n  horizon: 10m").seed).toBe("2026");
   });

@@ -17,6 +17,7 @@ import {
   positiveDuration,
   positiveNumber,
   quantity,
+  seed,
   wholeNumber,
 } from "../scalars.js";
 import { deletedAmount, etcdDatabaseFields } from "../schema/etcd-database.js";
@@ -385,11 +386,7 @@ const specFields = {
     z.string().min(1),
     "The question that the study answers. It is printed above the results.",
   ),
-  seed: optional(
-    z.union([z.string(), z.int()], { error: "expected text or a whole number" }),
-    "The random seed. The same file and seed give identical results.",
-    STUDY.seed,
-  ),
+  seed: optional(seed, "The random seed. The same file and seed give identical results.", STUDY.seed),
   replications: optional(
     wholeNumber(1, 100_000),
     "The number of runs of each variant, each with different random numbers.",

@@ -6,10 +6,12 @@ import { quantity, wholeNumber } from "../scalars.js";
 
 const VERSION_EXPECTED = "expected a semantic version such as 1.2.0";
 
+const ATTRIBUTE_EXPECTED = "expected text, a whole number, true, false or {version: 1.2.0}";
+
 const attribute = z.union(
   [
     z.string(),
-    z.int(),
+    z.int(ATTRIBUTE_EXPECTED),
     z.boolean(),
     z.strictObject({
       version: z
@@ -18,7 +20,7 @@ const attribute = z.union(
         .describe("A semantic version."),
     }),
   ],
-  { error: "expected text, a whole number, true, false or {version: 1.2.0}" },
+  { error: ATTRIBUTE_EXPECTED },
 );
 
 export const poolDevices = z.strictObject({

@@ -10,7 +10,9 @@ const SURVIVORS_EXPECTED =
 export const SURVIVORS_PATTERN = /^(?:([1-9][0-9]{0,3})\/([1-9][0-9]{0,3})|([0-9]{1,2}(?:\.[0-9]+)?)%)$/;
 
 const survivorCount = z
-  .union([z.int().min(1), z.string().regex(SURVIVORS_PATTERN)], { error: SURVIVORS_EXPECTED })
+  .union([z.int(SURVIVORS_EXPECTED).min(1), z.string().regex(SURVIVORS_PATTERN)], {
+    error: SURVIVORS_EXPECTED,
+  })
   .refine((input) => typeof input === "number" || isBelowOne(input), {
     error: "expected a fraction below 1, because the pods in the failed domain cannot survive",
   })

@@ -27,6 +27,7 @@ import {
   positiveDuration,
   positiveNumber,
   quantity,
+  seed,
   wholeNumber,
 } from "../scalars.js";
 import { actor } from "./actors.js";
@@ -314,7 +315,7 @@ const spec = z.strictObject({
     "The upgrade settings of node pools on EKS, GKE and AKS, in place of the provider's defaults. Karpenter's are in its NodePools.",
   ),
   seed: optional(
-    z.union([z.string(), z.int()], { error: "expected text or a whole number" }),
+    seed,
     "The seed of all random numbers. The same files and seed always give identical results.",
     SCENARIO_DEFAULTS.seed,
   ),

@@ -5,7 +5,7 @@
 import { z } from "zod";
 import { SCENARIO_API_VERSION } from "../api-version.js";
 import { optional } from "../fields.js";
-import { duration, name, path, wholeNumber } from "../scalars.js";
+import { duration, name, path, seed, wholeNumber } from "../scalars.js";
 import { objective } from "./scenario.js";
 import { varyFields } from "./vary.js";
 
@@ -84,10 +84,7 @@ const spec = z
       "Bounds on metrics that every variant must meet under every policy. If one is missed, the exit code is 1. The objectives of the base scenario apply only with `--each-failure`, and only if the study has none.",
       [],
     ),
-    seed: optional(
-      z.union([z.string(), z.int()], { error: "expected text or a whole number" }),
-      "Replaces the scenario's seed.",
-    ),
+    seed: optional(seed, "Replaces the scenario's seed."),
     replications: optional(
       wholeNumber(1, 100_000),
       "The number of runs of each variant and policy. With `--each-failure`, it counts the runs of each failure, and the default is the scenario's.",
