@@ -64,11 +64,12 @@ runs:
   using: composite
   steps:
     # The package is not on the npm registry, so it is built from the action's own checkout, once per job.
+    # The job's Node.js may be older than the package requires, which must not stop the build.
     - name: Build Seatrial
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
-        [ -f dist/cli/main.js ] || npm ci --include=dev --ignore-scripts=false --no-audit --no-fund
+        [ -f dist/cli/main.js ] || npm ci --include=dev --ignore-scripts=false --engine-strict=false --no-audit --no-fund
 
     # This action runs on the runner's own Node.js 24, which is faster than 20 and 22. Unlike setup-node, it downloads
     # nothing and does not change the Node.js of the job's later steps.

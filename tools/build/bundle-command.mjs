@@ -33,7 +33,8 @@ const { metafile } = await build({
   format: "esm",
   platform: "node",
   packages: "external",
-  target: "node26",
+  // `npm start` must also work on this version (CONTRIBUTING.md).
+  target: "node20.19",
   charset: "utf8",
   logLevel: "warning",
   metafile: true,
