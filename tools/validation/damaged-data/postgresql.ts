@@ -6,12 +6,16 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
 const INSTALLATIONS = "/usr/lib/postgresql";
 const LOOPBACK = "127.0.0.1";
 const PSQL_OPTIONS = ["--no-psqlrc", "--quiet", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1"];
+/** What the server logs if a copy is newer than the target. Any other end is a fault of the recording. */
+const UNREACHABLE_TARGET =
+  /recovery ended before configured recovery target|recovery stop point is before consistent recovery point/;
 /** A recovery of a few megabytes takes about a second. The rest is for a busy machine. */
 const START_SECONDS_MAX = 120;
 
@@ -55,7 +59,10 @@ export class PostgresqlFolder {
     return (await promisify(execFile)(program, args, this.#options)).stdout.trim();
   }
 
-  /** Returns when the server has reached the state `until`, or has ended. A later setting overrides an earlier one. */
+  /**
+   * Returns when the server has reached the state `until`, or has ended because it cannot reach its recovery target. A later
+   * setting overrides an earlier one.
+   */
   async start(
     data: string,
     settings: Readonly<Record<string, string>>,
@@ -67,9 +74,10 @@ export class PostgresqlFolder {
     appendFileSync(join(this.path, data, "postgresql.conf"), lines.join(""));
     const child = spawn(join(this.#programs, "postgres"), ["-D", data], {
       ...this.#options,
-      stdio: "ignore",
+      stdio: ["ignore", "ignore", "pipe"],
     });
     const exited = once(child, "exit");
+    const log = text(child.stderr);
     const address = ["--host", LOOPBACK, "--port", port, "--username", "postgres"];
     const server: PostgresqlServer = {
       address,
@@ -89,6 +97,8 @@ export class PostgresqlFolder {
       if (Date.now() > deadline) throw new Error(`the server of ${data} has neither started nor ended`);
       await sleep(200);
     }
+    if (!server.isRunning() && !UNREACHABLE_TARGET.test(await log))
+      throw new Error(`the server of ${data} has ended:\n${await log}`);
     return server;
   }
 
