@@ -7,11 +7,11 @@ import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { discover, filesOfRelease } from "./discovery/discover.js";
 import { type MissedProduction, missedProduction } from "./discovery/missed-production.js";
 import type { Scan } from "./discovery/scan.js";
-import { includedProductionTrees } from "./discovery/scenario-search.js";
+import { includedProductionTrees, withoutWrappers } from "./discovery/scenario-search.js";
 import { withoutTestData } from "./discovery/test-data.js";
 import { remarkOn, unlistedSources, unusedFiles, unusedPart } from "./discovery/unused.js";
 import { isInside } from "./discovery/walk.js";
-import { environmentsOf, sourcePath } from "./environments.js";
+import { environmentsOf, sourceFolder, sourcePath } from "./environments.js";
 import { exclusionFinder, withExclusions } from "./exclusions.js";
 import { type Blocked, expand, type Tree } from "./expand.js";
 import type { GivenSource } from "./given-sources.js";
@@ -26,8 +26,8 @@ export interface RepositoryOptions {
   /** The paths on the command line. */
   readonly inputs: readonly string[];
   readonly given: readonly GivenSource[];
-  /** Whether further sources are searched for in what the given ones do not use. */
-  readonly searches: boolean;
+  /** Whether further sources are searched for in what the given ones do not use. "deployers" finds only those that have one. */
+  readonly searches: boolean | "deployers";
   /** The name of the environment for what follows no convention. */
   readonly name: string;
   readonly render: Render;
@@ -43,6 +43,7 @@ export interface RepositoryOptions {
 
 export interface RenderedRepository extends Repository {
   readonly root: string;
+  readonly checkout: Checkout;
   /** True if all sources in the checked paths were rendered, so that all readers of a file there are known. */
   readonly isComplete: boolean;
   readonly blocked: readonly Blocked[];
@@ -74,8 +75,11 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   );
   const rest = unusedPart(kept, usageOf(listed, root).isUsed);
   const expandFound = (source: Source): Promise<Tree> => treeOf(rootName(source, root), source);
-  const found = options.searches ? await discover(rest, from, expandFound) : [];
-  const findsIncluded = options.searches && isForScenario === true;
+  const discovered = options.searches
+    ? await discover(rest, from, expandFound, options.searches === "deployers")
+    : [];
+  const findsIncluded = options.searches !== false && isForScenario === true;
+  const found = findsIncluded ? await withoutWrappers(discovered, kept, checkout, expandFound) : discovered;
   const included = findsIncluded
     ? await includedProductionTrees(kept, [...listed, ...found], root, expandFound)
     : [];
@@ -114,9 +118,10 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
       : one;
   const isDivided = given.length === 0 || options.dividesEnvironments;
   const stated = new Set(trees.flatMap((tree) => (tree.environment === undefined ? [] : tree.releases)));
-  const bases = kept.includedOverlays.filter(
-    (folder) => !(findsIncluded && kept.includedProduction.includes(folder)),
-  );
+  const studied = findsIncluded
+    ? [...kept.includedProduction, ...releases.map(({ source }) => sourceFolder(source))]
+    : [];
+  const bases = kept.includedOverlays.filter((folder) => !studied.includes(folder));
   const unused = accountsForAll
     ? [...unusedFiles({ ...kept, includedOverlays: bases }, trees, isUsed, from).map(marked), ...testData]
     : [];
@@ -132,6 +137,7 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
       : environments,
     isComplete: accountsForAll && unlisted.length === 0,
     root,
+    checkout,
     blocked,
     render,
     renderEdited,

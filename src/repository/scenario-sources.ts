@@ -12,7 +12,7 @@
 import { posix } from "node:path";
 import { present } from "../base/assert.js";
 import type { Omission } from "../base/problem.js";
-import { valueAt } from "../base/units/plain-data.js";
+import { isMapping, valueAt } from "../base/units/plain-data.js";
 import { listText } from "../base/words.js";
 import { formatPath } from "../kube/read/field.js";
 import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.js";
@@ -35,7 +35,6 @@ import { uncheckedDeployer } from "./expand.js";
 import { entriesBelow } from "./fixes/data.js";
 import { lineageOf } from "./fixes/verify.js";
 import { type GivenSource, writtenSource } from "./given-sources.js";
-import type { Checkout } from "./in-memory.js";
 import { withNeededPlaceholders } from "./listed-placeholders.js";
 import { PLACEHOLDER } from "./render/placeholders.js";
 import { remembered } from "./render/repository-files.js";
@@ -51,7 +50,6 @@ export interface ScenarioSource extends Rendering {
   readonly releases: readonly Release[];
   /** It has this source alone, with all of its environments. It can render again until the command ends. */
   readonly repository: RenderedRepository;
-  readonly checkout: Checkout;
 }
 
 /** Returns the distinct sources of an opened scenario that is valid, including those of its clusters. */
@@ -117,7 +115,13 @@ export async function renderScenarioSource(
     ),
   ];
   const files = [...new Set(releases.flatMap(lineageOf).flatMap((release) => inputsOf(release, from)))];
-  return { documents, files, problems: warnings, writtenIn, given, releases, repository, checkout };
+  const setKeys = setKeysOf(entry);
+  return { documents, files, problems: warnings, setKeys, writtenIn, given, releases, repository };
+}
+
+function setKeysOf({ set }: WrittenSource): string[] {
+  const stated = entriesBelow(set).filter(({ value }) => !isMapping(value) && value !== PLACEHOLDER);
+  return [...new Set(stated.map(({ path }) => formatPath(path.slice(0, 1))))];
 }
 
 /** What a results folder has from the start of a command: its lock or record, the marker of a shard, or a journal. */

@@ -34,7 +34,7 @@ export async function placesOf<Traced extends RenderedField>(
 }
 
 async function placesIn<Traced extends RenderedField>(
-  { releases: selected, repository, checkout }: ScenarioSource,
+  { releases: selected, repository }: ScenarioSource,
   fields: readonly Traced[],
 ): Promise<(readonly [Traced, Place])[]> {
   const releases = [...new Set(selected.flatMap(lineageOf))];
@@ -47,6 +47,7 @@ async function placesIn<Traced extends RenderedField>(
     const owner = owners.get(field.document);
     return owner ? [{ ...owner, path: field.path, value: undefined, field }] : [];
   });
+  const { checkout } = repository;
   const files = checkout.sourceFiles?.([checkout.root], repository.blocked, new Map());
   const origins =
     files &&

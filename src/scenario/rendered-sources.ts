@@ -5,9 +5,11 @@
  * in a results folder, therefore reuses them.
  */
 
+import { listText } from "../base/words.js";
 import type { FileSource, Rendering, RenderingProblem } from "../kube/read/file-source.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { YamlDocument, YamlPath } from "../kube/read/yaml-document.js";
+import { addAssumption, DECIDING } from "./assumptions.js";
 import { absolutePath, mapPaths, pathBeside } from "./paths.js";
 import { source, type WrittenSource } from "./schema/check-sources.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
@@ -70,6 +72,12 @@ export function renderedDocuments(
   }
   for (const { below, ...problem } of problemsOf(rendering, ignored))
     addProblem(place, below, problem, problems);
+  const { setKeys = [] } = rendering;
+  // No deployment reads the scenario, and a fix may have written these values there.
+  if (setKeys.length > 0) {
+    const text = `the chart is deployed with the values that this scenario sets for ${listText(setKeys)}`;
+    addAssumption(place, ["set"], text, problems, DECIDING);
+  }
   return rendering.documents;
 }
 

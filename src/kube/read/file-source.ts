@@ -46,6 +46,8 @@ export interface Rendering {
   /** The templates, values, bases and other files that it was made from. */
   readonly files: readonly string[];
   readonly problems: readonly RenderingProblem[];
+  /** The top-level keys to which the entry's `set` gives a value that is no placeholder. */
+  readonly setKeys?: readonly string[];
 }
 
 export interface RenderingProblem {

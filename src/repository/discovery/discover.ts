@@ -33,8 +33,10 @@ export async function discover(
   scanned: Scan,
   from: FileSource,
   expand: (source: Source) => Promise<Tree>,
+  onlyDeployers: boolean,
 ): Promise<Tree[]> {
-  const byRank = groupedBy(candidatesOf(scanned, from), ({ rank }) => rank);
+  const candidates = candidatesOf(scanned, from).filter(({ rank }) => !onlyDeployers || rank < RANKS.others);
+  const byRank = groupedBy(candidates, ({ rank }) => rank);
   let found: Expanded[] = [];
   const isReached = (file: string): boolean => found.some(({ reach }) => reach(file));
   for (const rank of [...byRank.keys()].sort((a, b) => a - b)) {

@@ -2,21 +2,72 @@
  * Extends the search for sources where a scenario needs more than a check.
  *
  * A check lists what it has left out, and its verdict reflects that. A scenario is about one environment, so if the search
- * misses production, another environment is studied in its place and can pass. Two layouts would cause that:
+ * misses production, another environment is studied in its place and can pass. These layouts would cause that:
+ * - The kustomization at the root lists overlays/production, which therefore counts as a base, and gives the root no name.
  * - overlays/loadtest includes overlays/production, which therefore counts as a base.
  * - The user names charts/shop, whose values are in environments/production/values.yaml.
  */
 import { posix } from "node:path";
+import type { Omission } from "../../base/problem.js";
+import type { FileSource } from "../../kube/read/file-source.js";
 import { nameOf, sourceFolder } from "../environments.js";
 import type { Tree } from "../expand.js";
 import type { Checkout } from "../in-memory.js";
-import type { Release, Source } from "../types.js";
+import { localResources, pathIn, topKustomization } from "../render/kustomization.js";
+import type { KustomizationSource, Release, Source } from "../types.js";
 import { valuesFilesOf } from "./chart-roots.js";
-import { environmentOfPath, isSameEnvironment } from "./names.js";
+import { environmentOfPath, isOverlayOfStage, isSameEnvironment } from "./names.js";
 import { type Scan, scan } from "./scan.js";
 import { isLoadTest, isOtherStage } from "./stages.js";
 import { withoutTestData } from "./test-data.js";
 import { isInside } from "./walk.js";
+
+/** These fields of a kustomization change no object. */
+const LISTING_FIELDS = ["apiVersion", "kind", "metadata", "resources"];
+
+/**
+ * Names each kustomization above an overlay of production after that overlay. If it only lists resources, these take its place.
+ * A fix then goes into the overlay, and is deployed whichever of the two is applied.
+ */
+export async function withoutWrappers(
+  found: readonly Tree[],
+  { includedProduction }: Scan,
+  { root, from }: Pick<Checkout, "root" | "from">,
+  expand: (source: Source) => Promise<Tree>,
+): Promise<Tree[]> {
+  const lists = found.map(async (tree): Promise<Tree[]> => {
+    const [top] = tree.releases;
+    // Deployers name their own environments.
+    const hasDeployers = tree.releases.length > 1 || tree.blocked.length > 0;
+    if (top?.source.kind !== "kustomization" || top.failure !== undefined || hasDeployers) return [tree];
+    const wrapped = includedProduction.filter((overlay) => isWrapperOf(top, overlay));
+    if (wrapped.length === 0 || nameOf(top, root) !== undefined) return [tree];
+    const [name, otherName] = new Set(wrapped.map((overlay) => environmentOfOverlay(overlay, root)));
+    const environment = otherName === undefined ? name : undefined;
+    const resources = environment === undefined ? undefined : listedResources(top.source, from);
+    if (resources === undefined) return [{ ...tree, environment }];
+    const parts = resources.map(async (source) => {
+      const part = await expand(source);
+      return isOverlayOfStage(sourceFolder(source)) ? part : { ...part, environment };
+    });
+    return Promise.all(parts);
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+/** Returns undefined if the kustomization changes its resources, or has a remote one. */
+function listedResources(source: KustomizationSource, from: FileSource): Source[] | undefined {
+  const gaps: Omission[] = [];
+  const kustomization = topKustomization(source, from, gaps);
+  const paths = localResources(kustomization, gaps).map((entry) => pathIn(kustomization, entry));
+  if (gaps.length > 0 || Object.keys(kustomization.fields).some((key) => !LISTING_FIELDS.includes(key)))
+    return undefined;
+  return paths.map((path) =>
+    from.list(path) === undefined
+      ? { kind: "manifests", files: [path] }
+      : { kind: "kustomization", folder: path },
+  );
+}
 
 /** Returns a tree for each overlay of production that only other environments include. */
 export async function includedProductionTrees(
@@ -41,16 +92,28 @@ export async function includedProductionTrees(
 
 /** Whether the release is the form in which the overlay is deployed, as clusters/prod is for apps/production. */
 function standsFor(release: Release, overlay: string, root: string): boolean {
-  if (![...release.files].some((file) => posix.dirname(file) === overlay)) return false;
+  if (!includesOverlay(release, overlay)) return false;
   const folder = sourceFolder(release.source);
   const name = nameOf(release, root) ?? "";
   if (release.deployer !== undefined) return folder === overlay || !(isOtherStage(name) || isLoadTest(name));
-  // A kustomization above the overlay is the entry point of its repository.
-  if (folder !== overlay && isInside(overlay, folder)) return true;
+  if (folder === overlay || isWrapperOf(release, overlay)) return true;
   // Overlays beside each other are alternatives, even if their paths give the same name.
   if (posix.dirname(folder) === posix.dirname(overlay)) return false;
-  const included = environmentOfPath(posix.relative(root, overlay)) ?? posix.basename(overlay);
-  return isSameEnvironment(name, included);
+  return isSameEnvironment(name, environmentOfOverlay(overlay, root));
+}
+
+/** A kustomization above an overlay that it includes is the entry point of its repository. */
+function isWrapperOf(release: Release, overlay: string): boolean {
+  const folder = sourceFolder(release.source);
+  return folder !== overlay && isInside(overlay, folder) && includesOverlay(release, overlay);
+}
+
+function includesOverlay({ files }: Release, overlay: string): boolean {
+  return [...files].some((file) => posix.dirname(file) === overlay);
+}
+
+function environmentOfOverlay(overlay: string, root: string): string {
+  return environmentOfPath(posix.relative(root, overlay)) ?? posix.basename(overlay);
 }
 
 /** Adds the values files that a search of the whole repository pairs with the scanned charts. */

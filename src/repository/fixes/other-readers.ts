@@ -3,23 +3,23 @@
  *
  * The writer edits no base and no earlier values file of a source that the user names. Three cases are left, which only a search
  * of the repository shows:
- * - A chart without further values has only its values.yaml, on which values-staging.yaml builds.
+ * - A chart without further values has only its values.yaml, on which values-staging.yaml or the values of a deployer build.
  * - The kustomization that the scenario names is itself the base of another environment.
  * - Flux or Argo CD sends one folder to several clusters.
  */
 import { posix } from "node:path";
 import { isDeepEqual } from "../../base/units/plain-data.js";
+import { Deployments, isChangedByDeployer, isDeploymentOf } from "../deployments.js";
 import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.js";
 import { environmentOfPath, isSameEnvironment } from "../discovery/names.js";
 import { scan } from "../discovery/scan.js";
-import { renderRepository } from "../repository.js";
 import type { ScenarioSource } from "../scenario-sources.js";
 import type { Release, Source } from "../types.js";
 import { lineageOf } from "./verify.js";
 
 /** Returns each such file with one of its readers. `all` are the sources of the scenario. */
 export async function otherReadersOf(
-  { given, releases, checkout }: ScenarioSource,
+  { given, releases, repository: { checkout } }: ScenarioSource,
   all: readonly ScenarioSource[],
 ): Promise<Map<string, string>> {
   const defaults = defaultsOf(given.source);
@@ -39,23 +39,10 @@ export async function otherReadersOf(
     const isSimulated = folders.some((path) => isSameEnvironment(name, environmentOf(path)));
     if (name !== undefined && !isSimulated) for (const file of files) readers.set(file, folder);
   }
-  if (!hasDeployers) return readers;
-  const { environments } = await renderRepository({
-    checkout,
-    scanned,
-    folders: [checkout.root],
-    inputs: [checkout.root],
-    given: all.map((source) => source.given),
-    searches: true,
-    name: "",
-    render: checkout.render,
-    accountsForAll: false,
-    dividesEnvironments: false,
-    isProductionChosen: true,
-    isForScenario: true,
-  });
+  if (!hasDeployers && defaults === undefined) return readers;
+  const found = await new Deployments(checkout, "", scanned).search(all.map((source) => source.given));
   const simulated = all.flatMap((source) => source.releases.flatMap(lineageOf));
-  for (const release of environments.flatMap((environment) => environment.releases)) {
+  for (const release of found?.environments.flatMap((environment) => environment.releases) ?? []) {
     const { deployer, files } = release;
     if (deployer === undefined || simulated.some((other) => isSameDeployment(release, other))) continue;
     for (const file of files) readers.set(file, `${deployer.kind} ${deployer.name} in ${deployer.file}`);
@@ -72,6 +59,8 @@ export function defaultsOf(source: Source): string | undefined {
 
 /** The search finds the simulated releases again, possibly below a further root, which gives them other ids. */
 function isSameDeployment(found: Release, simulated: Release): boolean {
+  if (simulated.deployer === undefined && simulated.source.kind === "chart")
+    return isDeploymentOf(found, simulated.source) && !isChangedByDeployer(found, simulated);
   const deployersOf = (release: Release) =>
     lineageOf(release).flatMap(({ deployer, id }) =>
       deployer ? { file: deployer.file, name: id.slice(deployer.parent.id.length) } : [],

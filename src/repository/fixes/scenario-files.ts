@@ -152,11 +152,11 @@ export class EditableSource {
   readonly #otherReaders: () => Promise<ReadonlyMap<string, string>>;
 
   constructor(source: ScenarioSource, all: readonly ScenarioSource[], original: EditedFiles) {
-    const { checkout, given, repository, releases } = source;
+    const { given, repository, releases } = source;
     const { parsed, from } = original.opened;
     this.source = source;
     this.objects = new WrittenObjects(source.documents);
-    this.files = checkout.sourceFiles?.(ownPathsOf(given), repository.blocked, new Map(), {
+    this.files = repository.checkout.sourceFiles?.(ownPathsOf(given), repository.blocked, new Map(), {
       editsJson: true,
     });
     this.#original = original;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
 import { compileAndValidate, openScenario } from "../../../src/experiments/input/open-scenario.js";
-import { chart, type Files, object } from "../../check/repository/in-memory.js";
+import { app, chart, type Files, object } from "../../check/repository/in-memory.js";
 import { isOnPath } from "../../real-api-server.js";
 import { repository, shareProgramRuns } from "../../repository/render/support.js";
 
@@ -11,13 +11,13 @@ shareProgramRuns();
 
 async function study(files: Files, path: string, options: Partial<InitOptions> = {}) {
   const root = repository({ ".git/HEAD": "", ...chart("charts/web", "replicas: 3\n"), ...files });
-  const { assumptions } = await initScenario([join(root, path)], { out: root, warn: () => {}, ...options });
+  await initScenario([join(root, path)], { out: root, warn: () => {}, ...options });
   const { compiled } = await compileAndValidate(await openScenario(join(root, "scenario.yaml"), {}, "first"));
   return {
     replicas: compiled.model.objects.flatMap((found) =>
       found.kind === "Deployment" ? `${found.metadata.namespace} ${found.replicas}` : [],
     ),
-    stated: assumptions.flatMap(({ text, decidesResult }) => (decidesResult ? text : [])),
+    stated: compiled.assumptions.flatMap(({ text, decidesResult }) => (decidesResult ? text : [])),
     missing: (compiled.unmodelled ?? []).map(({ message }) => message),
   };
 }
@@ -30,6 +30,11 @@ describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
     expect(await study(files, "charts/web")).toEqual({ replicas: ["default 1"], stated: [], missing: [] });
   });
 
+  it("gets them from a file that is named after the chart", async () => {
+    const files = { "envs/prod/web.yaml": "replicas: 1\n", "envs/staging/web.yaml": "replicas: 2\n" };
+    expect(await study(files, "charts/web")).toEqual({ replicas: ["default 1"], stated: [], missing: [] });
+  });
+
   it("needs --environment if there are several of those", async () => {
     const files = { ...PRODUCTION, "environments/prod-eu/values.yaml": "replicas: 2\n" };
     await expect(study(files, "charts/web")).rejects.toThrow("found prod-eu and production");
@@ -38,7 +43,7 @@ describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
   it("states its default values without a warning, if the values may be for another chart", async () => {
     expect(await study({ ...PRODUCTION, ...chart("charts/cart") }, "charts/web")).toEqual({
       replicas: ["default 3"],
-      stated: [expect.stringMatching(/chart web .* default values .* under set/)],
+      stated: [expect.stringMatching(/chart web .* default values/)],
       missing: [],
     });
   });
@@ -50,6 +55,109 @@ describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
     expect(assumptions.filter(({ decidesResult }) => decidesResult)).toMatchObject([
       { text: expect.stringContaining("default values") },
     ]);
+  });
+});
+
+function helmRelease(values: object): string {
+  return object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web", {
+    spec: {
+      chart: { spec: { chart: "./charts/web", sourceRef: { kind: "GitRepository", name: "flux-system" } } },
+      values,
+    },
+  });
+}
+
+function fluxKustomization(path: string, more: object = {}): string {
+  return object("kustomize.toolkit.fluxcd.io/v1", "Kustomization", path.replaceAll("/", "-"), {
+    spec: { path, sourceRef: { kind: "GitRepository", name: "flux-system" }, ...more },
+  });
+}
+
+function application(path: string, more: object = {}): string {
+  return object("argoproj.io/v1alpha1", "Application", "web", {
+    spec: {
+      source: { repoURL: "https://git.example/repo", path, ...more },
+      destination: { server: "https://kubernetes.default.svc", namespace: "shop" },
+    },
+  });
+}
+
+describe.skipIf(!isOnPath("helm") || !isOnPath("kustomize"))("A source whose deployer is elsewhere", () => {
+  const ARGO = {
+    "charts/web/values-prod.yaml": "replicas: 2\n",
+    "argocd/web-dev.yaml": application("charts/web"),
+    "argocd/web-prod.yaml": application("charts/web", {
+      helm: { valueFiles: ["values-prod.yaml"], parameters: [{ name: "replicas", value: "1" }] },
+    }),
+  };
+  const FLUX = {
+    "apps/web/kustomization.yaml": "resources: [web.yaml]\n",
+    "apps/web/web.yaml": helmRelease({ replicas: 1 }),
+    "clusters/production/apps.yaml": fluxKustomization("apps/web"),
+    "clusters/production/other.yaml": app("other", 7),
+  };
+  const OVERLAY = {
+    "overlays/production/kustomization.yaml": "resources: [web.yaml]\n",
+    "overlays/production/web.yaml": app("web", 3),
+  };
+  const patch = JSON.stringify([{ op: "replace", path: "/spec/values/replicas", value: 4 }]);
+  const patches = [{ target: { kind: "HelmRelease" }, patch }];
+
+  it.each([
+    ["an Application's parameter", ARGO, "charts/web", ["shop 1"]],
+    ["a HelmRelease's values, without the rest of its cluster", FLUX, "charts/web", ["ops 1"]],
+    [
+      "a cluster's patch of the HelmRelease",
+      { ...FLUX, "clusters/production/apps.yaml": fluxKustomization("apps/web", { patches }) },
+      "charts/web",
+      ["shop 7", "ops 4"],
+    ],
+    [
+      "its own cluster, if staging shares the HelmRelease",
+      { ...FLUX, "clusters/staging/apps.yaml": fluxKustomization("apps/web") },
+      "charts/web",
+      ["shop 7", "ops 1"],
+    ],
+    [
+      "an Application's replicas for an overlay",
+      {
+        ...OVERLAY,
+        "argocd/web.yaml": application("overlays/production", {
+          kustomize: { replicas: [{ name: "web", count: 1 }] },
+        }),
+      },
+      "overlays/production",
+      ["shop 1"],
+    ],
+    [
+      "its values file if only dev has a deployer",
+      { ...ARGO, "argocd/web-prod.yaml": "" },
+      "charts/web",
+      ["default 2"],
+    ],
+  ])("is studied with %s", async (_, files, path, replicas) => {
+    expect(await study(files, path)).toEqual({ replicas, stated: [], missing: [] });
+  });
+
+  it("needs --environment if several production clusters deploy it", async () => {
+    const files = {
+      "clusters/prod-eu/web.yaml": helmRelease({ replicas: 1 }),
+      "clusters/prod-us/web.yaml": helmRelease({ replicas: 2 }),
+    };
+    await expect(study(files, "charts/web")).rejects.toThrow("found prod-eu and prod-us");
+    expect(await study(files, "charts/web", { environment: "prod-us" })).toMatchObject({
+      replicas: ["ops 2"],
+    });
+  });
+
+  it("names the deployer beside each verdict if --set replaces it, or its values are unknown", async () => {
+    const unknown = application("charts/web", { helm: { valueFiles: ["https://git.example/values.yaml"] } });
+    const stated = [expect.stringContaining("Application web in argocd/web-prod.yaml")];
+    expect(await study(ARGO, "charts/web", { set: ["replicas=5"] })).toMatchObject({
+      replicas: ["default 5"],
+      stated: expect.arrayContaining([...stated, expect.stringContaining("sets for replicas")]),
+    });
+    expect(await study({ ...ARGO, "argocd/web-prod.yaml": unknown }, "charts/web")).toMatchObject({ stated });
   });
 });
 

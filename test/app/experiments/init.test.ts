@@ -125,12 +125,25 @@ describe("A repository", () => {
     expect(await initIn(files, ["."]).manifests()).toBe('- { kustomization: "../clusters/prod" }');
   });
 
-  it("gives the kustomization at its root if that wraps production", async () => {
+  it.each([
+    ["resources: [overlays/production]", '- { kustomization: "../overlays/production" }'],
+    ["resources: [overlays/dev, overlays/production]", '- { kustomization: "../overlays/production" }'],
+    [
+      "resources: [overlays/production, db.yaml]",
+      '- { kustomization: "../overlays/production" } - "../db.yaml"',
+    ],
+    ["{ resources: [overlays/production], namespace: shop }", '- { kustomization: ".." }'],
+  ])("with %s at its root has the environment production", async (kustomization, expected) => {
     const files = {
       ...overlays("dev", "production"),
-      "kustomization.yaml": "resources: [overlays/production]\n",
+      ...(kustomization.includes("db") && { "db.yaml": application("db") }),
+      "kustomization.yaml": kustomization,
     };
-    expect(await initIn(files, ["."]).manifests()).toBe('- { kustomization: ".." }');
+    for (const options of [{}, { environment: "production" }]) {
+      const { manifests, warnings } = initIn(files, ["."], options);
+      expect(await manifests()).toBe(expected);
+      expect(warnings).toEqual([]);
+    }
   });
 
   it.each([

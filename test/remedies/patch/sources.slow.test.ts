@@ -127,6 +127,21 @@ describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
     }
   });
 
+  it("leaves it alone if a deployer builds on it, and then states that the set must be deployed", async () => {
+    const application = (helm: string) => `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: web}
+spec: {source: {repoURL: "https://example.org/shop/work", path: web, helm: {${helm}}}}\n`;
+    const asSimulated = chart("{ chart: web }", { "argocd/web.yaml": application("") });
+    expect((await fix(asSimulated, replicas(2))).files).toEqual(["web/values.yaml"]);
+    const project = chart("{ chart: web }", { "argocd/web.yaml": application("valuesObject: {a: 1}") });
+    expect((await fix(project, replicas(2))).files).toEqual(["scenario.yaml"]);
+    const { compiled } = await (await project.open()).compile();
+    expect(compiled.assumptions.filter(({ decidesResult }) => decidesResult)).toMatchObject([
+      { text: expect.stringContaining("replicaCount") },
+    ]);
+  });
+
   it("edits the set that decides the value, unless its line has a credential", async () => {
     const entry = (values: string) => `chart: web\n        values: [prod.yaml]\n        set:${values}`;
     const inBlock = entry(`\n          dsn: ${PASSWORD}\n          replicaCount: 1`);

@@ -4,29 +4,28 @@
  * A check judges every environment of a repository, but a scenario is about one cluster. Each path is therefore searched as
  * `seatrial check` searches it, with the additions in discovery/scenario-search.ts, and must have one production environment,
  * unless `--environment` chooses. The paths that the user names together run together. A path with nothing to render is read as
- * plain manifests, and so is one that has readable manifests but cannot be rendered.
+ * plain manifests, and so is one that has readable manifests but cannot be rendered. A chart or an overlay that Flux or Argo CD
+ * changes is replaced by its deployer (deployers.ts).
  *
  * For example, `deploy` has the overlays `dev` and `production`, and `db.yaml` is a manifest. The scenario gets the entry
  * `{ kustomization: deploy/overlays/production }` and the path `db.yaml`.
  */
 import { posix } from "node:path";
 import { present } from "../../../base/assert.js";
-import { PRODUCTION } from "../../../base/check/production-name.js";
 import { listText } from "../../../base/words.js";
 import { type CheckConfig, NO_CONFIG } from "../../../check/config.js";
 import { type GuessedSource, guessSources } from "../../../check/init/sources.js";
 import { openCheckFiles } from "../../../check/open-check.js";
-import { type EnvironmentInput, openEnvironments } from "../../../check/open-environments.js";
+import { openEnvironments } from "../../../check/open-environments.js";
 import { BadInput, unknownValue, type Warn } from "../../../experiments/input/bad-input.js";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
 import type { FileSource, RenderingProblem } from "../../../kube/read/file-source.js";
 import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
-import { blockedInto, hasWorkloads } from "../../../repository/deployed.js";
-import { readerOf } from "../../../repository/deployers/registry.js";
+import { blockedInto } from "../../../repository/deployed.js";
+import type { EnvironmentPart } from "../../../repository/deployments.js";
 import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
 import { chartField, isOtherJson, normalised, scan } from "../../../repository/discovery/scan.js";
-import { isLoadTest, isOtherStage } from "../../../repository/discovery/stages.js";
-import { nameOf, sourceFolder, sourcePath } from "../../../repository/environments.js";
+import { sourceFolder } from "../../../repository/environments.js";
 import { defaultsOf } from "../../../repository/fixes/other-readers.js";
 import { rootOf } from "../../../repository/fixes/verify.js";
 import { isAmong } from "../../../repository/given-sources.js";
@@ -39,6 +38,16 @@ import { canBeStudied, type InitRequest, type ReferencedSources } from "../../..
 import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
 import { mapPaths } from "../../../scenario/paths.js";
 import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.js";
+import { asDeployed, type Deployed } from "./deployers.js";
+import {
+  choiceOf,
+  FIELD,
+  hasDeployers,
+  isManifestsBesideCharts,
+  isPlain,
+  productionAmong,
+  severalEnvironments,
+} from "./environments.js";
 import { valuesToWrite } from "./given-values.js";
 
 /** These options have the same meaning as in `seatrial check`. */
@@ -56,6 +65,8 @@ interface Search extends InitSourceOptions {
   readonly out: string;
   readonly strict: boolean;
   readonly warn: Warn;
+  /** Set if the chart gets values from the command line, also while they are left out to find its values files. */
+  readonly hasGivenValues?: boolean;
 }
 
 /** What one path contributes. */
@@ -68,7 +79,7 @@ interface PathContent {
   readonly repository?: RenderedRepository;
 }
 
-const FIELD = "workload.manifests";
+type SourcesContent = Required<Pick<PathContent, "paths" | "entries" | "assumptions">>;
 
 /** Returns the paths that remain to be read, and the rest as references. Throws {@link BadInput}. */
 export async function withReferencedSources(
@@ -97,7 +108,9 @@ export async function withReferencedSources(
       scans.get(input)?.needsRendering === true ||
       config.sources.some((source) => isAmong(source, [input])) ||
       (environment !== undefined && from.list(input) !== undefined);
-    const ofInput = withChart.includes(input) ? search : { ...search, values: [], set: [] };
+    const ofInput = withChart.includes(input)
+      ? { ...search, hasGivenValues: hasValues }
+      : { ...search, values: [], set: [] };
     contents.push(isSearched ? await contentWithSet(input, from, config, ofInput) : { paths: [input] });
   }
   const known = [...new Set(contents.flatMap(({ environments = [name] }) => environments))];
@@ -177,19 +190,16 @@ async function contentOf(
     const { repository, environments } = opened;
     if (repository === undefined) return { paths: [input] };
     const names = environments.map((candidate) => candidate.name);
-    const production = productionAmong(environments, repository);
+    const production = productionAmong(
+      environments.filter(({ isProduction }) => isProduction),
+      repository,
+    );
     const named = environments.filter((candidate) => candidate.name === environment);
     const [chosen, ...rivals] = named.length > 0 ? named : production;
     if (chosen === undefined || rivals.length > 0) {
       if (environment !== undefined)
         throw unknownValue("--environment", `one of ${names.join(", ")}`, environment, names);
-      const choices = listText(
-        production.map((candidate) => candidate.name),
-        production.length,
-      );
-      const error = new BadInput([
-        `${input}: expected one production environment, found ${choices}; choose one with --environment`,
-      ]);
+      const error = severalEnvironments(input, production);
       if (isManifestsBesideCharts(production)) return asWritten(error);
       throw error;
     }
@@ -200,31 +210,20 @@ async function contentOf(
     );
     if (lacking !== undefined && findManifests([input], from).files.length > 0)
       return asWritten(new BadInput([`${lacking.missingProgram} is not on the PATH`]));
-    const around = { folder: repository.root, inputs: [input], from };
-    const roots = chosen.releases.map(rootOf);
-    const senders = blockedInto(chosen.releases, repository.blocked).map(({ parent }) => rootOf(parent));
-    const releases = [...chosen.releases, ...new Set(senders.filter((root) => !roots.includes(root)))];
-    const guessed = await guessSources({ ...repository, environments: [{ ...chosen, releases }] }, around);
-    const isDivided = (root: Release): boolean =>
-      environments.filter(({ releases }) => releases.some((release) => rootOf(release) === root)).length > 1;
-    const choice = choiceOf(chosen, repository.root, environments.length > 1 && named.length === 0);
     for (const { subject, message, affectsVerdict } of repository.unused)
       if (affectsVerdict) warn(`${subject}: warning: ${message}`);
-    const content = contentOfSources(guessed, from, search, (root) =>
-      isDivided(root) ? chosen.name : undefined,
-    );
-    const besideScenario = (path: string): string =>
-      posix.relative(normalised(search.out), posix.join(repository.root, path)) || ".";
-    const entries = content.entries.map((entry) =>
-      entry.repository === undefined
-        ? mapPaths(sourceSchema, entry, besideScenario)
-        : { ...mapPaths(sourceSchema, entry, besideScenario), chart: entry.chart },
-    );
+    const found = { repository, environment: chosen };
+    const choice = choiceOf(chosen, repository.root, environments.length > 1 && named.length === 0);
+    const deployed: Deployed = config.sources.some((source) => isAmong(source, [input]))
+      ? { parts: [found], assumptions: choice, environments: [] }
+      : await asDeployed(found, choice, { ...search, input, checkout: repository.checkout });
+    const contents: SourcesContent[] = [];
+    for (const part of deployed.parts) contents.push(await contentOfPart(part, input, from, search));
     return {
-      ...content,
-      entries,
-      assumptions: [...choice, ...content.assumptions],
-      environments: names,
+      paths: contents.flatMap(({ paths }) => paths),
+      entries: contents.flatMap(({ entries }) => entries),
+      assumptions: [...deployed.assumptions, ...contents.flatMap(({ assumptions }) => assumptions)],
+      environments: [...names, ...deployed.environments],
       repository,
     };
   } finally {
@@ -232,55 +231,33 @@ async function contentOf(
   }
 }
 
-/**
- * Leaves out an environment that only holds Applications which deploy to another one and could not be followed, and a load
- * test beside an environment that is named after production.
- */
-function productionAmong(
-  environments: readonly EnvironmentInput[],
-  { blocked }: RenderedRepository,
-): EnvironmentInput[] {
-  const rated = environments.filter(({ isProduction }) => isProduction);
-  const isNamed = rated.some(({ name }) => PRODUCTION.test(name));
-  const production = rated.filter(({ name }) => !(isNamed && isLoadTest(name)));
-  const senders = production
-    .flatMap(({ releases }) => blockedInto(releases, blocked))
-    .map(({ parent }) => parent);
-  return production.filter(
-    ({ releases }) => hasWorkloads(releases, blocked) || !senders.some((sender) => releases.includes(sender)),
+async function contentOfPart(
+  { repository, environment }: EnvironmentPart,
+  input: string,
+  from: FileSource,
+  search: Search,
+): Promise<SourcesContent> {
+  const roots = environment.releases.map(rootOf);
+  const senders = blockedInto(environment.releases, repository.blocked).map(({ parent }) => rootOf(parent));
+  const releases = [...environment.releases, ...new Set(senders.filter((root) => !roots.includes(root)))];
+  const guessed = await guessSources(
+    { ...repository, environments: [{ ...environment, releases }] },
+    { folder: repository.root, inputs: [input], from },
   );
-}
-
-/** A result for another stage is easily taken for one of production, so that choice is stated beside each verdict. */
-function choiceOf({ name, releases }: EnvironmentInput, root: string, isGuessed: boolean): Guess[] {
-  // A folder such as k8s/loadtest gives its environment no name.
-  const stages = releases.flatMap((release) => {
-    const { source, deployer } = release;
-    const isOverlay = source.kind === "kustomization" && deployer === undefined;
-    return nameOf(release, root) ?? (isOverlay ? posix.basename(sourcePath(source, root)) : []);
-  });
-  const [stage] = stages;
-  if (stage !== undefined && stages.every((other) => isOtherStage(other, true) || isLoadTest(other))) {
-    const text = `the environment to study is ${stage}, which does not look like production`;
-    return [{ text, field: FIELD, decidesResult: true }];
-  }
-  return isGuessed ? [{ text: `the environment to study is ${name} (--environment)`, field: FIELD }] : [];
-}
-
-/** Each chart is an environment of its own. Earlier releases read the manifests, and skipped the charts. */
-function isManifestsBesideCharts(environments: readonly EnvironmentInput[]): boolean {
-  const [other, ...more] = environments.filter(({ releases }) =>
-    releases.some(({ source }) => source.kind !== "chart"),
+  const isDivided = (root: Release): boolean =>
+    repository.environments.filter((other) => other.releases.some((release) => rootOf(release) === root))
+      .length > 1;
+  const content = contentOfSources(guessed, from, search, (root) =>
+    isDivided(root) ? environment.name : undefined,
   );
-  return other !== undefined && more.length === 0 && other.releases.every(isPlain);
-}
-
-function isPlain(release: Release): boolean {
-  return release.source.kind === "manifests" && release.deployer === undefined && !hasDeployers(release);
-}
-
-function hasDeployers({ documents }: Release): boolean {
-  return documents.some(({ data }) => readerOf(data) !== undefined);
+  const besideScenario = (path: string): string =>
+    posix.relative(normalised(search.out), posix.join(repository.root, path)) || ".";
+  const entries = content.entries.map((entry) =>
+    entry.repository === undefined
+      ? mapPaths(sourceSchema, entry, besideScenario)
+      : { ...mapPaths(sourceSchema, entry, besideScenario), chart: entry.chart },
+  );
+  return { ...content, entries };
 }
 
 /** A source that cannot be rendered is left out, unless none can be or `--strict` is set. Its entry then gives the error. */
@@ -289,7 +266,7 @@ function contentOfSources(
   from: FileSource,
   { strict, warn }: Search,
   environmentOf: (root: Release) => string | undefined,
-): Required<Pick<PathContent, "paths" | "entries" | "assumptions">> {
+): SourcesContent {
   const skipsFailures = !strict && guessed.some(({ isRendered }) => isRendered);
   const paths: string[] = [];
   const entries: WrittenSource[] = [];
@@ -322,8 +299,7 @@ function defaultValuesOf(source: Source, from: FileSource): Guess[] {
   if (source.kind !== "chart" || typeof source.chart !== "string") return [];
   if (valuesFilesIn(source).some((file) => file !== defaultsOf(source))) return [];
   const name = chartField(source.chart, "name", from);
-  // A patch can add `set` later, and the verdict must then still say what has to be deployed.
-  const text = `the chart ${name} is deployed with its default values and with any that the scenario has under set`;
+  const text = `the chart ${name} is deployed with only its default values file`;
   return [{ text, field: FIELD, decidesResult: true }];
 }
 

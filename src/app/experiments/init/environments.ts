@@ -1,0 +1,86 @@
+/** Chooses the environment of a repository that `seatrial init` studies. */
+import { posix } from "node:path";
+import { PRODUCTION } from "../../../base/check/production-name.js";
+import { listText } from "../../../base/words.js";
+import { BadInput } from "../../../experiments/input/bad-input.js";
+import { blockedInto, hasWorkloads } from "../../../repository/deployed.js";
+import { readerOf } from "../../../repository/deployers/registry.js";
+import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
+import { isLoadTest, isOtherStage } from "../../../repository/discovery/stages.js";
+import { nameOf, sourceFolder, sourcePath } from "../../../repository/environments.js";
+import type { RenderedRepository } from "../../../repository/repository.js";
+import type { Environment, Release } from "../../../repository/types.js";
+import type { Guess } from "../../../scenario/init/part.js";
+
+/** The field of the scenario that the assumptions about its sources point to. */
+export const FIELD = "workload.manifests";
+
+/**
+ * Leaves out an environment that only holds Applications which deploy to another one and could not be followed. Beside an
+ * environment that is named after production, it also leaves out a load test, and the defaults of a chart that has values there.
+ */
+export function productionAmong<Rated extends Environment>(
+  rated: readonly Rated[],
+  { blocked }: RenderedRepository,
+): Rated[] {
+  const named = rated.filter(({ name }) => PRODUCTION.test(name));
+  const isSuperseded = ({ name, releases }: Environment): boolean =>
+    isLoadTest(name) || releases.every((release) => isDefaultsOfChartIn(named, release));
+  const production = rated.filter((environment) => named.length === 0 || !isSuperseded(environment));
+  const senders = production
+    .flatMap(({ releases }) => blockedInto(releases, blocked))
+    .map(({ parent }) => parent);
+  return production.filter(
+    ({ releases }) => hasWorkloads(releases, blocked) || !senders.some((sender) => releases.includes(sender)),
+  );
+}
+
+/** A file such as config/production.yaml may be the settings of another program, unless it is named after the chart. */
+function isDefaultsOfChartIn(environments: readonly Environment[], { source, deployer }: Release): boolean {
+  if (source.kind !== "chart" || deployer !== undefined || valuesFilesIn(source).length > 0) return false;
+  const folder = sourceFolder(source);
+  return environments
+    .flatMap(({ releases }) => releases.filter((release) => sourceFolder(release.source) === folder))
+    .flatMap((release) => valuesFilesIn(release.source))
+    .some((file) => posix.basename(file, posix.extname(file)) === posix.basename(folder));
+}
+
+/** The error for a path that has several production environments. */
+export function severalEnvironments(input: string, production: readonly Environment[]): BadInput {
+  const names = production.map(({ name }) => name);
+  return new BadInput([
+    `${input}: expected one production environment, found ${listText(names, names.length)}; choose one with --environment`,
+  ]);
+}
+
+/** A result for another stage is easily taken for one of production, so that choice is stated beside each verdict. */
+export function choiceOf({ name, releases }: Environment, root: string, isGuessed: boolean): Guess[] {
+  // A folder such as k8s/loadtest gives its environment no name.
+  const stages = releases.flatMap((release) => {
+    const { source, deployer } = release;
+    const isOverlay = source.kind === "kustomization" && deployer === undefined;
+    return nameOf(release, root) ?? (isOverlay ? posix.basename(sourcePath(source, root)) : []);
+  });
+  const [stage] = stages;
+  if (stage !== undefined && stages.every((other) => isOtherStage(other, true) || isLoadTest(other))) {
+    const text = `the environment to study is ${stage}, which does not look like production`;
+    return [{ text, field: FIELD, decidesResult: true }];
+  }
+  return isGuessed ? [{ text: `the environment to study is ${name} (--environment)`, field: FIELD }] : [];
+}
+
+/** Each chart is an environment of its own. Earlier releases read the manifests, and skipped the charts. */
+export function isManifestsBesideCharts(environments: readonly Environment[]): boolean {
+  const [other, ...more] = environments.filter(({ releases }) =>
+    releases.some(({ source }) => source.kind !== "chart"),
+  );
+  return other !== undefined && more.length === 0 && other.releases.every(isPlain);
+}
+
+export function isPlain(release: Release): boolean {
+  return release.source.kind === "manifests" && release.deployer === undefined && !hasDeployers(release);
+}
+
+export function hasDeployers({ documents }: Release): boolean {
+  return documents.some(({ data }) => readerOf(data) !== undefined);
+}
