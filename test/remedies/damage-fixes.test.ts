@@ -258,6 +258,7 @@ describe("a fix for damaged data", () => {
 });
 
 describe("CloudNativePG's resources", () => {
+  const PLUGIN = "barman-cloud.cloudnative-pg.io";
   const schedule = object("postgresql.cnpg.io/v1", "ScheduledBackup", "daily", {
     spec: { schedule: "0 0 2 * * *", cluster: { name: "db" } },
   });
@@ -306,6 +307,20 @@ describe("CloudNativePG's resources", () => {
     const design = { backups, simulated: [LOGGED], unnoticedFor: "10d", objects, service: "db-rw" };
     const fields = { "Cluster db backup.retentionPolicy": "14d" };
     expect(await proposed("longerRetention", design)).toEqual({ ...NOTHING, fields });
+  });
+
+  it.each([
+    [{}, { "Cluster db plugins": [{ name: PLUGIN, isWALArchiver: true }] }],
+    [{ plugins: [{ name: PLUGIN }] }, { "Cluster db plugins.0.isWALArchiver": true }],
+  ])("get the archive that a new pointInTime needs, as work by hand (%#)", async (spec, fields) => {
+    const design = { backups: [DAILY], objects: cloudNativePg(spec), service: "db-rw" };
+    expect(await proposed("archivedLog", design)).toEqual(
+      byHand({
+        ...fields,
+        "Cluster db postgresql.parameters.archive_timeout": "300s",
+        "data.0.backup.pointInTime": expect.objectContaining({ archiveEvery: "5m" }),
+      }),
+    );
   });
 
   it("get a schedule that starts with the seconds", async () => {

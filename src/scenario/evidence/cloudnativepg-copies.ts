@@ -35,6 +35,9 @@ import { nameIn, textIn } from "./manifests.js";
 import type { Timer } from "./timers.js";
 
 export interface ShownCopies {
+  readonly cluster: Field;
+  /** The Cluster archives its log whether or not a backup is scheduled. */
+  readonly archivesLog: boolean;
   /** One for each method that takes backups, the most frequent first. */
   readonly backups: readonly ShownBackup[];
   /** For each ScheduledBackup that takes no backup, a clause that says why. */
@@ -58,7 +61,8 @@ export interface ShownBackup {
 
 const GROUP = "postgresql.cnpg.io";
 const PLUGIN_GROUP = "barmancloud.cnpg.io";
-const BARMAN_PLUGIN = "barman-cloud.cloudnative-pg.io";
+export const BARMAN_PLUGIN = "barman-cloud.cloudnative-pg.io";
+export const SKIP_ARCHIVING = "cnpg.io/skipWalArchiving";
 /** The operator's default (pkg/postgres/configuration.go). */
 const ARCHIVE_TIMEOUT = "5min";
 /** Barman counts 31 days for a month (barman/retention_policies.py). */
@@ -97,6 +101,8 @@ export function copiesShownFor(
     .flatMap((replica) => (follows(replica, cluster) && delayOf(replica)) || [])
     .sort((a, b) => b.us - a.us);
   return {
+    cluster,
+    archivesLog: archivesLog(cluster),
     backups: backups.sort((a, b) => a.every.us - b.every.us),
     idleSchedules: schedules.flatMap((schedule) => whyIdle(schedule, cluster) ?? []),
     ...(delay && { delay }),
@@ -176,12 +182,15 @@ function retentionOf(
   return store && policyIn(store);
 }
 
-function archiveIntervalOf(cluster: Field, every: Timer): ShownSetting | undefined {
+function archivesLog(cluster: Field): boolean {
   const hasArchive =
     cluster.in("spec", "backup", "barmanObjectStore").present ||
     enabledPlugins(cluster).some((plugin) => plugin.at("isWALArchiver").value === true);
-  const isSkipped = textIn(cluster, "metadata", "annotations", "cnpg.io/skipWalArchiving") === "enabled";
-  if (!hasArchive || isSkipped) return undefined;
+  return hasArchive && textIn(cluster, "metadata", "annotations", SKIP_ARCHIVING) !== "enabled";
+}
+
+function archiveIntervalOf(cluster: Field, every: Timer): ShownSetting | undefined {
+  if (!archivesLog(cluster)) return undefined;
   const timeout = textIn(cluster, "spec", "postgresql", "parameters", "archive_timeout") || ARCHIVE_TIMEOUT;
   // With a timeout of 0, only a full segment is archived, and the one that a backup ends in.
   const us = Math.min(amountUs(timeout, POSTGRESQL_UNITS) || every.us, every.us);

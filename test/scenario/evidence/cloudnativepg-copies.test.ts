@@ -37,7 +37,8 @@ function shownBy(manifests: readonly object[]) {
   const backups = copies.backups.map((backup) =>
     Object.fromEntries(Object.entries(backup).map(([key, { us }]) => [key, formatDuration(us)])),
   );
-  return { ...copies, backups, delay: copies.delay && formatDuration(copies.delay.us) };
+  const { archivesLog, idleSchedules, delay } = copies;
+  return { backups, archivesLog, idleSchedules, delay: delay && formatDuration(delay.us) };
 }
 
 const NIGHTLY = "0 0 2 * * *";

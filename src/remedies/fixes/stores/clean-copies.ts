@@ -17,7 +17,7 @@ import { TIMES } from "../../../scenario/init/study/actors.js";
 import { durationUs } from "../../../scenario/scalars.js";
 import type { EditedFiles } from "../files.js";
 import { fixOf, type Proposal, type Situation } from "../fix.js";
-import { backupField, pathOfCopy, pathOfStore, settingChange } from "./copy-settings.js";
+import { archiveEdits, backupField, pathOfCopy, pathOfStore, settingChange } from "./copy-settings.js";
 import {
   canReplayLog,
   type DamagedStore,
@@ -134,7 +134,7 @@ function archivedLog(damaged: DamagedStore, { files }: Situation): ReturnType<Pr
   return {
     of: name,
     summary: `a log that is archived every ${durationText(everyUs)}, for restores to a point in time`,
-    edits: files.set(path, { pointInTime }),
+    edits: [...files.set(path, { pointInTime }), ...archiveEdits(files, store, everyUs)],
     isWorkByHand: true,
     assumes: `the replay takes another ${durationText(replayUs)}`,
     caveats: ["The log takes storage, and its replay lengthens every restore."],

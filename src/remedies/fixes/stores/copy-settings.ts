@@ -8,12 +8,19 @@
 import type { CopySource } from "../../../base/metrics/damage-facts.js";
 import { DAY, formatDuration, HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
+import type { Field } from "../../../kube/read/field.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
 import { matchesOf } from "../../../scenario/evidence/backups.js";
-import { copiesShownFor, type ShownSetting } from "../../../scenario/evidence/cloudnativepg-copies.js";
+import {
+  BARMAN_PLUGIN,
+  copiesShownFor,
+  type ShownCopies,
+  type ShownSetting,
+  SKIP_ARCHIVING,
+} from "../../../scenario/evidence/cloudnativepg-copies.js";
 import { fullReference } from "../../../scenario/scalars.js";
-import { type Edit, keyOfManifest } from "../../manifests/edits.js";
+import { type Edit, keyOfManifest, type WrittenObject } from "../../manifests/edits.js";
 import { itemsAt, setMembers } from "../../workloads/remedy.js";
 import type { EditedFiles } from "../files.js";
 import type { Change } from "../fix.js";
@@ -30,7 +37,7 @@ export interface CopySetting {
 /** For each setting, the mapping below its copy that has it, whether more is better, and its text in CloudNativePG's resources. */
 const SETTINGS = {
   every: { within: [], grows: false, text: scheduleText },
-  archiveEvery: { within: ["pointInTime"], grows: false, text: (us: Micros) => `${us / SECOND}s` },
+  archiveEvery: { within: ["pointInTime"], grows: false, text: secondsText },
   retention: { within: [], grows: true, text: (us: Micros) => `${Math.ceil(us / DAY)}d` },
   delay: { within: [], grows: true, text: (us: Micros) => `${Math.ceil(us / HOUR)}h` },
 } as const;
@@ -50,6 +57,26 @@ export function settingChange(
   return isStated
     ? { edits: inScenario, manualSteps: [scenarioOnlyStep(action)] }
     : { edits: inScenario, manualSteps: [`${action}.`], isWorkByHand: true };
+}
+
+/**
+ * Returns the edits with which a Cluster that archives no log does so through the Barman Cloud plugin. Without them, a new
+ * `pointInTime` would contradict the manifests. Only people know the bucket, so they belong to work by hand.
+ */
+export function archiveEdits(files: EditedFiles, store: ApplicationModel, everyUs: Micros): Edit[] {
+  const copies = editableCopies(files, store);
+  const cluster = copies?.archivesLog === false ? writtenOf(files, copies.cluster) : undefined;
+  if (cluster === undefined) return [];
+  const plugins = itemsAt(cluster.manifest, ["spec", "plugins"]);
+  const index = plugins.findIndex(({ name }) => name === BARMAN_PLUGIN);
+  const archiver = { name: BARMAN_PLUGIN, isWALArchiver: true };
+  return [
+    ...(index < 0
+      ? setMembers(cluster, ["spec"], { plugins: [...plugins, archiver] })
+      : setMembers(cluster, ["spec", "plugins", index], { ...archiver, enabled: undefined })),
+    ...setMembers(cluster, ["metadata", "annotations"], { [SKIP_ARCHIVING]: undefined }),
+    ...setMembers(cluster, ["spec", "postgresql", "parameters"], { archive_timeout: secondsText(everyUs) }),
+  ];
 }
 
 /** Returns the path of the store's item in `spec.data`, which can name any of its workloads. */
@@ -82,24 +109,37 @@ export function backupField({ recovery }: ApplicationModel, index: number): stri
 /** A resource that is better than the scenario says is left as it is. */
 function resourceEdits(files: EditedFiles, store: ApplicationModel, setting: CopySetting): Edit[] {
   const { grows, text } = SETTINGS[setting.key];
-  const shown = files.canEditManifests ? shownSetting(files, store, setting) : undefined;
+  const shown = shownSetting(files, store, setting);
   if (shown?.field === undefined || (grows ? shown.us >= setting.us : shown.us <= setting.us)) return [];
   const resource = shown.field.manifest();
-  const written = files.manifests().written.get(keyOfManifest(resource.value as Mapping));
+  const written = writtenOf(files, resource);
   const path = shown.field.path().slice(resource.path().length);
   return written ? setMembers(written, path.slice(0, -1), { [String(path.at(-1))]: text(setting.us) }) : [];
 }
 
 function shownSetting(
   files: EditedFiles,
-  { name, recovery }: ApplicationModel,
+  store: ApplicationModel,
   { source, key }: CopySetting,
 ): ShownSetting | undefined {
+  const copies = editableCopies(files, store);
+  if (copies === undefined || source.kind === "delayedReplica" || key === "delay") return copies?.delay;
+  return matchesOf(store.recovery?.backups ?? [], copies.backups)[source.backup]?.[key];
+}
+
+function editableCopies(files: EditedFiles, { name }: ApplicationModel): ShownCopies | undefined {
+  if (!files.canEditManifests) return undefined;
   const manifests = files.manifests();
   const workload = manifests.target(name)?.workload;
-  const copies = workload && copiesShownFor(workload, manifests.configuration);
-  if (copies === undefined || source.kind === "delayedReplica" || key === "delay") return copies?.delay;
-  return matchesOf(recovery?.backups ?? [], copies.backups)[source.backup]?.[key];
+  return workload && copiesShownFor(workload, manifests.configuration);
+}
+
+function writtenOf(files: EditedFiles, resource: Field): WrittenObject | undefined {
+  return files.manifests().written.get(keyOfManifest(resource.value as Mapping));
+}
+
+function secondsText(us: Micros): string {
+  return `${us / SECOND}s`;
 }
 
 /** The first field of a ScheduledBackup's schedule has the seconds. Each interval of a fix divides an hour or a day. */
