@@ -7,6 +7,9 @@
  *
  * For example, the scenario has a backup every 24h, and the manifests a nightly one with a `retentionPolicy` of 7d. A damage that
  * goes unnoticed for 10d then loses all data. A stated `retention: 30d` is simulated instead, but gives a WARN.
+ *
+ * Another tool may take a backup that the manifests do not schedule, so that is only stated beside the verdict. The log is
+ * different: the operator owns PostgreSQL's `archive_command`, so a `pointInTime` of any backup needs the Cluster's archive.
  */
 
 import { selects } from "../../base/failures/failure-selectors.js";
@@ -18,7 +21,7 @@ import { storeOf } from "../../cluster/applications/rules/places.js";
 import { damagesOf } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, KEY } from "../assumptions.js";
+import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import { type ObjectContext, type WrittenObjects, withoutInlineMarker } from "../compile/objects.js";
 import { selectorsOf } from "../objectives.js";
 import { shownPath } from "../paths.js";
@@ -63,6 +66,8 @@ export function withShownCopies(
     checkCopies(store, shown, storeContext);
     const stated = recovery?.backups;
     if (stated === undefined) return store;
+    checkSchedule(shown, storeContext);
+    checkLog(stated, shown, storeContext);
     const matches = matchesOf(stated, shown.backups);
     const backups = stated.map((backup, nth) => completed(backup, nth, matches[nth], storeContext));
     return { ...store, recovery: { ...recovery, backups } };
@@ -125,12 +130,29 @@ function checkCopies({ recovery = {} }: ApplicationModel, shown: ShownCopies, co
     if (index < 0) ask("backup", "every", unlisted.every);
     else reportOtherInterval(index, unlisted, context);
   }
-  const [idle] = shown.idleSchedules;
-  if (idle !== undefined && shown.backups.length === 0 && backups.length > 0)
-    reportContradiction(place, "backup", `the backup is simulated, but ${idle}`, context);
   if (shown.delay === undefined) return;
   if (delayedReplica === undefined) ask("delayedReplica", "delay", shown.delay);
   else compare(placeBelow(place, "delayedReplica"), "delay", delayedReplica.delayUs, shown.delay, context);
+}
+
+/** Reports that the scenario lists a backup, although the manifests take none. */
+function checkSchedule({ backups, idleSchedules: [idle] }: ShownCopies, context: StoreContext): void {
+  if (backups.length > 0) return;
+  const { of, place, problems, isCovered } = context;
+  if (idle !== undefined)
+    reportContradiction(place, "backup", `the backup is simulated, but ${idle}`, context);
+  else if (isCovered) {
+    const text = `another tool backs up ${nameText(of)}, since the manifests schedule no backup of it`;
+    addAssumption(place, ["backup"], text, problems, DECIDING);
+  }
+}
+
+function checkLog(stated: readonly BackupModel[], { archivesLog }: ShownCopies, context: StoreContext): void {
+  if (archivesLog) return;
+  const message = "pointInTime is simulated, but the Cluster archives no log";
+  for (const [index, { pointInTime }] of stated.entries())
+    if (pointInTime !== undefined)
+      reportContradiction(placeOfBackup(index, context), "pointInTime", message, context);
 }
 
 /** Whether the stated backup promises something that the scheduled one does not keep. */
@@ -191,13 +213,6 @@ function completed(
       "archiveEvery",
       backup.pointInTime.archiveEveryUs,
       archiveEvery,
-      context,
-    );
-  else if (backup.pointInTime !== undefined)
-    reportContradiction(
-      place,
-      "pointInTime",
-      "pointInTime is simulated, but the Cluster archives no log",
       context,
     );
   return result;

@@ -110,6 +110,7 @@ describe("a backup that CloudNativePG schedules", () => {
       { pointInTime: LOG },
       "archives no log",
     ],
+    [[cluster()], { pointInTime: LOG }, "archives no log"],
   ])(
     "qualifies the verdict if the scenario states a better one, and asks about the damage (%#)",
     (objects, fields, text) => {
@@ -119,6 +120,18 @@ describe("a backup that CloudNativePG schedules", () => {
       expect(warningsOf(compiled(objects, item, { objectives }))).toEqual([]);
     },
   );
+
+  it("is stated beside the verdict if there is none, and the scenario asks about the damage", () => {
+    const deciding = (objects: readonly object[], spec?: object) => {
+      const scenario = compiled(objects, { backup: { ...BACKUP, pointInTime: LOG } }, spec);
+      expect(warningsOf(scenario)).toEqual([]);
+      return scenario.assumptions?.filter(({ text, decidesResult }) => decidesResult && /backup/.test(text));
+    };
+    const objectives = [{ metric: "rpo", of: DB, atMost: "1h", under: "anyNode" }];
+    expect(deciding([cluster(barman())])).toHaveLength(1);
+    expect(deciding([cluster(barman())], { objectives })).toEqual([]);
+    expect(deciding(SHOWN)).toEqual([]);
+  });
 
   it("leaves no warning about the plugin's ObjectStore or a delayed replica cluster", () => {
     const objects = [

@@ -7,6 +7,7 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { cluster } from "../evidence/cloudnativepg.js";
 import { service, workload } from "./fixtures.js";
 import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
 
@@ -191,4 +192,11 @@ it("CloudNativePG's resources give the interval, the retention, the log and the 
   ]);
   expect(placeholders.filter((text) => /every|kept/.test(text))).toEqual([]);
   expectRestore(run("wrong-delete"), 35 * MINUTE, 15 * MINUTE);
+});
+
+it("a study says once, beside the verdict, that CloudNativePG schedules no backup", () => {
+  const { assumptions } = opened(studyOf(THREE_CENTRES, SMALL_TABLE, [cluster({ instances: 3 })]));
+  expect(assumptions.filter(({ text }) => /schedule.*backup/i.test(text))).toMatchObject([
+    { decidesResult: true },
+  ]);
 });

@@ -70,7 +70,7 @@ export function copiesFor(
         delayedReplica: { in: farthest, delay: formatDuration(copies.delay.us), restore: ROLL_FORWARD },
       }),
     };
-    return { item, shown, copies };
+    return { item, shown };
   });
   const lines = (matches: (store: (typeof stores)[number]) => unknown): string[] =>
     itemPaths("data", stores, matches);
@@ -106,8 +106,11 @@ export function copiesFor(
     ),
     {
       comments: stores.every(({ shown }) => shown?.archiveEvery) ? {} : { data: LOG_ADVICE },
-      assumptions: stores.flatMap(({ item: { of }, shown, copies }) =>
-        sourceTexts(nameText(of), shown, copies).map((text) => ({ text, field: "data" })),
+      // The compiler reports a backup that the manifests do not take (evidence/backups.ts).
+      assumptions: stores.flatMap(({ item: { of }, shown }) =>
+        shown
+          ? { text: `the backup of ${nameText(of)} is that of ${shown.every.source}`, field: "data" }
+          : [],
       ),
     },
   ]);
@@ -136,16 +139,4 @@ function backupFields({ every, retention, archiveEvery }: ShownBackup) {
     ...(retention && { retention: formatDuration(retention.us) }),
     ...(archiveEvery && { pointInTime: { archiveEvery: formatDuration(archiveEvery.us), replay: REPLAY } }),
   };
-}
-
-function sourceTexts(
-  name: string,
-  shown: ShownBackup | undefined,
-  copies: ShownCopies | undefined,
-): string[] {
-  if (copies === undefined) return [];
-  if (shown !== undefined) return [`the backup of ${name} is that of ${shown.every.source}`];
-  return [
-    `${name} has a backup, although ${copies.idleSchedules[0] ?? "the manifests have no ScheduledBackup for it"}`,
-  ];
 }
