@@ -46,6 +46,7 @@ const EFFECTS: Readonly<
     FlowSchema: flowControlEffect,
     PriorityLevelConfiguration: flowControlEffect,
   },
+  "barmancloud.cnpg.io": { ObjectStore: backupSidecarEffect },
   "elbv2.k8s.aws": { IngressClassParams: targetTypeEffect },
   "eks.amazonaws.com": { IngressClassParams: targetTypeEffect },
   "eksctl.io": { ClusterConfig: eksctlEffect },
@@ -79,6 +80,14 @@ function flowControlEffect(object: Field): string | undefined {
   const isBuiltIn =
     object.in("metadata", "annotations", "apf.kubernetes.io/autoupdate-spec").value === "true";
   return isBuiltIn ? undefined : "the API servers neither queue nor reject requests under load";
+}
+
+/** An ObjectStore creates no pods, but sizes the sidecar that the Barman Cloud plugin adds to those of a Cluster. */
+function backupSidecarEffect(store: Field): string | undefined {
+  const resources = store.in("spec", "instanceSidecarConfiguration", "resources");
+  return resources.at("requests").present || resources.at("limits").present
+    ? "the pods of its Clusters lack the resources of the plugin's sidecar"
+    : undefined;
 }
 
 function targetTypeEffect(parameters: Field): string | undefined {

@@ -306,7 +306,7 @@ function readTogether(
     withoutCalls,
     configuration,
     readsCopies,
-    isReadLater: (object) => readsCopies && isBackupResource(object),
+    isReadLater: (object, kind) => readsCopies && isBackupResource(object, kind),
     claims,
     onObject: (object, field) => {
       keep({ kind: object.kind, field });

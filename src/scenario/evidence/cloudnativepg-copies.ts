@@ -31,6 +31,7 @@ import { cronMinutes } from "../../kube/read/cron-times.js";
 import type { Field } from "../../kube/read/field.js";
 import { namespaceOf } from "../../kube/read/operators/custom-resources.js";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import { effectOf } from "../../kube/read/unmodelled.js";
 import { nameIn, textIn } from "./manifests.js";
 import type { Timer } from "./timers.js";
 
@@ -109,8 +110,10 @@ export function copiesShownFor(
   };
 }
 
-export function isBackupResource(object: Field): boolean {
-  return isOfKind(object, GROUP, "ScheduledBackup") || isOfKind(object, PLUGIN_GROUP, "ObjectStore");
+/** Whether the object describes backups, and has no other effect that needs a warning. */
+export function isBackupResource(object: Field, kind: string): boolean {
+  const isRead = isOfKind(object, GROUP, "ScheduledBackup") || isOfKind(object, PLUGIN_GROUP, "ObjectStore");
+  return isRead && effectOf(object, kind) === undefined;
 }
 
 /** Returns `barmanObjectStore`, `volumeSnapshot`, or the name of a plugin. */

@@ -12,6 +12,7 @@ import { type TextFile, withTexts } from "../../kube/read/texts.js";
 import type { AdviseOnSource } from "../../kube/read/unrendered-sources.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
+import { isBackupResource } from "../evidence/cloudnativepg-copies.js";
 import { isMetalLbObject } from "../evidence/timers.js";
 import type { ManifestsEntry } from "../rendered-sources.js";
 import type { WrittenSource } from "../schema/check-sources.js";
@@ -102,7 +103,7 @@ export function readSource(
 }
 
 function readManifests(
-  { paths, referenced, advise, name, out, strict }: InitRequest,
+  { paths, referenced, advise, name, out, strict, sites }: InitRequest,
   from: FileSource,
   warn: (line: string) => void,
 ): Source | InputErrors {
@@ -110,7 +111,10 @@ function readManifests(
   const { entries = [], documents: rendered = [], assumptions: ofSources = [] } = referenced ?? {};
   // Reading standard input as text lets it be read more than once.
   const isPiped = paths.includes("-") && from.readFile("-") !== undefined;
-  const reading = { sizeLimits: SIMULATION_LIMITS, isReadLater: isMetalLbObject, advise };
+  // Only a study has damaged-data.yaml, which takes its backups from the manifests.
+  const isReadLater = (object: Field, kind: string): boolean =>
+    isMetalLbObject(object, kind) || (sites !== undefined && isBackupResource(object, kind));
+  const reading = { sizeLimits: SIMULATION_LIMITS, isReadLater, advise };
   const found = findManifests(searchPaths, from, reading, rendered);
   if (found.renderedErrors.length > 0) return { errors: found.renderedErrors };
   if (isPiped && !found.files.includes("-")) return { errors: found.errors };

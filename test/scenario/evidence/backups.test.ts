@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { DAY, HOUR, MINUTE } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
+import { stubOf } from "../../../src/kube/read/reduce/reduce.js";
 import { company } from "../../outages/company.js";
 import {
   BY_PLUGIN,
@@ -155,4 +156,17 @@ describe("a backup that CloudNativePG schedules", () => {
     const scenario = compiled([cluster(), delayed(written, streams("db-rw"))], { delayedReplica });
     expect(warningsOf(scenario)).toEqual([expect.stringContaining("minApplyDelay is not simulated")]);
   });
+});
+
+it.each([
+  ["with", [damage()]],
+  ["without", []],
+])("an ObjectStore qualifies the verdict only if it sizes the sidecar, %s damaged data", (_, failures) => {
+  const warningsWith = (store: object) =>
+    warningsOf(compiled([cluster(plugin()), store], { backup: BACKUP }, { failures }));
+  const sized = (resources: object) => objectStore("2w", { instanceSidecarConfiguration: { resources } });
+  expect(warningsWith(sized({}))).toEqual([]);
+  expect(warningsWith(stubOf(sized({ requests: { cpu: "1" } })))).toEqual([
+    expect.stringContaining("sidecar"),
+  ]);
 });

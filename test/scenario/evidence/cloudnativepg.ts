@@ -23,8 +23,8 @@ export const plugin = (fields: object = {}) => ({
   plugins: [{ name: PLUGIN, isWALArchiver: true, parameters: { barmanObjectName: "bucket" }, ...fields }],
 });
 
-export const objectStore = (retentionPolicy: string) =>
-  object("barmancloud.cnpg.io/v1", "ObjectStore", "bucket", { spec: { retentionPolicy } });
+export const objectStore = (retentionPolicy: string, spec: object = {}) =>
+  object("barmancloud.cnpg.io/v1", "ObjectStore", "bucket", { spec: { retentionPolicy, ...spec } });
 
 export const delayed = (minApplyDelay: string, source: object, replica: object = { enabled: true }) =>
   cluster(

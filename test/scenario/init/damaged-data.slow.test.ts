@@ -7,7 +7,7 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { cluster } from "../evidence/cloudnativepg.js";
+import { BY_PLUGIN, cluster, objectStore, plugin, scheduled } from "../evidence/cloudnativepg.js";
 import { service, workload } from "./fixtures.js";
 import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
 
@@ -199,4 +199,10 @@ it("a study says once, beside the verdict, that CloudNativePG schedules no backu
   expect(assumptions.filter(({ text }) => /schedule.*backup/i.test(text))).toMatchObject([
     { decidesResult: true },
   ]);
+});
+
+it("init does not call the resources ignored from which it takes the backup", () => {
+  const objects = [cluster(plugin()), objectStore("3d"), scheduled("@daily", BY_PLUGIN)];
+  const { warnings } = studyOf(THREE_CENTRES, SMALL_TABLE, objects);
+  expect(warnings.join()).not.toMatch(/ScheduledBackup|ObjectStore/);
 });

@@ -35,7 +35,12 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
     "cluster.name",
     "pluginConfiguration.name",
   ],
-  "barmancloud.cnpg.io/ObjectStore": ["retentionPolicy"],
+  "barmancloud.cnpg.io/ObjectStore": [
+    "retentionPolicy",
+    // These decide whether the object gets a warning (unmodelled.ts).
+    "instanceSidecarConfiguration.resources.requests",
+    "instanceSidecarConfiguration.resources.limits",
+  ],
 };
 
 /** A name, a duration or a schedule. A URL or a connection string has other characters. */
