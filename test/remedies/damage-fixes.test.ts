@@ -323,20 +323,24 @@ describe("CloudNativePG's resources", () => {
     );
   });
 
-  it("get a schedule that starts with the seconds", async () => {
+  it.each([
+    ["0 0 2 * * 0", "7d", "2d", "0 0 2 * * *"],
+    ["15 30 3 * * *", "24h", "3h", "15 30 1-23/2 * * *"],
+    ["@daily", "24h", "3h", "0 0 */2 * * *"],
+  ])("get a schedule that keeps the time of day of %s", async (old, every, rpo, expected) => {
     const snapshots = [
       ...cloudNativePg({ backup: { volumeSnapshot: {} } }),
-      { ...schedule, spec: { schedule: "0 0 2 * * *", method: "volumeSnapshot", cluster: { name: "db" } } },
+      { ...schedule, spec: { schedule: old, method: "volumeSnapshot", cluster: { name: "db" } } },
     ];
     const { fields } = await proposed("backupInterval", {
-      backups: [DAILY],
-      rpo: "3h",
+      backups: [{ ...DAILY, every, retention: "30d" }],
+      rpo,
       objects: snapshots,
       service: "db-rw",
     });
     expect(fields).toEqual({
-      "ScheduledBackup daily schedule": "0 0 */2 * * *",
-      "data.0.backup.every": "2h",
+      "ScheduledBackup daily schedule": expected,
+      "data.0.backup.every": every === "7d" ? "1d" : "2h",
     });
   });
 });

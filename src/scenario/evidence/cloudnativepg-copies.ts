@@ -136,7 +136,7 @@ function whyIdle(schedule: Field, cluster: Field): string | undefined {
  * The operator uses robfig/cron v1.2.0, whose first field has the seconds and whose last one is optional. A CronJob's daily
  * "0 2 * * *" therefore fires each hour. The seconds are left out here, since they shift a backup by less than a minute.
  */
-function parseSchedule(resource: Field): CronSchedule | CronInterval | undefined {
+export function parseSchedule(resource: Field): CronSchedule | CronInterval | undefined {
   const text = textIn(resource, "spec", "schedule").trim();
   if (text.startsWith("@")) return parseCron(text);
   const [seconds, ...fields] = text.split(/\s+/);

@@ -15,10 +15,12 @@ import { matchesOf } from "../../../scenario/evidence/backups.js";
 import {
   BARMAN_PLUGIN,
   copiesShownFor,
+  parseSchedule,
   type ShownCopies,
   type ShownSetting,
   SKIP_ARCHIVING,
 } from "../../../scenario/evidence/cloudnativepg-copies.js";
+import { textIn } from "../../../scenario/evidence/manifests.js";
 import { fullReference } from "../../../scenario/scalars.js";
 import { type Edit, keyOfManifest, type WrittenObject } from "../../manifests/edits.js";
 import { itemsAt, setMembers } from "../../workloads/remedy.js";
@@ -114,7 +116,9 @@ function resourceEdits(files: EditedFiles, store: ApplicationModel, setting: Cop
   const resource = shown.field.manifest();
   const written = writtenOf(files, resource);
   const path = shown.field.path().slice(resource.path().length);
-  return written ? setMembers(written, path.slice(0, -1), { [String(path.at(-1))]: text(setting.us) }) : [];
+  return written
+    ? setMembers(written, path.slice(0, -1), { [String(path.at(-1))]: text(setting.us, resource) })
+    : [];
 }
 
 function shownSetting(
@@ -142,8 +146,20 @@ function secondsText(us: Micros): string {
   return `${us / SECOND}s`;
 }
 
-/** The first field of a ScheduledBackup's schedule has the seconds. Each interval of a fix divides an hour or a day. */
-function scheduleText(us: Micros): string {
-  if (us < HOUR) return `0 */${us / MINUTE} * * * *`;
-  return us < DAY ? `0 0 */${us / HOUR} * * *` : "0 0 0 * * *";
+/**
+ * Returns a schedule that still fires at the old one's first time of day, which people have usually chosen for its low load.
+ * Its first field has the seconds. Each interval of a fix divides an hour or a day.
+ */
+function scheduleText(us: Micros, resource: Field): string {
+  const old = parseSchedule(resource);
+  const [minute, hour] = old && "hours" in old ? [Math.min(...old.minutes), Math.min(...old.hours)] : [0, 0];
+  const second = /^\d+/.exec(textIn(resource, "spec", "schedule").trim())?.[0] ?? "0";
+  if (us < HOUR) return `${second} ${stepsThrough(minute, us / MINUTE, 59)} * * * *`;
+  return `${second} ${minute} ${us < DAY ? stepsThrough(hour, us / HOUR, 23) : hour} * * *`;
+}
+
+/** Returns a field of a schedule with every `step`th value up to `last`, of which `value` is one. */
+function stepsThrough(value: number, step: number, last: number): string {
+  const first = value % step;
+  return first === 0 ? `*/${step}` : `${first}-${last}/${step}`;
 }
