@@ -210,16 +210,29 @@ describe("a fix for damaged data", () => {
     });
   });
 
-  it("still names a new backup after its interval was shortened", async () => {
-    const design = { steps: [], objects: redis(""), rpo: "1h" };
+  /** Adds a backup to `design`, and then changes it with `fix` for a run that has `later` too. */
+  async function changedNewBackup(design: DamageDesign, fix: FixName, later: DamageDesign) {
     const { scenario: text, ...asked } = damaged(design);
     const { candidates, wanted } = await candidatesIn(workspace, text, { fix: "backupAndRestore", ...asked });
-    const { run } = damaged({ ...design, backups: [{ ...DAILY, every: "1h" }] });
+    const { run } = damaged({ ...design, ...later });
     const both = candidates[0]?.candidate.with(
-      { ...wanted, fix: "backupInterval", run: partly<CompactRun>(present(run, "the case has a run")) },
-      present(FIXES.backupInterval.alternatives[0], "the fix has an alternative"),
+      { ...wanted, fix, run: partly<CompactRun>(present(run, "the case has a run")) },
+      present(FIXES[fix].alternatives[0], "the fix has an alternative"),
     );
-    expect(both?.shown()[0]?.summary).toMatch(/every 1h in c.*1h -> 30m/);
+    return present(both?.shown()[0], "both fixes apply");
+  }
+
+  it("still names a new backup after its interval was shortened", async () => {
+    const design = { steps: [], objects: redis(""), rpo: "1h" };
+    const change = await changedNewBackup(design, "backupInterval", { backups: [{ ...DAILY, every: "1h" }] });
+    expect(change.summary).toMatch(/every 1h in c.*1h -> 30m/);
+  });
+
+  it("assumes only one time for the restore of a new backup that is then protected", async () => {
+    const later = { backups: [UNPROTECTED], ...RANSOMWARE };
+    const change = await changedNewBackup({ steps: [] }, "protectedBackup", later);
+    expect(change.summary).toContain("immutable");
+    expect(change.assumes).toMatch(/takes 30m$/);
   });
 
   it("adds only the runbook for a delayed replica that is clean", async () => {

@@ -84,19 +84,21 @@ function isManaged({ name }: ApplicationModel, files: EditedFiles): boolean {
 }
 
 /** An offline copy would take longer to restore, and the scenario does not say how much. */
-function protectedBackup(damaged: DamagedStore, { files }: Situation): ReturnType<Proposal> {
+function protectedBackup(damaged: DamagedStore, { files, subject }: Situation): ReturnType<Proposal> {
   const { store } = damaged;
   const lost = bestLostBackup(damaged, "backupDestroyed");
   const path = lost && pathOfCopy(files, store, lost.copy.source);
   if (lost === undefined || path === undefined) return undefined;
   const [name, field] = [nameText(store.name), backupField(store, lost.index)];
+  // The change that adds a backup states its own assumption about the restore.
+  const existsToday = restorableStore(files.original, subject)?.recovery?.backups?.[lost.index] !== undefined;
   return {
     of: name,
     summary: `make its ${field} immutable, as with an object lock`,
     topic: `protection of ${field}`,
     edits: files.set(path, { protected: true }),
     isWorkByHand: true,
-    assumes: "its restore takes as long as now",
+    ...(existsToday && { assumes: "its restore takes as long as now" }),
     caveats: ["A locked backup cannot be deleted before its retention ends."],
     questions: [{ text: "Does the lock hold against stolen administrator credentials too?" }],
     manualSteps: [
