@@ -1,13 +1,16 @@
 /** Each fix for damaged data is proposed only where a restore would take its copy, and says what people must do for it. */
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
+import type { CauseRow } from "../../src/base/metrics/causes.js";
 import { NO_CLEAN_COPY } from "../../src/base/metrics/damage-facts.js";
 import type { CompactRun } from "../../src/base/metrics/replication.js";
 import { MINUTE } from "../../src/base/units/time.js";
+import { diagnose } from "../../src/outages/diagnosis/diagnose.js";
 import type { StoreTraits } from "../../src/outages/store-traits.js";
 import { changedQuestion } from "../../src/remedies/fixes/question.js";
 import { FIXES } from "../../src/remedies/fixes/table.js";
 import { damageLossRemedies, damageOutageRemedies } from "../../src/remedies/list/damage.js";
+import { needsFor } from "../../src/remedies/list/list.js";
 import { lossOf } from "../../src/remedies/list/losses.js";
 import { type FixName, listed, textOf } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
@@ -422,7 +425,7 @@ it("no remedy for damaged data is a replica, a zone or a failover", () => {
     stages: [],
   }));
   const remedies = [...withCopy, ...withoutCopy].flatMap((facts) => [
-    damageOutageRemedies(DB, facts, undefined),
+    damageOutageRemedies({ of: DB, facts }, undefined),
     damageLossRemedies(DB, facts),
   ]);
   const fixes = listed(remedies).flatMap((remedy) => ("fix" in remedy ? remedy.fix : []));
@@ -437,6 +440,30 @@ it("no remedy for damaged data is a replica, a zone or a failover", () => {
     "protectedBackup",
   ]);
   expect([...new Set(remedies.map(textOf))]).toMatchSnapshot();
+});
+
+it.each([
+  ["the restore of another store", "restoreData", 30, { fix: "parallelSteps", subject: "dr" }],
+  ["a decision that is longer than that restore", "restoreData", 80, { fix: "damageLimits", subject: DB }],
+  ["another kind of step", "wait", 30, { fix: "damageLimits", subject: DB }],
+])("a restore that waits 150m, mostly for %s, gets the advice for that", (_, kind, decidedMinutes, need) => {
+  const [startedUs, endUs] = [150 * MINUTE, 180 * MINUTE];
+  const stages = [
+    { stage: "decision", fromUs: 0, untilUs: startedUs },
+    { stage: "restore", fromUs: startedUs, untilUs: endUs },
+  ] as const;
+  const damage = { ...factsOf({ backups: [DAILY], stages }), chosenAfterUs: startedUs };
+  const steps = [
+    { kind, startUs: decidedMinutes * MINUTE, actedUs: decidedMinutes * MINUTE, endUs: startedUs },
+    { kind: "restoreData", startUs: startedUs, actedUs: startedUs, endUs },
+  ];
+  const period = { fromUs: 0, untilUs: endUs };
+  const run = partly<CompactRun>({
+    conditions: [{ of: DB, ...period, facts: { damage } }],
+    runbooks: [{ actor: "dr", steps }],
+  });
+  const cause = partly<CauseRow>({ of: "service/shop/db", kind: "noPrimary", object: DB, ...period });
+  expect(needsFor(diagnose(run, cause)).filter(({ advice }) => advice)).toMatchObject([need]);
 });
 
 it("a workload on damaged storage gets the remedies of that storage", () => {

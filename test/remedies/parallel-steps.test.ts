@@ -8,6 +8,7 @@ import { inTeams } from "../../src/remedies/fixes/parallel-steps.js";
 import type { StepInput } from "../../src/scenario/schema/actors.js";
 import { Workspace } from "../app/cli/harness.js";
 import { PG, scenarioOfCompany, workload } from "../capacity/designs/support.js";
+import { candidatesIn } from "./situations.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -19,23 +20,30 @@ const ETCD = { forceNewCluster: "etcd-far-0", duration: "5m" };
 const PROMOTE = { promoteReplica: { of: PG, in: "far" }, duration: "2m" };
 const FORCE = { forceQuorum: { of: MONGO, in: "far" }, duration: "2m" };
 
-async function compiled(actors: readonly object[] = [], calls: readonly object[] = []) {
+function scenarioWith(actors: readonly object[], calls: readonly object[] = []): string {
   const rules = [
     { of: PG, profile: "patroni" },
     { of: MONGO, profile: "mongodb" },
   ];
-  const text = scenarioOfCompany({
+  return scenarioOfCompany({
     objects: [workload("StatefulSet", "mongo", 3)],
     workload: { calls },
-    spec: { applications: { rules }, actors },
+    remoteNodes: 1,
+    spec: { applications: { rules }, actors, controlPlane: { etcd: { members: { a: 1, b: 1, far: 1 } } } },
   });
-  const file = join(workspace.folder, workspace.write("shop.yaml", text));
+}
+
+async function compiled(actors: readonly object[] = [], calls: readonly object[] = []) {
+  const file = join(workspace.folder, workspace.write("shop.yaml", scenarioWith(actors, calls)));
   return (await compileAndValidate(await openScenario(file, {}, "first"))).compiled;
 }
 
+function runbookOf(steps: StepInput[]) {
+  return { name: "dr", when: { unreachable: { location: "city", for: "1m" } }, after: "1m", do: steps };
+}
+
 async function teamsOf(steps: StepInput[], calls: readonly object[] = []) {
-  const actor = { name: "dr", when: { unreachable: { location: "city", for: "1m" } }, do: steps };
-  return inTeams(actor, (await compiled([], calls)).model).map((one) => one.do);
+  return inTeams(runbookOf(steps), (await compiled([], calls)).model).map((one) => one.do);
 }
 
 it("keeps each fence first, Patroni after etcd, and the traffic after all stores", async () => {
@@ -60,6 +68,15 @@ it("lets every store wait for the storage", async () => {
 it("does not split steps that depend on each other", async () => {
   expect(await teamsOf([fence(PG), ETCD, PROMOTE])).toEqual([]);
   expect(await teamsOf([PROMOTE, FORCE], [{ from: MONGO, to: "shop/pg" }])).toEqual([]);
+});
+
+it.each([
+  [true, [ETCD, PROMOTE, FORCE]],
+  [false, [PROMOTE, FORCE]],
+])("asks for access without kubectl only if a team works while etcd is down (%s)", async (isAsked, steps) => {
+  const text = scenarioWith([runbookOf(steps)]);
+  const { candidates } = await candidatesIn(workspace, text, { fix: "parallelSteps", subject: "dr" });
+  expect(candidates[0]?.candidate.shown()[0]?.manualSteps?.join().includes("kubectl")).toBe(isAsked);
 });
 
 it("waits until another actor has finished, which one with a refused step never has", async () => {

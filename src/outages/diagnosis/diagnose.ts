@@ -17,6 +17,7 @@ import { placeOfSetting, type Setting } from "../../base/metrics/settings.js";
 import { MINUTE } from "../../base/units/time.js";
 import { type Binding, bindingOf } from "./binding.js";
 import { fieldOfRoot, strategyOf } from "./blame.js";
+import { earlierRestoresOf } from "./earlier-restores.js";
 import { mainCause } from "./main-cause.js";
 import { resourceOfPressure } from "./rejections.js";
 import { stagesOf } from "./stages.js";
@@ -90,7 +91,10 @@ export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
 }
 
 /** The requests can have needed another workload of the store than the one after which it is named. */
-function damageBehind({ conditions = [] }: DiagnosedRun, cause: CauseRow): Diagnosis["damage"] {
+function damageBehind(
+  { conditions = [], runbooks = [] }: DiagnosedRun,
+  cause: CauseRow,
+): Diagnosis["damage"] {
   const damages = conditions.flatMap(({ of, fromUs, untilUs, facts }) =>
     facts?.damage && fromUs <= cause.untilUs && cause.fromUs <= (untilUs ?? Infinity)
       ? { of, facts: facts.damage }
@@ -98,7 +102,9 @@ function damageBehind({ conditions = [] }: DiagnosedRun, cause: CauseRow): Diagn
   );
   const { outage, storage } = cause.facts ?? {};
   const ofObject = damages.find(({ of }) => of === cause.object || of === storage?.of);
-  return ofObject ?? (outage === "dataDamaged" ? damages[0] : undefined);
+  const damage = ofObject ?? (outage === "dataDamaged" ? damages[0] : undefined);
+  const earlierRestores = damage && earlierRestoresOf(damage.facts, runbooks);
+  return earlierRestores ? { ...damage, earlierRestores } : damage;
 }
 
 /** Explains the periods in which a Service was down. It returns undefined if no request failed in them. */

@@ -149,7 +149,17 @@ export interface ExplainedWait {
 export interface Diagnosis extends ExplainedWait {
   readonly cause: CauseRow;
   /** Set if the store that the requests needed had damaged data then. */
-  readonly damage?: { readonly of: string; readonly facts: DamageFacts };
+  readonly damage?: {
+    readonly of: string;
+    readonly facts: DamageFacts;
+    readonly earlierRestores?: EarlierRestores;
+  };
+}
+
+/** The restores of other stores that a runbook made first. `waitedUs` is their part of the stage `decision`. */
+export interface EarlierRestores {
+  readonly runbook: string;
+  readonly waitedUs: Micros;
 }
 
 /** Why something was in a bad state. If it has neither a cause nor a chain, the model does not know. */

@@ -37,8 +37,13 @@ export const PARALLEL_STEPS = fixOf(({ files, model, subject }) => {
     ],
     "Each team needs its own people on call.",
   );
+  const worksWithoutEtcd = split.some(
+    ({ first, others }) =>
+      first.do.some(isOnEtcd) && others.some((team) => !team.do.some((step) => step.waitUntil?.finished)),
+  );
+  const access = `Give each team of runbook ${subject} that does not wait for etcd a way to reach its store without kubectl.`;
   return withManualSteps(change, [
-    `Give each team of runbook ${subject} that does not wait for etcd a way to reach its store without kubectl.`,
+    ...(worksWithoutEtcd ? [access] : []),
     scenarioOnlyStep(`Split the runbook ${subject} among the teams, and put each of them on call`),
   ]);
 });

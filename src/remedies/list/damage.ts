@@ -6,8 +6,10 @@ import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { DamageFacts, NoCleanCopy, RestoreStage } from "../../base/metrics/damage-facts.js";
 import { MINUTE } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
-import type { Root } from "../../outages/diagnosis/types.js";
+import type { Diagnosis, Root } from "../../outages/diagnosis/types.js";
 import { type FixName, fix, notSimulated, type Remedies, worded } from "./remedy.js";
+
+type DiagnosedDamage = NonNullable<Diagnosis["damage"]>;
 
 /** Each of these fixes can provide a copy that is newer or faster than the one that was restored. Only the search tries them. */
 const BETTER_COPIES: readonly FixName[] = ["longerRetention", "protectedBackup", "delayedReplica"];
@@ -48,8 +50,9 @@ export function worstDamage(of: string, conditions: readonly ConditionRow[]): Da
   return damages.sort((a, b) => lostUs(b) - lostUs(a))[0];
 }
 
-/** For the requests that fail until the store `of` is restored. `root` is that of their diagnosis. */
-export function damageOutageRemedies(of: string, facts: DamageFacts, root: Root | undefined): Remedies {
+/** For the requests that fail until the store is restored. `root` is that of their diagnosis. */
+export function damageOutageRemedies(damage: DiagnosedDamage, root: Root | undefined): Remedies {
+  const { of, facts } = damage;
   if (facts.cause !== undefined) return WITHOUT_CLEAN_COPY[facts.cause](of);
   const { isPlanned = false, atEnd } = root?.kind === "needsRunbook" ? root : {};
   const others = fixesOf(of, "damageLimits", ...BETTER_COPIES);
@@ -61,7 +64,7 @@ export function damageOutageRemedies(of: string, facts: DamageFacts, root: Root 
       ),
       others,
     ];
-  if (facts.chosenAfterUs !== undefined) return [soonerRestore(of, facts), others];
+  if (facts.chosenAfterUs !== undefined) return [soonerRestore(damage), others];
   const text = isPlanned
     ? `let a runbook restore ${nameText(of)} after this failure too; check its trigger, its earlier steps and the horizon`
     : `add a runbook step that restores ${nameText(of)} (restoreData)`;
@@ -84,8 +87,8 @@ export function damageLossRemedies(of: string, facts: DamageFacts): Remedies {
 }
 
 /** The advice is about the longest stage of the outage. */
-function soonerRestore(of: string, facts: DamageFacts): Remedies {
-  const { copy, stages, destroysBackups, assumedCopy } = facts;
+function soonerRestore({ of, facts, earlierRestores }: DiagnosedDamage): Remedies {
+  const { copy, stages, destroysBackups, assumedCopy, chosenAfterUs = 0 } = facts;
   const name = nameText(of);
   // Only the last stage can lack its end.
   const lengthUs = ({ fromUs, untilUs }: RestoreStage): number => (untilUs ?? Infinity) - fromUs;
@@ -100,6 +103,15 @@ function soonerRestore(of: string, facts: DamageFacts): Remedies {
         : `let the runbook rebuild the replicas of ${name} (rebuildReplica), and let it write without them meanwhile (relaxReplication)`,
       writeAlone,
     );
+  if (longest === "decision" && earlierRestores && earlierRestores.waitedUs > chosenAfterUs / 2)
+    return [
+      fix(
+        "parallelSteps",
+        `restore ${name} in parallel with the stores before it in runbook ${earlierRestores.runbook}, unless it needs them`,
+        earlierRestores.runbook,
+      ),
+      writeAlone,
+    ];
   if (longest === "decision")
     return [
       fix("damageLimits", `start the restore of ${name} sooner, with a shorter decision`, of),

@@ -63,7 +63,7 @@ export function needsForLatePods(expiry: Expiry, causes: RunCauses = []): Need[]
 function partsOf({ chain, cause, damage }: Diagnosed, words: Words): Remedies[] {
   const { outage, staysOnLostNode, storage } = cause?.facts ?? {};
   const root = chain.at(-1);
-  if (damage !== undefined) return [damageOutageRemedies(damage.of, damage.facts, root)];
+  if (damage !== undefined) return [damageOutageRemedies(damage, root)];
   const external = words.kind === "external" ? externalAdvice(cause?.facts ?? {}, words.object) : undefined;
   return [
     staysOnLostNode ? soonerEviction(words.object) : "",
