@@ -188,14 +188,13 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
       : [`${service.name} needs ${nameText(damage.of)}.`];
     const restore = restoreSentence(damage);
     const unrestored = [...refusals, ...(outcome ? idleRunbookSentences(outcome) : [])];
-    const course = restore
-      ? [restore]
-      : unrestored.length > 0
-        ? unrestored
-        : ["Nothing has restored it when the run ends."];
+    const course = unrestored.length > 0 ? unrestored : ["Nothing has restored it when the run ends."];
+    const copies = cleanCopySentences(damage, input.settingLines);
+    const [first, ...others] = restore ? [restore, ...copies] : [...copies, ...(hasCopy ? course : [])];
     return {
       ...remedyOf(cause),
-      cause: [...needed, ...cleanCopySentences(damage, input.settingLines), ...(hasCopy ? course : [])],
+      // A full screen keeps only the first item, and the need alone explains nothing.
+      cause: [[...needed, first].join(" "), ...others],
     };
   }
   const own = outcome?.stores.some(
