@@ -1,6 +1,6 @@
 /** Puts damaged data into words: the copy that a restore takes, why the others are of no use, and where the time goes. */
 
-import { present } from "../base/assert.js";
+import { assert, present } from "../base/assert.js";
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type {
   CleanCopy,
@@ -10,6 +10,7 @@ import type {
   UnusableCopy,
 } from "../base/metrics/damage-facts.js";
 import { copyKey, type ObjectLines, type Setting } from "../base/metrics/settings.js";
+import { quoted } from "../base/shell-word.js";
 import { durationText } from "../base/units/duration-text.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { locationText } from "./causes.js";
@@ -28,10 +29,7 @@ const STAGE_TEXTS: Readonly<Record<RestoreStageName, string>> = {
 export function cleanCopySentences(row: DamageRow, lines: ObjectLines = {}): string[] {
   const damage = damageIn(row);
   const name = nameText(row.of);
-  const where = (source: CopySource, setting: Setting): string => {
-    const location = locationText({ object: copyKey(row.of, source), setting }, lines);
-    return location === "" ? "" : ` (${location})`;
-  };
+  const where = (source: CopySource, setting: Setting): string => lineText(row, source, setting, lines);
   const unusable = damage.unusable.map((copy) => {
     const [clause, setting] = unusableClause(copy, damage);
     return `${capitalised(clause)}${where(copy.source, setting)}.`;
@@ -60,6 +58,35 @@ export function restoreSentence(row: DamageRow): string | undefined {
   });
   if (parts.length === 0 || parts.length < stages.length) return undefined;
   return `The recovery takes ${listText(parts, parts.length)}.`;
+}
+
+/**
+ * Advises the restore of `copy`, which is older and faster than the newest. A scenario can express that choice only by
+ * leaving out the other copies, which the other failures may need. `failure` is set if the failures take turns.
+ */
+export function fasterCopySentences(
+  row: DamageRow,
+  { source, restoreUs, replayUs, ageUs, skipsLog }: CleanCopy,
+  failure: string | undefined,
+  lines: ObjectLines = {},
+): string[] {
+  assert(source.kind !== "delayedReplica", "no clean copy is newer than a delayed replica");
+  const newest = damageIn(row).copy?.source;
+  const isSame = newest?.kind === "pointInTime" && newest.backup === source.backup;
+  const backup = `${isSame ? "the backup" : `backup ${source.backup + 1}`} of ${nameText(row.of)}`;
+  const how = skipsLog ? "without replaying its log" : "instead of the newest copy";
+  const edit = `list no copy but this one${skipsLog ? ", without pointInTime," : ""} in a duplicate of the scenario`;
+  return [
+    `Restore ${backup}${lineText(row, source, "restore", lines)} ${how}.`,
+    `That takes ${durationText(restoreUs + replayUs)} and meets the RTO, with an RPO of ${durationText(ageUs)}.`,
+    "Keep every real copy.",
+    `To simulate this choice, ${edit}${failure === undefined ? "" : `, and add --failure ${quoted(failure)}`}.`,
+  ];
+}
+
+function lineText({ of }: DamageRow, source: CopySource, setting: Setting, lines: ObjectLines): string {
+  const location = locationText({ object: copyKey(of, source), setting }, lines);
+  return location === "" ? "" : ` (${location})`;
 }
 
 /** `place` is the centre that keeps it. */

@@ -2,14 +2,17 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import type { CauseRow } from "../../src/base/metrics/causes.js";
-import { NO_CLEAN_COPY } from "../../src/base/metrics/damage-facts.js";
+import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import { type DamageFacts, NO_CLEAN_COPY } from "../../src/base/metrics/damage-facts.js";
 import type { CompactRun } from "../../src/base/metrics/replication.js";
 import { MINUTE } from "../../src/base/units/time.js";
+import type { Verdict } from "../../src/experiments/runner/objectives.js";
 import { diagnose } from "../../src/outages/diagnosis/diagnose.js";
 import type { StoreTraits } from "../../src/outages/store-traits.js";
 import { changedQuestion } from "../../src/remedies/fixes/question.js";
 import { FIXES } from "../../src/remedies/fixes/table.js";
 import { damageLossRemedies, damageOutageRemedies } from "../../src/remedies/list/damage.js";
+import { fasterCopyWithinObjectives } from "../../src/remedies/list/faster-copy.js";
 import { needsFor } from "../../src/remedies/list/list.js";
 import { lossOf } from "../../src/remedies/list/losses.js";
 import { type FixName, listed, textOf } from "../../src/remedies/list/remedy.js";
@@ -464,6 +467,44 @@ it.each([
   });
   const cause = partly<CauseRow>({ of: "service/shop/db", kind: "noPrimary", object: DB, ...period });
   expect(needsFor(diagnose(run, cause)).filter(({ advice }) => advice)).toMatchObject([need]);
+});
+
+describe("an older copy that is restored in 15m instead of 78m, and loses 80m instead of 20m", () => {
+  const facts = factsOf({ backups: [LOGGED, { ...DAILY, every: "1h", restore: "15m" }] });
+  const rowOf = (of: string, untilUs: number | null, damage: DamageFacts) =>
+    partly<ConditionRow>({ of, condition: "dataDamaged", fromUs: 0, untilUs, facts: { damage } });
+  const measured = (metric: string, value: number | null, atMost: number, of = DB) =>
+    partly<Verdict>({ objective: { metric, atMost }, of, value, met: value !== null && value <= atMost });
+  const rto = (minutes: number) => measured("rto", 88 * 60, minutes * 60, "deployment/shop/web");
+  const rpo = (minutes: number, of = DB) => measured("rpo", 20 * 60, minutes * 60, of);
+  type Extras = Partial<Pick<DamageFacts, "assumedCopy" | "stages" | "workloads">>;
+  const assumedCopy: Extras = {
+    assumedCopy: { takesUs: 5 * MINUTE, isFromBackup: true },
+    stages: [{ stage: "replica", fromUs: 0, untilUs: 5 * MINUTE }],
+  };
+
+  it.each<[string, boolean, Verdict[], Extras?, number?]>([
+    ["it just meets both objectives", true, [rto(25), rpo(80)]],
+    ["it misses one of two RTOs", false, [rto(25), rto(24), rpo(80)]],
+    ["it misses the RPO", false, [rto(25), rpo(79)]],
+    ["the RTO is met anyway", false, [rto(88), rpo(80)]],
+    ["another outage has not ended", false, [rto(25), measured("rto", null, 3600), rpo(80)]],
+    ["only another store has an RPO", false, [rto(25), rpo(80, "external/x")]],
+    ["a workload on the storage has the RPO", true, [rto(25), rpo(80, "x")], { workloads: ["x"] }],
+    ["it loses too many writes", false, [rto(25), rpo(80), measured("writesLost", 1200, 4799)]],
+    ["it loses just enough writes", true, [rto(25), rpo(80), measured("writesLost", 1200, 4800)]],
+    // The replica would copy for 15m instead of 5m, and the objective must allow another 15m.
+    ["the assumed wait for a replica grows too long", false, [rto(49), rpo(80)], assumedCopy],
+    ["that wait just fits", true, [rto(50), rpo(80)], assumedCopy],
+    ["another store is restored too late", false, [rto(25), rpo(80)], {}, 26],
+    ["another store is restored in time", true, [rto(25), rpo(80)], {}, 25],
+  ])("if %s, is advised: %s", (_, isAdvised, measurements, more = {}, otherMinutes = 0) => {
+    const row = rowOf(DB, 88 * MINUTE, { ...facts, ...more });
+    const rows = [row, rowOf("external/x", otherMinutes * MINUTE, facts)];
+    expect(fasterCopyWithinObjectives(row, rows, measurements)?.ageUs).toBe(
+      isAdvised ? 80 * MINUTE : undefined,
+    );
+  });
 });
 
 it("a workload on damaged storage gets the remedies of that storage", () => {

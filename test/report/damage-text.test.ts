@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
+import { present } from "../../src/base/assert.js";
 import type { DataDamage } from "../../src/base/failures/fault-injector.js";
 import type { RestoreStage } from "../../src/base/metrics/damage-facts.js";
 import { DAY, HOUR, MINUTE } from "../../src/base/units/time.js";
@@ -7,7 +8,7 @@ import { newestCleanCopy } from "../../src/cluster/applications/rules/clean-copi
 import type { RecoveryModel } from "../../src/cluster/applications/rules/model.js";
 import { trialFactsOf } from "../../src/outages/trial-facts.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
-import { cleanCopySentences, restoreSentence } from "../../src/report/damage-text.js";
+import { cleanCopySentences, fasterCopySentences, restoreSentence } from "../../src/report/damage-text.js";
 import { untriedSentences } from "../../src/report/print/untried.js";
 import { app, company } from "../outages/company.js";
 
@@ -46,6 +47,14 @@ describe("the words for damaged data", () => {
     [{}, {}, /no backup/],
   ])("name the copy or the reason, with its numbers and its line (%#)", (recovery, damage, expected) => {
     expect(cleanCopySentences(rowOf(recovery, damage), LINES).join(" ")).toMatch(expected);
+  });
+
+  it("say how to simulate a restore without the log, under the one failure that it is meant for", () => {
+    const row = rowOf({ backups: [{ ...DAILY, pointInTime: { archiveEveryUs: MINUTE, replayUs: HOUR } }] });
+    const copy = present(row.facts.damage.faster?.[0], "the backup alone is faster");
+    const text = fasterCopySentences(row, copy, "wrong delete").join(" ");
+    expect(text).toMatch(/takes 1h .* 1d 00h 20m\..*pointInTime.* --failure .wrong delete.\.$/);
+    expect(text).toMatchSnapshot();
   });
 
   it("list the stages only of a restore that has ended", () => {

@@ -27,6 +27,8 @@ export interface CleanCopy {
   readonly ageUs: Micros;
   readonly restoreUs: Micros;
   readonly replayUs: Micros;
+  /** Set for a backup whose archived log would not be replayed. No step restores such a copy. */
+  readonly skipsLog?: true;
 }
 
 export interface UnusableCopy {
@@ -36,11 +38,19 @@ export interface UnusableCopy {
   readonly limit?: { readonly statedUs: Micros; readonly neededUs: Micros };
 }
 
-/** The newest clean copy, or why there is none. `unusable` has the other copies that could not be restored. */
-export type CopyChoice = { readonly unusable: readonly UnusableCopy[] } & (
-  | { readonly copy: CleanCopy; readonly cause?: undefined }
-  | { readonly copy?: undefined; readonly cause: NoCleanCopy }
-);
+/** The copies that a restore did not take. */
+export interface OtherCopies {
+  readonly unusable: readonly UnusableCopy[];
+  /** The clean copies that are older, but would be restored sooner, with the newest first. It is absent if there are none. */
+  readonly faster?: readonly CleanCopy[];
+}
+
+/** The newest clean copy, or why there is none. */
+export type CopyChoice = OtherCopies &
+  (
+    | { readonly copy: CleanCopy; readonly cause?: undefined }
+    | { readonly copy?: undefined; readonly cause: NoCleanCopy }
+  );
 
 /**
  * - `decision`: from the notice until the restore starts, including the steps before it.

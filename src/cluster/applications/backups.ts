@@ -182,7 +182,7 @@ export class Backups {
   /** Without a restore, returns the best surviving copy: at the last step that looked for one, or else at the notice. */
   #choiceFor(damage: Damage): CopyChoice {
     const { restore, chosenAfterUs = 0 } = damage;
-    if (restore !== undefined) return { copy: restore.copy, unusable: restore.unusable };
+    if (restore !== undefined) return { copy: restore.copy, ...restore.others };
     return this.#cleanCopy(damage, chosenAfterUs, this.#isPowered);
   }
 

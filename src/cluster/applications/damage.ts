@@ -1,12 +1,12 @@
 /** One damage of a store's data, from its notice until the restored store accepts writes. */
 import type { DataDamage } from "../../base/failures/fault-injector.js";
-import type { CleanCopy, RestoreStage, UnusableCopy } from "../../base/metrics/damage-facts.js";
+import type { CleanCopy, OtherCopies, RestoreStage } from "../../base/metrics/damage-facts.js";
 import type { Micros } from "../../base/units/time.js";
 
-/** A restore that has begun, with the copies that it could not take. */
+/** A restore that has begun, with the copies that it did not take. */
 export interface Restore {
   readonly copy: CleanCopy;
-  readonly unusable: readonly UnusableCopy[];
+  readonly others: OtherCopies;
   readonly startedUs: Micros;
 }
 

@@ -359,11 +359,11 @@ export class StepActions {
   /** Returns when the restore will end. */
   #beginRestore(attempt: Attempt, target: Member): Micros {
     const { now } = this.#core.sim;
-    const choice = this.#choose(attempt, target);
-    const copy = present(choice.copy, "the target reaches a copy");
+    const { copy: chosen, cause: _, ...others } = this.#choose(attempt, target);
+    const copy = present(chosen, "the target reaches a copy");
     attempt.restoringOn = target;
     attempt.restoredUs = now + copy.restoreUs + copy.replayUs;
-    attempt.restore = { copy, unusable: choice.unusable, startedUs: now };
+    attempt.restore = { copy, others, startedUs: now };
     if (attempt.damage) attempt.damage.restore ??= attempt.restore;
     return attempt.restoredUs;
   }

@@ -23,6 +23,7 @@ export function stepTexts(
   { explanation, improvements, recovery, verdict }: Summary,
   hasTryFixes: boolean,
 ): { label: "Try" | "Fix" | "Decide it"; text: string }[] {
+  if (explanation.isBeyondFixes && explanation.remedy) return [{ label: "Try", text: explanation.remedy }];
   if (improvements?.solution) return [];
   const { isSimulated, location, decides, witness, setting = "" } = explanation;
   // The changes that were simulated take the place of the advice.

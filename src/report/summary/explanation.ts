@@ -21,10 +21,11 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { capitalised, nameText } from "../../base/words.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import type { FailureOutcome } from "../../outages/types.js";
+import { fasterCopyWithinObjectives } from "../../remedies/list/faster-copy.js";
 import { quorumAdvice } from "../../remedies/list/quorum.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { recoveryCourse } from "../course-text.js";
-import { cleanCopySentences, restoreSentence } from "../damage-text.js";
+import { cleanCopySentences, fasterCopySentences, restoreSentence } from "../damage-text.js";
 import {
   idleRunbookSentences,
   needlessRunbookRemedy,
@@ -192,7 +193,7 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
     const copies = cleanCopySentences(damage, input.settingLines);
     const [first, ...others] = restore ? [restore, ...copies] : [...copies, ...(hasCopy ? course : [])];
     return {
-      ...remedyOf(cause),
+      ...(fasterCopyRemedy(damage, run, sources) ?? remedyOf(cause)),
       // A full screen keeps only the first item, and the need alone explains nothing.
       cause: [[...needed, first].join(" "), ...others],
     };
@@ -233,6 +234,16 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
         ...(risk && { witness: risk.witness }),
       };
   return { ...steps, cause: sentences };
+}
+
+function fasterCopyRemedy(
+  damage: ConditionRow,
+  { conditions = [] }: Pick<CompactRun, "conditions">,
+  { input }: FactSources,
+): Omit<Explanation, "cause"> | undefined {
+  const copy = fasterCopyWithinObjectives(damage, conditions, input.objectives);
+  const sentences = copy && fasterCopySentences(damage, copy, input.failure, input.settingLines);
+  return sentences && { remedy: sentences.join(" "), isBeyondFixes: true };
 }
 
 /** Returns the damage during which the cause failed the requests to the Service, if that is why they failed. */

@@ -128,6 +128,8 @@ export interface Explanation {
   readonly remedy?: string;
   /** Set if the remedy was simulated, and removes the miss. */
   readonly isSimulated?: true;
+  /** Set if the remedy meets the objectives, but is no change that `--try-fixes` could make. It is shown beside those. */
+  readonly isBeyondFixes?: true;
   /** The setting that the remedy changes, and where it is, as `FILE:LINE`. */
   readonly setting?: string;
   readonly location?: string;

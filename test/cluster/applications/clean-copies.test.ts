@@ -65,3 +65,19 @@ it.each<[string, string, RecoveryModel, Partial<DataDamage & RestoreStart>?]>([
 ])("the choice for %s is %s", (_, expected, recovery, more) => {
   expect(choose(recovery, more)).toBe(expected);
 });
+
+const HOURLY = { everyUs: HOUR, centres: [1], restoreUs: 15 * MINUTE };
+
+it.each<[string, string[], RecoveryModel, Partial<DataDamage & RestoreStart>?]>([
+  ["a snapshot beside a log", ["80", "1460 without log"], { backups: [LOG, HOURLY] }],
+  ["a slower backup", [], { backups: [DAILY, WEEKLY] }],
+  ["a destroyed one", [], { backups: [WEEKLY, { ...HOURLY, isProtected: false }] }, RANSOM],
+  ["a log that is kept for less than a backup needs", [], { backups: [{ ...LOG, retentionUs: DAY }] }],
+  // The last backup can be 24h older than the cut, and the log only 25m.
+  ["a log that was cut off", ["1505 without log"], { backups: [LOG] }, { behindUs: [90 * MINUTE] }],
+])("the ages of the faster copies for %s are %j", (_, expected, recovery, more) => {
+  const input = { unnoticedUs: 20 * MINUTE, destroysBackups: false, waitedUs: 30 * MINUTE, ...more };
+  const { faster = [] } = newestCleanCopy(recovery, input, input);
+  const ages = faster.map(({ ageUs, skipsLog }) => `${ageUs / MINUTE}${skipsLog ? " without log" : ""}`);
+  expect(ages).toEqual(expected);
+});

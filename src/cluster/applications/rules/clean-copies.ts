@@ -40,8 +40,13 @@ export function newestCleanCopy(
     ...(delayedReplica ? [copyOfReplica(delayedReplica, damage, start)] : []),
   ];
   const unusable = copies.filter((copy) => "cause" in copy);
-  const [copy] = copies.filter((candidate) => "ageUs" in candidate).sort(newestFirst);
-  if (copy !== undefined) return { copy, unusable };
+  const [copy, ...older] = copies.filter((candidate) => "ageUs" in candidate).sort(newestFirst);
+  if (copy !== undefined) {
+    const faster = [...older, ...copiesWithoutLog(backups, damage, start)]
+      .filter(({ restoreUs, replayUs }) => restoreUs + replayUs < copy.restoreUs + copy.replayUs)
+      .sort(newestFirst);
+    return { copy, unusable, ...(faster.length > 0 && { faster }) };
+  }
   const cause = NO_CLEAN_COPY.find((known) => unusable.some((other) => other.cause === known));
   return { cause: cause ?? "noBackup", unusable };
 }
@@ -93,6 +98,20 @@ function copyOfBackup(
   const limit = { statedUs: retentionUs, neededUs: copy.ageUs + waitedUs };
   if (limit.neededUs > retentionUs) return { source, cause: "backupExpired", limit };
   return isReachable?.(backup.centres) === false ? { source, cause: "backupUnreachable" } : copy;
+}
+
+/** A backup that was cut off is behind by its whole interval, where its log is behind by only the interval of the archive. */
+function copiesWithoutLog(
+  backups: readonly BackupModel[],
+  damage: DataDamage,
+  start: RestoreStart,
+): CleanCopy[] {
+  return backups.flatMap(({ pointInTime, ...backup }, index) => {
+    if (pointInTime === undefined) return [];
+    const behindUs = (start.behindUs ?? []).map((us) => us + backup.everyUs - pointInTime.archiveEveryUs);
+    const copy = copyOfBackup(backup, index, damage, { ...start, behindUs });
+    return "ageUs" in copy ? { ...copy, skipsLog: true } : [];
+  });
 }
 
 /** The replica keeps applying the log until the restore stops it. */
