@@ -35,6 +35,7 @@ export type MetricSummary = Pick<
   | "unit"
   | "n"
   | "censored"
+  | "infinite"
   | "untilRepair"
   | "mean"
   | "ci95Low"

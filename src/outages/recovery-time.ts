@@ -12,7 +12,13 @@ import {
   quorumEnd,
   recoveryIn,
 } from "../base/metrics/outage-ends.js";
-import { type FailureRow, isOfStep, type Replication, withoutStepRows } from "../base/metrics/replication.js";
+import {
+  type FailureRow,
+  isOfStep,
+  type MetricValue,
+  type Replication,
+  withoutStepRows,
+} from "../base/metrics/replication.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import { disturbancesIn, prospectOf } from "./prospects.js";
@@ -139,6 +145,23 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
   if (isByFailure && last.fromUs >= firstFailureUs(run) && times.every(({ censored }) => !censored))
     return timeOf((run.endUs ?? facts.horizonUs) - last.fromUs, "none");
   return times.sort(slowerFirst)[0] ?? timeOf(0, "automatic");
+}
+
+/** A study keeps only the metrics of a run, so they get a mark where the recovery table would say "no recovery". */
+export function markNoRecovery(run: Omit<OutageRun, "series">, facts: TrialFacts): MetricValue[] {
+  const neverRecovers = (subject: string): boolean => {
+    const services = Object.entries(run.backends ?? {}).flatMap(([service, workloads]) =>
+      workloads.includes(subject) ? service : [],
+    );
+    return [subject, ...services]
+      .map((service) => recoveryTimeOf(run, service, facts))
+      .some(({ course, needsRestore }) => course === "untilRepair" && needsRestore);
+  };
+  return run.metrics.map((value) =>
+    value.metric === "rto" && value.censored && neverRecovers(value.of)
+      ? { ...value, noRecovery: true }
+      : value,
+  );
 }
 
 function endsWithDamage({ conditions = [] }: OutageRun): boolean {

@@ -1,8 +1,13 @@
 /** The parts of the output that a Study and an EtcdStudy share, on hand-made data. */
 import { describe, expect, it } from "vitest";
-import { type SummaryRow, summaryRow } from "../../src/experiments/statistics/summary.js";
+import { present } from "../../src/base/assert.js";
+import { METRICS } from "../../src/base/metrics/metric-table.js";
+import { chooseByCriteria } from "../../src/experiments/statistics/choice.js";
+import { finiteValues, rankAll } from "../../src/experiments/statistics/ranking.js";
+import { type SummaryRow, summarise, summaryRow } from "../../src/experiments/statistics/summary.js";
+import { estimateOf } from "../../src/report/data/estimate.js";
 import { heatScale } from "../../src/report/data/heat-scale.js";
-import { neverNotes } from "../../src/report/terminal/estimates.js";
+import { estimateText, neverNotes } from "../../src/report/terminal/estimates.js";
 
 function rowOf(metric: string, values: readonly number[], censored = false): SummaryRow {
   const runs = new Map(values.map((value, replication) => [replication, { value, censored }]));
@@ -29,6 +34,41 @@ describe("the colours of a heat map", () => {
       value: null,
       health: "down",
     });
+  });
+});
+
+describe("a variant whose damaged data is not restored in one of two runs", () => {
+  const marks = {
+    lost: { value: 60, censored: true, noRecovery: true },
+    slow: { value: 900, censored: true },
+  } as const;
+  const { rows } = summarise(
+    Object.keys(marks),
+    Object.entries(marks).flatMap(([policy, mark]) =>
+      [mark, { value: 30 }].map((value, replication) => ({
+        policy,
+        replication,
+        metrics: [{ metric: "rto", of: "db", unit: "s", ...value }],
+      })),
+    ),
+  );
+
+  it("shows no lower bound, and a chart draws only its other run", () => {
+    expect(rows.map(estimateText)).toEqual(["no recovery (1 of 2 runs)", "> 15m (1 of 2)"]);
+    expect(estimateOf(rows[0]).runs.map(({ value }) => value)).toEqual([30]);
+  });
+
+  it("is behind one whose run only ended too early", () => {
+    const metric = present(METRICS.Scenario.find("rto"), "the metric exists");
+    const contest = {
+      metric,
+      of: "db",
+      candidates: rows.map(({ policy, runs = [] }) => ({ name: policy, runs })),
+    };
+    expect(rankAll([contest])[0]?.rows.map(({ name }) => name)).toEqual(["slow", "lost"]);
+    expect(chooseByCriteria(["lost", "slow"], [], [finiteValues("primary", contest)]).chosen).toEqual([
+      "slow",
+    ]);
   });
 });
 

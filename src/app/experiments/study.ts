@@ -71,6 +71,7 @@ import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { formatProblem } from "../../kube/read/problems.js";
+import { markNoRecovery } from "../../outages/recovery-time.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { candidateResults } from "../../report/comparison/result-column.js";
 import { studyReport } from "../../report/data/study.js";
@@ -340,8 +341,9 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
     const warmed = { ...scenario.model, warmUpUs: warmUpUs(variant) };
     const own = [plan.primary, ...plan.also].some(isSkew) ? measuringSkew(warmed) : warmed;
     const model = opened.hasFailures && ranksPoliciesByUse(plan) ? measuringBeforeFailure(own) : own;
+    if (isJudged(plan) || model.failures.some(({ damage }) => damage))
+      trialFacts.set(variant, trialFactsOf(model));
     if (!isJudged(plan)) return { ...scenario, model };
-    trialFacts.set(variant, trialFactsOf(model));
     return { ...scenario, model, options: { ...scenario.options, controlRun: true } };
   };
   // Cache each run's value of the primary metric. The results are on disk, and the rule that decides on more
@@ -389,12 +391,12 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
       }
       const facts = trialFacts.get(variant);
       return {
-        metrics,
+        metrics: facts ? markNoRecovery(run, facts) : metrics,
         steps,
         digest,
         warnings,
         warmUpUs: warmUpUs(variant),
-        ...(facts && { outcomeJson: outcomeJsonOf(run, facts) }),
+        ...(facts && isJudged(plan) && { outcomeJson: outcomeJsonOf(run, facts) }),
       };
     },
   };

@@ -18,7 +18,7 @@ export interface Ranking extends MetricRef {
   readonly isExact?: true;
   /** The replications that add one run to each mean, if that takes several because the failures take turns. */
   readonly replicationsPerRun?: number;
-  /** The best mean comes first. Candidates without a mean come last, in the order of their lower bounds. */
+  /** The best mean comes first. Candidates without a mean come last, in the order of their lower bounds, and then those with infinite values. */
   readonly rows: readonly RankedRow[];
 }
 
@@ -29,6 +29,8 @@ export interface RankedRow {
   readonly runs: number;
   /** The number of runs that ended before the value could be measured. */
   readonly censored: number;
+  /** The number of censored runs whose value is infinite, if there are any. */
+  readonly infinite?: number;
   /** The number of runs in which a recovery time ended only with the repair, if there are any. */
   readonly untilRepair?: number;
   /** Null if a value is censored or a wait for the repair, or if there is none. */

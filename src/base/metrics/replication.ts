@@ -62,6 +62,8 @@ export interface MetricValue {
   readonly untouched?: boolean;
   /** Set if a recovery time ended only with the repair of the failure. Reports show no mean of such values. */
   readonly untilRepair?: true;
+  /** In a study, set for a censored RTO that waits for a restore of damaged data which will not come. */
+  readonly noRecovery?: true;
   /** For the RTO, the RPO and the lost writes in a run with several failures: the part of each. */
   readonly byFailure?: readonly PartOfFailure[];
 }
@@ -85,6 +87,8 @@ export interface RunValue {
   /** True if the run ended before the measured event, so that `value` is a lower bound. */
   readonly censored: boolean;
   readonly untilRepair?: true;
+  /** Set for a censored value that no longer run would measure: all data is lost, or damaged data is never restored. */
+  readonly infinite?: true;
   /** Set if every seed gives this value. */
   readonly isExact?: true;
   /** For an RTO that includes the outage of a runbook's step: that of the failures alone. */

@@ -1,5 +1,6 @@
 /** Orders the values that one metric has in several runs. */
-import type { RunValue } from "./replication.js";
+import { present } from "../assert.js";
+import type { MetricValue, RunValue } from "./replication.js";
 
 /**
  * Returns a comparator that puts the worst run first. A run that ended before its value could be measured is
@@ -13,12 +14,35 @@ export function worseFirst(better: "higher" | "lower"): (a: RunValue, b: RunValu
 
 /** Like {@link worseFirst}, but a wait for the repair is worse than any recovery. Objectives go by its length instead. */
 export function unrecoveredFirst(better: "higher" | "lower"): (a: RunValue, b: RunValue) => number {
-  const rank = ({ censored, untilRepair }: RunValue): number => (censored ? 0 : untilRepair ? 1 : 2);
+  const rank = ({ infinite, censored, untilRepair }: RunValue): number =>
+    infinite ? 0 : censored ? 1 : untilRepair ? 2 : 3;
   return (a, b) => rank(a) - rank(b) || worseFirst(better)(a, b);
 }
 
 export function repairWaitsIn(runs: readonly Pick<RunValue, "untilRepair">[] = []): number {
   return runs.filter(({ untilRepair }) => untilRepair).length;
+}
+
+/** What stands in the place of an infinite value, as in the recovery table. */
+const INFINITE_TEXTS: Readonly<Record<string, string>> = {
+  rto: "no recovery",
+  rpo: "no copy",
+  writesLost: "all",
+};
+
+/** Lost data is censored only if no copy is left. Its value is then the time or the writes since the run began. */
+export function isInfinite({ metric, censored, noRecovery }: MetricValue): boolean {
+  return censored === true && (metric === "rto" ? noRecovery === true : metric in INFINITE_TEXTS);
+}
+
+/** For example `no copy`, or `no copy (1 of 3 runs)`. */
+export function infiniteText(metric: string, infinite = 1, runs = infinite): string {
+  const text = present(INFINITE_TEXTS[metric], "the metric can be infinite");
+  return infinite < runs ? `${text} (${infinite} of ${runs} runs)` : text;
+}
+
+export function infiniteIn(runs: readonly Pick<RunValue, "infinite">[]): number {
+  return runs.filter(({ infinite }) => infinite).length;
 }
 
 /** Stands in the place of a mean. */

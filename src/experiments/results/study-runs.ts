@@ -97,7 +97,12 @@ export function runTables(
       if (run.status === "done")
         yield* run
           .read()
-          .metrics.map((metric) => [...namesOf(run), ...metricCells(metric), metric.untilRepair === true]);
+          .metrics.map((metric) => [
+            ...namesOf(run),
+            ...metricCells(metric),
+            metric.untilRepair === true,
+            metric.noRecovery === true,
+          ]);
     }
   }
   const outcomeOf = (run: EndedRun<StudyRun> | undefined): string =>
@@ -119,7 +124,7 @@ export function runTables(
   return [
     {
       file: METRICS_TABLE,
-      header: [...axes, "policy", "replication", ...METRIC_COLUMNS, UNTIL_REPAIR],
+      header: [...axes, "policy", "replication", ...METRIC_COLUMNS, UNTIL_REPAIR, "noRecovery"],
       rows: metricRows(),
     },
     {
@@ -204,10 +209,19 @@ function runOf(
   });
 }
 
-/** The files of earlier releases end with `censored`. */
+/** The files of earlier releases end with `censored` or `untilRepair`. */
 function parseMetric(fields: readonly string[], { axes }: StudyNames): MetricValue {
-  const [_policy, _replication, metric = "", of = "", value = "", unit = "", censored, untilRepair] =
-    fields.slice(axes.length);
+  const [
+    _policy,
+    _replication,
+    metric = "",
+    of = "",
+    value = "",
+    unit = "",
+    censored,
+    untilRepair,
+    noRecovery,
+  ] = fields.slice(axes.length);
   return {
     metric,
     of,
@@ -216,6 +230,7 @@ function parseMetric(fields: readonly string[], { axes }: StudyNames): MetricVal
     ...(censored === "true" ? { censored: true } : {}),
     ...(value === "" ? { untouched: true } : {}),
     ...(untilRepair === "true" ? { untilRepair: true } : {}),
+    ...(noRecovery === "true" ? { noRecovery: true } : {}),
   };
 }
 

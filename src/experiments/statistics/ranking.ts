@@ -8,7 +8,7 @@ import { present } from "../../base/assert.js";
 import type { Metric } from "../../base/metrics/metric-table.js";
 import type { RankedDifference, RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
-import { repairWaitsIn, unrecoveredFirst } from "../../base/metrics/run-values.js";
+import { infiniteIn, repairWaitsIn, unrecoveredFirst } from "../../base/metrics/run-values.js";
 import type { Criterion } from "./choice.js";
 import { comparisonsAmong, isClearlyLower, testedDifference } from "./clearly-better.js";
 import {
@@ -45,7 +45,7 @@ export function rankAll(contests: readonly Contest[]): Ranking[] {
       const { candidate, isBaseline, mean, toBaseline: pair } = entry;
       // Between the baseline and the best, the test against the baseline decides, so that both answers agree.
       const deciding = isBaseline ? best?.toBaseline : best?.isBaseline === true ? pair : entry.toBest;
-      const untilRepair = repairWaitsIn(candidate.runs);
+      const [infinite, untilRepair] = [infiniteIn(candidate.runs), repairWaitsIn(candidate.runs)];
       const meanAtLeast = reachedMeanOf(candidate);
       const interval = meanInterval(candidate.runs.map(({ value }) => value));
       const open = [deciding, pair].find((one) => one !== undefined && !isSignificant(one));
@@ -55,6 +55,7 @@ export function rankAll(contests: readonly Contest[]): Ranking[] {
         isBaseline,
         runs: candidate.runs.length,
         censored: candidate.runs.filter(({ censored }) => censored).length,
+        ...(infinite > 0 && { infinite }),
         ...(untilRepair > 0 && { untilRepair }),
         mean,
         ...(mean !== null && interval && { halfWidth: interval.high - mean }),
@@ -106,6 +107,12 @@ export function bestMean<Merit>(
   };
 }
 
+/** The criterion that removes the candidates with an infinite value. They are behind even one that has only a lower bound. */
+export function finiteValues<Merit>(merit: Merit, { candidates }: Contest): Criterion<string, Merit> {
+  const infinite = new Set(candidates.flatMap(({ name, runs }) => (infiniteIn(runs) > 0 ? name : [])));
+  return { merit, cost: (name) => Number(infinite.has(name)) };
+}
+
 /**
  * To stop as soon as a difference is significant would find one in far more than 5 % of the comparisons of equal
  * candidates. At this stricter level, the final test can keep its usual one (the Haybittle-Peto boundary).
@@ -127,10 +134,15 @@ export function isSettled(contest: Contest, precision: number): boolean {
   );
 }
 
-/** Returns the candidate with the worst mean. A candidate with a censored value is worse than any other. */
+/** Returns the candidate with the worst mean. A censored value is worse than any mean, and an infinite one is the worst. */
 export function worstCandidate(metric: Metric, candidates: readonly Candidate[]): Candidate | undefined {
   const measured = candidates.filter(({ runs }) => runs.length > 0);
-  return measured.sort((a, b) => bestFirst(directionOf(metric), meanOf(a), meanOf(b))).at(-1);
+  return measured
+    .sort(
+      (a, b) =>
+        infiniteFraction(a) - infiniteFraction(b) || bestFirst(directionOf(metric), meanOf(a), meanOf(b)),
+    )
+    .at(-1);
 }
 
 interface Pair {
@@ -155,7 +167,9 @@ function fieldOf(contest: Contest) {
     .map((candidate) => ({ candidate, mean: meanOf(candidate) }))
     .sort(
       (a, b) =>
-        bestFirst(better, a.mean, b.mean) || bestFirst(better, standIn(a.candidate), standIn(b.candidate)),
+        infiniteFraction(a.candidate) - infiniteFraction(b.candidate) ||
+        bestFirst(better, a.mean, b.mean) ||
+        bestFirst(better, standIn(a.candidate), standIn(b.candidate)),
     );
   const best = sorted[0]?.candidate;
   const entries = sorted.map(({ candidate, mean }): Entry => {
@@ -226,6 +240,10 @@ function unrecoveredRuns({ name, runs }: Candidate): Candidate {
 
 function unrecoveredFraction({ runs }: Candidate): number {
   return runs.length === 0 ? 1 : runs.filter(isUnrecovered).length / runs.length;
+}
+
+function infiniteFraction({ runs }: Candidate): number {
+  return infiniteIn(runs) / (runs.length || 1);
 }
 
 /** A difference below this fraction does not matter, even if it is certain. */

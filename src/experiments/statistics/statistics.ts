@@ -8,7 +8,7 @@ import { deviation, max, mean, min } from "d3-array";
 import { assert } from "../../base/assert.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
 import type { PartOfFailure, RunValue } from "../../base/metrics/replication.js";
-import { repairWaitsIn } from "../../base/metrics/run-values.js";
+import { infiniteIn, repairWaitsIn } from "../../base/metrics/run-values.js";
 import { incompleteBeta, normalQuantile } from "../../engine/special-functions.js";
 
 /** The confidence level of all intervals. */
@@ -18,6 +18,7 @@ export const CONFIDENCE = 0.95;
 export interface Observation extends Partial<Pick<RunValue, "replication" | "round">> {
   readonly value: number;
   readonly censored: boolean;
+  readonly infinite?: true;
   readonly untilRepair?: true;
   readonly isExact?: true;
   readonly ofFailures?: Pick<Observation, "value" | "censored">;
@@ -30,6 +31,8 @@ export interface SampleStatistics {
   readonly n: number;
   /** The number of censored values, which `n` does not include. */
   readonly censored: number;
+  /** The number of censored values that are infinite, if there are any. */
+  readonly infinite?: number;
   /** The number of values that are waits for the repair, if there are any. The statistics include them. */
   readonly untilRepair?: number;
   readonly mean: number | null;
@@ -64,10 +67,11 @@ export function statisticsOf(observations: readonly Observation[]): SampleStatis
   ).sort();
   const whole = censored === 0 ? observed : [];
   const interval = meanInterval(whole);
-  const untilRepair = repairWaitsIn(observations);
+  const [infinite, untilRepair] = [infiniteIn(observations), repairWaitsIn(observations)];
   return {
     n: observed.length,
     censored,
+    ...(infinite > 0 && { infinite }),
     ...(untilRepair > 0 && { untilRepair }),
     mean: mean(whole) ?? null,
     sd: deviation(whole) ?? null,
@@ -142,6 +146,8 @@ export interface Difference {
    * of the two policies.
    */
   readonly censored: number;
+  /** The number of those in which a value is infinite, if there are any. */
+  readonly infinite?: number;
   /** The number of replications with a wait for the repair under either policy, if there are any. The mean includes them. */
   readonly untilRepair?: number;
   /**
@@ -194,11 +200,12 @@ export function pairedDifference(
 ): Difference {
   const differences: number[] = [];
   const [before, after]: [number[], number[]] = [[], []];
-  let [censored, untilRepair] = [0, 0];
+  let [censored, infinite, untilRepair] = [0, 0, 0];
   for (const [replication, value] of other) {
     const base = baseline.get(replication);
     if (base === undefined) continue;
     if (base.untilRepair || value.untilRepair) untilRepair++;
+    if (base.infinite || value.infinite) infinite++;
     if (base.censored || value.censored) censored++;
     else {
       before.push(base.value);
@@ -215,6 +222,7 @@ export function pairedDifference(
   return {
     n: differences.length,
     censored,
+    ...(infinite > 0 && { infinite }),
     ...(untilRepair > 0 && { untilRepair }),
     mean: mean(whole) ?? null,
     ...(whole.length > 0 && { baselineMean: mean(before) }),

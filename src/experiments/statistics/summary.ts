@@ -3,6 +3,7 @@
 import { assert } from "../../base/assert.js";
 import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import type { MetricValue, Replication, RunValue } from "../../base/metrics/replication.js";
+import { isInfinite } from "../../base/metrics/run-values.js";
 import {
   CONFIDENCE,
   type Difference,
@@ -187,6 +188,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
           ...(round !== undefined && { replication, round }),
           value: value.value,
           censored: value.censored === true,
+          ...(isInfinite(value) && { infinite: true }),
           ...(value.untilRepair && { untilRepair: true }),
           ...(isExact && { isExact }),
           ...(state && { state }),

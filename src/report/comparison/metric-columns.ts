@@ -4,7 +4,7 @@ import { NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.js
 import { beforeFailure, wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { MetricRef, RankedRow, Ranking } from "../../base/metrics/ranking.js";
-import { untilRepairText } from "../../base/metrics/run-values.js";
+import { infiniteText, untilRepairText } from "../../base/metrics/run-values.js";
 import { cutDifference } from "../../base/metrics/value-bounds.js";
 import { closeAmountText, metricTitle, runValueText } from "../summary/spread.js";
 import { CUT_NOTE, differenceText, endsText, NONE } from "../terminal/estimates.js";
@@ -43,7 +43,9 @@ export function meanColumn(
     notes: [
       ...notes,
       ...starNotes(cells, ranking),
-      ...(ranking.rows.some(({ meanAtLeast }) => meanAtLeast !== undefined) ? [CENSORED_NOTE] : []),
+      ...(ranking.rows.some(({ meanAtLeast, infinite }) => meanAtLeast !== undefined && !infinite)
+        ? [CENSORED_NOTE]
+        : []),
       ...(ranking.rows.some(({ untilRepair }) => untilRepair) ? [REPAIR_NOTE] : []),
     ],
   };
@@ -104,16 +106,18 @@ function starNotes(cells: readonly ComparisonCell[], ranking: Ranking): string[]
 }
 
 function meanText(
-  { mean, meanAtLeast = 0, censored, untilRepair, runs }: RankedRow,
-  { unit }: Ranking,
+  { mean, meanAtLeast = 0, censored, infinite, untilRepair, runs }: RankedRow,
+  { metric, unit }: Ranking,
 ): string {
+  if (infinite) return infiniteText(metric, infinite, runs);
   if (untilRepair) return untilRepairText(untilRepair, runs);
   const text = closeAmountText(mean ?? meanAtLeast, unit);
   return mean === null ? `> ${text} (${censored} of ${runs})` : text;
 }
 
-function worstText({ worst }: RankedRow, { unit }: Ranking): string {
+function worstText({ worst }: RankedRow, { metric, unit }: Ranking): string {
   if (worst === null) return NONE;
+  if (worst.infinite) return infiniteText(metric);
   if (worst.untilRepair) return "until repair";
   return worst.censored ? runValueText(worst, unit) : closeAmountText(worst.value, unit);
 }

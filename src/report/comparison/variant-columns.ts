@@ -3,6 +3,7 @@
 import { countsNodesInUse, NODES_IN_USE } from "../../assessment/choice/policies/screen-metrics.js";
 import { present } from "../../base/assert.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
+import { infiniteText } from "../../base/metrics/run-values.js";
 import { cutDifference } from "../../base/metrics/value-bounds.js";
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
@@ -155,7 +156,7 @@ function estimateColumn(
     notes: [
       ...(rows.some((row) => row?.ci95High != null) ? [intervalNote(1)] : []),
       ...(rows.some((row) => row && cutEstimate(row)) ? [CUT_NOTE] : []),
-      ...(rows.some((row) => row?.censored) ? [CENSORED_NOTE] : []),
+      ...(rows.some((row) => row?.censored && !row.infinite) ? [CENSORED_NOTE] : []),
       ...(rows.some((row) => row?.untilRepair) ? [REPAIR_NOTE] : []),
       ...(column.notes ?? []),
       ...neverNotes(rows).map((note) => `${note}.`),
@@ -272,6 +273,8 @@ function keyOf({ variant, policy }: Pick<VariantRow, "variant" | "policy">): str
 function rtoText(name: string, worstRtos: StudyDetails["worstRtos"] = []): string {
   const { rto, isLessSafe } = worstRtos.find((recovery) => recovery.name === name) ?? {};
   if (rto === undefined) return NONE;
-  const time = runValueText({ value: rto.value, censored: rto.censored === true }, "s");
+  const time = rto.noRecovery
+    ? infiniteText("rto")
+    : runValueText({ value: rto.value, censored: rto.censored === true }, "s");
   return `${rto.untilRepair ? "until repair" : time}${isLessSafe ? " (less safe)" : ""}`;
 }

@@ -105,8 +105,9 @@ export function differenceTable({ rows }: DifferenceData): ChartTable {
   ];
 }
 
-function estimateCells({ runCount, censored, mean, interval, runs }: Estimate): CsvCell[] {
-  return [runCount, censored, mean, interval?.[0] ?? null, interval?.[1] ?? null, runs[0]?.value ?? null];
+function estimateCells({ runCount, censored, infinite, mean, interval, runs }: Estimate): CsvCell[] {
+  const worst = infinite ? undefined : runs[0];
+  return [runCount, censored, mean, interval?.[0] ?? null, interval?.[1] ?? null, worst?.value ?? null];
 }
 
 function differenceCells(difference: RankedDifference | null | undefined): CsvCell[] {

@@ -27,7 +27,8 @@ export function meanText(estimate: Estimate, quantity: Quantity): string {
   return estimate.mean === null ? worstText(estimate, quantity) : quantityText(estimate.mean, quantity);
 }
 
-function worstText({ runs: [worst], censored }: Estimate, quantity: Quantity): string {
+function worstText({ runs: [worst], censored, infinite }: Estimate, quantity: Quantity): string {
+  if (infinite) return infinite.text;
   if (worst === undefined) return censored > 0 ? "not reached" : NO_VALUE;
   if (worst.untilRepair) return "until repair";
   return `${worst.censored ? "> " : ""}${quantityText(worst.value, quantity)}`;
@@ -35,7 +36,8 @@ function worstText({ runs: [worst], censored }: Estimate, quantity: Quantity): s
 
 /** Says what {@link meanText} stands for, or returns "" if that needs no explanation. */
 export function spreadNote(estimate: Estimate, quantity: Quantity): string {
-  const { runCount, censored, untilRepair } = estimate;
+  const { runCount, censored, infinite, untilRepair } = estimate;
+  if (infinite) return runCount === 1 ? "" : `in ${infinite.count} of ${runCount} runs`;
   if (untilRepair && censored === 0) return runCount === 1 ? "" : `in ${untilRepair} of ${runCount} runs`;
   if (censored > 0) return runCount === 1 ? "not reached" : `not reached in ${censored} of ${runCount} runs`;
   const worst = worstText(estimate, quantity);
@@ -81,6 +83,7 @@ export function estimateLines(estimate: Estimate, quantity: Quantity): string[] 
   const { mean, interval, runCount, censored, untilRepair, runs } = estimate;
   if (mean === null && runCount === 0) return ["No run has a value."];
   if (runCount <= 1) return [meanText(estimate, quantity)];
+  if (estimate.infinite) return [`${estimate.infinite.text} ${spreadNote(estimate, quantity)}`];
   return [
     mean === null
       ? censored > 0

@@ -28,6 +28,8 @@ export interface Estimate {
   readonly isWorstChosen?: true;
   readonly censored: number;
   readonly untilRepair?: number;
+  /** Set if some values are infinite, with their number and their text. `runs` lacks them, because no axis has a place for them. */
+  readonly infinite?: { readonly count: number; readonly text: string };
   /** The worst run comes first. Of many runs, only evenly spaced ranks remain, including the worst and the best. */
   readonly runs: readonly RunValue[];
 }

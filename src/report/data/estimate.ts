@@ -5,7 +5,7 @@ import type { MetricSummary } from "../../assessment/scenario-results.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
-import { unrecoveredFirst } from "../../base/metrics/run-values.js";
+import { infiniteText, unrecoveredFirst } from "../../base/metrics/run-values.js";
 import { boundedInterval } from "../../base/metrics/value-bounds.js";
 import type { ComparisonOutcome, Estimate, Limit } from "./chart-types.js";
 
@@ -14,8 +14,10 @@ const RUNS_MAX = 40;
 
 export function estimateOf(row: MetricSummary | undefined): Estimate {
   if (row === undefined) return exactEstimate(null);
-  const { metric, mean, ci95High, n, censored, untilRepair, runs = [], chosenRuns = [] } = row;
-  const sorted = [...runs, ...chosenRuns].toSorted(worseRunFirst(metric));
+  const { metric, mean, ci95High, n, censored, infinite, untilRepair, runs = [], chosenRuns = [] } = row;
+  const sorted = [...runs, ...chosenRuns]
+    .filter((run) => !(infinite && run.infinite))
+    .sort(worseRunFirst(metric));
   const hasInterval = !untilRepair && mean !== null && ci95High !== null;
   const interval = hasInterval && boundedInterval(mean, ci95High - mean, row);
   const kept = Math.min(RUNS_MAX, sorted.length);
@@ -25,6 +27,7 @@ export function estimateOf(row: MetricSummary | undefined): Estimate {
     runCount: n + censored,
     censored,
     ...(untilRepair && { untilRepair }),
+    ...(infinite && { infinite: { count: infinite, text: infiniteText(metric) } }),
     ...(chosenRuns.some((run) => run === sorted[0]) && { isWorstChosen: true }),
     runs: Array.from({ length: kept }, (_, rank) =>
       Math.round((rank * (sorted.length - 1)) / (kept - 1 || 1)),

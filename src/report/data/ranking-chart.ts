@@ -41,7 +41,7 @@ export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource,
         : "One run each.",
     ...(rows.some(isBehind) ? ["Blue: best or tied."] : []),
     ...tieSentences(ranking).slice(0, TIES_MAX),
-    ...(rows.some(({ censored }) => censored > 0)
+    ...(rows.some(({ censored, infinite = 0 }) => censored > infinite)
       ? ["Red rings: the run ended before the value was reached."]
       : []),
     ...(limit && !isLimitDrawn ? [`${capitalised(limit.label)}.`] : []),
@@ -58,7 +58,7 @@ export function rankingChart({ ranking, rowOf, limit, unitNote }: RankingSource,
     rows: shown.map((row, rank) => ({
       name: row.name,
       estimate: estimateOf(rowOf(row.name)),
-      meanAtLeast: row.meanAtLeast,
+      meanAtLeast: row.infinite ? undefined : row.meanAtLeast,
       difference: row.difference,
       isLeading: row.mean !== null && !shown.slice(0, rank + 1).some(isBehind),
     })),
@@ -87,7 +87,9 @@ export function varies({ rows, unit }: Ranking): boolean {
 
 /** A line far from all values would squeeze them into a corner of the chart. */
 function isNear({ value }: Limit, rows: readonly RankedRow[]): boolean {
-  const values = rows.flatMap(({ mean, worst }) => [mean ?? [], worst?.value ?? []].flat());
+  const values = rows.flatMap(({ mean, worst }) =>
+    [mean ?? [], worst && !worst.infinite ? worst.value : []].flat(),
+  );
   const [low, high] = [Math.min(...values), Math.max(...values)];
   return Math.max(low - value, value - high) <= 2 * (high - low);
 }

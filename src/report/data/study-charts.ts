@@ -23,7 +23,10 @@ export function isOrdered(values: readonly string[]): boolean {
 
 /** Returns nothing if no parameter changes the metric. */
 export function tornadoChart({ head, summary }: StudyDetails, ranking: Ranking): AnyChart[] {
-  const rows = summary.tornado.filter(({ comparison }) => isOf(ranking, comparison));
+  // An infinite effect has no bar. The other charts show it.
+  const rows = summary.tornado.filter(
+    ({ comparison }) => isOf(ranking, comparison) && !comparison.difference.infinite,
+  );
   const groups = [...groupedBy(rows, ({ axis, policy }) => `${axis} ${policy}`).values()].map((own) => {
     const { axis = 0, policy } = own[0] ?? {};
     const { name = "", values = [] } = head.axes[axis] ?? {};
@@ -59,10 +62,14 @@ export function tornadoChart({ head, summary }: StudyDetails, ranking: Ranking):
 export function responseCharts(details: StudyDetails, { ranking, limit }: RankingSource): AnyChart[] {
   const { axes, policies, primary } = details.head;
   const rowAt = rowFinder(details, ranking);
-  const single = axes.flatMap(({ values }, axis) =>
-    values.flatMap((_, value) => policies.flatMap((policy) => rowAt(policy, { [axis]: value })?.runs ?? [])),
-  );
-  const [low, high] = extent(single.map(({ value }) => value));
+  const single = axes
+    .flatMap(({ values }, axis) =>
+      values.flatMap((_, value) =>
+        policies.flatMap((policy) => rowAt(policy, { [axis]: value })?.runs ?? []),
+      ),
+    )
+    .flatMap(({ value, infinite }) => (infinite ? [] : value));
+  const [low, high] = extent(single);
   return axes.flatMap(({ name, values }, axis): AnyChart[] => {
     const order = orderOf(values);
     const lines = policies.map((policy) => ({
@@ -114,7 +121,9 @@ export function interactionChart(details: StudyDetails, ranking: Ranking): AnyCh
       title: `${metricTitle(ranking)} by ${rowAxis.name} and ${columnAxis.name}`,
       note: notes.join(" "),
       rowTitle: rowAxis.name,
-      states: { down: "not reached in some runs" },
+      states: {
+        down: `${grid.flat().some((row) => row?.infinite) ? "no value" : "not reached"} in some runs`,
+      },
       columns: columnOrder.map((value) => columnAxis.values[value] ?? ""),
       rows: rowOrder.map((value, index) => ({
         name: rowAxis.values[value] ?? "",

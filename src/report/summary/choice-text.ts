@@ -21,6 +21,7 @@ import { fails } from "../../assessment/label.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import { infiniteText } from "../../base/metrics/run-values.js";
 import { unmodelledIn } from "../../base/released-problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
@@ -253,8 +254,9 @@ function gainText(best: RankedRow, rival: RankedRow, ranking: Ranking): string {
   return `has ${isCount ? "" : article}${size} ${change < 0 ? less : more} ${noun} than ${rival.name}`;
 }
 
-export function meanText(row: RankedRow, { unit }: Ranking): string {
-  const { mean, meanAtLeast = 0, untilRepair } = row;
+export function meanText(row: RankedRow, { metric, unit }: Ranking): string {
+  const { mean, meanAtLeast = 0, infinite, untilRepair, runs } = row;
+  if (infinite) return infiniteText(metric, infinite, runs);
   if (untilRepair) return `a wait ${waitedText(row)}`;
   const text = closeAmountText(mean ?? meanAtLeast, unit);
   return `${mean === null ? "over " : ""}${text}`;

@@ -5,7 +5,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, sumOf } from "../../base/units/lists.js";
 import { boundsText, capitalised, listText, nameText } from "../../base/words.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricPhrase, metricTitle } from "./spread.js";
 
@@ -35,7 +35,7 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
       `The ${noun} cannot be ranked, because only lower bounds of the ${phrase} are known.`,
       `${capitalised(unfinished)}.`,
     ];
-  if (best === undefined && rows.some(({ untilRepair }) => untilRepair))
+  if (best === undefined && rows.some(({ infinite, untilRepair }) => infinite || untilRepair))
     return [`The ${phrase} has no mean: ${unfinished}.`];
   if (best === undefined) return [`${title}: not measured${unfinished === "" ? "" : `; ${unfinished}`}.`];
   if (rows.length === 1) {
@@ -102,10 +102,12 @@ export function phraseOf(ranking: Ranking): string {
     : lowerCased(metricTitle(ranking));
 }
 
-/** A censored candidate is last in the table, but it is known to be worse only if its lower bound is. */
+/** A censored candidate is last in the table, but it is known to be worse only if its lower bound is, or a value is infinite. */
 function unrankedText({ rows, better }: Ranking): string {
   const best = rows[0]?.mean ?? 0;
-  const open = rows.filter(({ meanAtLeast }) => better === "lower" && (meanAtLeast ?? best) < best);
+  const open = rows.filter(
+    ({ meanAtLeast, infinite }) => better === "lower" && !infinite && (meanAtLeast ?? best) < best,
+  );
   return open.length === 0 ? "" : `, so ${namesText(open)} may be better or worse`;
 }
 
@@ -233,15 +235,25 @@ export function unfinishedText(ranking: Ranking): string {
   const clauses = [...groupedBy(waiting, waitedText)].map(
     ([text, same]) => `with ${namesText(same)}, it lasted ${text}`,
   );
-  return [...clauses, censoredText(ranking)].filter((text) => text !== "").join("; ");
+  return [infiniteClause(ranking), ...clauses, censoredText(ranking)]
+    .filter((text) => text !== "")
+    .join("; ");
 }
 
 export function waitedText({ untilRepair, runs }: RankedRow): string {
   return `until repair${runs > 1 ? ` in ${untilRepair} of ${runs} runs` : ""}`;
 }
 
+function infiniteClause({ rows, metric }: Ranking): string {
+  const lost = rows.filter(({ infinite }) => infinite);
+  if (lost.length === 0) return "";
+  const [infinite, runs] = [sumOf(lost, ({ infinite = 0 }) => infinite), sumOf(lost, (row) => row.runs)];
+  const outcome = metric === "rto" ? "there is no recovery" : "no copy of the data is left";
+  return `with ${namesText(lost)}, ${outcome}${infinite < runs ? ` in ${infinite} of ${runs} runs` : ""}`;
+}
+
 function censoredText({ rows, metric }: Ranking): string {
-  const unfinished = rows.filter(({ censored }) => censored > 0);
+  const unfinished = rows.filter(({ censored, infinite }) => censored > 0 && !infinite);
   if (unfinished.length === 0) return "";
   const sum = (count: (row: RankedRow) => number): number =>
     unfinished.reduce((all, row) => all + count(row), 0);

@@ -4,7 +4,7 @@
  */
 
 import { timeUnitUs } from "../../base/metrics/metric-text.js";
-import { untilRepairText } from "../../base/metrics/run-values.js";
+import { infiniteText, untilRepairText } from "../../base/metrics/run-values.js";
 import {
   type Bounded,
   cutDifference,
@@ -38,7 +38,8 @@ const NEVER = "†";
  */
 export function estimateText(row: SummaryRow | undefined): string {
   if (row === undefined) return NONE;
-  const { mean, unit, censored, untilRepair, n, runs = [] } = row;
+  const { metric, mean, unit, censored, infinite, untilRepair, n, runs = [] } = row;
+  if (infinite) return infiniteText(metric, infinite, n + censored);
   if (untilRepair) return untilRepairText(untilRepair, n + censored);
   if (mean === null) {
     if (censored === 0) return NONE;
@@ -82,15 +83,17 @@ export function differenceText(
     ci95High,
     significant,
     censored,
+    infinite,
     untilRepair,
     n,
   }: Pick<
     Difference,
-    "mean" | "baselineMean" | "ci95High" | "significant" | "censored" | "untilRepair" | "n"
+    "mean" | "baselineMean" | "ci95High" | "significant" | "censored" | "infinite" | "untilRepair" | "n"
   >,
   unit: string,
   metric?: Bounded["metric"],
 ): string {
+  if (infinite) return NONE;
   if (untilRepair) return untilRepairText(untilRepair, n + censored);
   if (mean === null) return censored > 0 ? `(${censored} of ${n + censored} unknown)` : NONE;
   const margin = ci95High === null ? null : ci95High - mean;

@@ -60,7 +60,7 @@ function footnotes(view: ResultView, lines: readonly MetricLine[]): string[] {
   return [
     ...neverNotes(rows),
     ...(rows.some((row) => row && cutEstimate(row)) ? [CUT_NOTE] : []),
-    ...(rows.some((row) => (row?.censored ?? 0) > 0)
+    ...(rows.some((row) => row?.censored && !row.infinite)
       ? ["> a lower bound instead of a mean: the replications in parentheses ended before recovery"]
       : []),
   ];

@@ -33,7 +33,7 @@ import {
   placingAsMuch,
   workingAsMuch,
 } from "../../../experiments/statistics/placed-work.js";
-import { bestMean, type Contest } from "../../../experiments/statistics/ranking.js";
+import { bestMean, type Contest, finiteValues } from "../../../experiments/statistics/ranking.js";
 import type { SlowerRecovery } from "../../../experiments/statistics/slower-recovery.js";
 import { isOf, type StudySummary, type VariantRow } from "../../../experiments/statistics/study-summary.js";
 
@@ -99,6 +99,7 @@ function chooseByPrimary(
   const names = primary.candidates.map(({ name }) => name);
   return chooseByCriteria(names, requirements, [
     ...preferences,
+    finiteValues("primary", primary),
     bestMean("primary", primary, names.length - 1),
   ]);
 }
