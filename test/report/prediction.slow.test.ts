@@ -53,3 +53,13 @@ describe("the prediction", () => {
     expect(printed.untried).toMatchSnapshot();
   });
 });
+
+it("lists when damaged data is noticed, and whether the backups survive it", async () => {
+  const file = join(import.meta.dirname, "../answers/run/damage-outlasts-the-retention/scenario.yaml");
+  const experiment = await openScenarioExperiment(file, { challenge: false }, "first");
+  const { inputs } = runReport((await evaluateInMemory(experiment, { workers: 0 })).details).printed;
+  expect(inputs.slice(0, 2)).toEqual([
+    [expect.stringMatching(/noticed.*RTO/), "10d", "stated"],
+    [expect.stringContaining("destroys"), "no", "assumed"],
+  ]);
+});

@@ -54,7 +54,7 @@ export function sourcedInputsOf(
       all.push({ label, of, value, source: sources.of(path, otherwise) }),
   };
   const isDisturbed = model.failures.length + model.actors.length > 0;
-  for (const addAll of isDisturbed ? [runbooks, stores, network, nodes, pods] : [nodes, pods])
+  for (const addAll of isDisturbed ? [damages, runbooks, stores, network, nodes, pods] : [nodes, pods])
     addAll(context);
   const rows = [...groupedBy(all, ({ label }) => label)].flatMap(([label, same]) =>
     Array.from(
@@ -76,6 +76,17 @@ function valuesText(inputs: readonly { readonly of: string; readonly value: stri
       return names === "" ? value : `${names}: ${value}`;
     },
   ).join("; ");
+}
+
+function damages({ spec, model, add }: Context): void {
+  const all = model.failures.flatMap(({ name, damage }) => (damage ? { name, ...damage } : []));
+  for (const { name, unnoticedUs, destroysBackups } of all) {
+    const of = model.failures.length > 1 ? name : "";
+    const at = (key: string) => matchingPaths(spec, `failures[${name}].${key}`)[0];
+    const label = "Time until the damage is noticed (the RTO counts from the notice)";
+    add(label, of, timeText(unnoticedUs), at("unnoticedFor"));
+    add("The damage destroys unprotected backups", of, destroysBackups ? "yes" : "no", at("destroysBackups"));
+  }
 }
 
 function runbooks({ spec, model, add }: Context): void {
