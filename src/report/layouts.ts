@@ -26,7 +26,7 @@ import { currencyPrefix } from "../kube/machines/currencies.js";
 import type { FailureOutcome, StoreOutcome } from "../outages/types.js";
 import { type AddedLatency, addedLatencyText, slowestService } from "./added-latency.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
-import { quorumCell, rpoCell, rtoCell } from "./recovery-text.js";
+import { lastingText, quorumCell, rpoCell, rtoCell } from "./recovery-text.js";
 import { STATE_PHRASES } from "./state-text.js";
 
 export const LATENCY_HEADER = "etcd write latency";
@@ -47,7 +47,7 @@ export function timeParts(
   if (outcome === undefined || outcome.didNotOccur) return ["not run"];
   const shortfall = shortfallOf(outcome);
   if (shortfall === "wasDown") return ["was down"];
-  if (shortfall === "untilRepair") return [outcome.rto?.needsRestore ? "no recovery" : "until repair"];
+  if (shortfall === "untilRepair") return [lastingText(outcome.rto)];
   const time = outcome.rto === null ? "no traffic" : rtoCell(outcome);
   if (outcome.rto?.course === "unknown") return [time];
   if (awaitsPromotion(outcome)) return [time, "no primary"];

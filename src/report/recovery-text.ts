@@ -14,6 +14,7 @@ import {
   type RecoveryResult,
   type RecoveryRow,
   type RecoveryTable,
+  type RecoveryTime,
   type ServiceYear,
   type StoreOutcome,
   type YearlyDowntime,
@@ -91,6 +92,11 @@ export function failingCell(row: RecoveryRow): string {
   return percentText(rounded === 0 || rounded === 1 ? failing : rounded);
 }
 
+/** Stands in for the length of an outage that does not end by itself. No repair undoes damaged data. */
+export function lastingText(outage: Pick<RecoveryTime, "needsRestore"> | null | undefined): string {
+  return outage?.needsRestore ? "no recovery" : "until repair";
+}
+
 /** Whether {@link rtoCell} says "until repair", which a note then explains. */
 export function awaitsRepair(row: Pick<RecoveryRow, "rto"> | null | undefined): boolean {
   return row?.rto?.course === "untilRepair" && !row.rto.needsRestore;
@@ -101,7 +107,7 @@ export function rtoCell({ rto, wasDown, didNotOccur }: RecoveryRow): string {
   if (rto === null) return wasDown ? "was down" : NOT_MEASURED;
   // Neither the length of the run nor the scenario's own repair time is a result.
   const { course, value } = rto;
-  if (course === "untilRepair") return rto.needsRestore ? "no recovery" : "until repair";
+  if (course === "untilRepair") return lastingText(rto);
   return `${course === "unknown" ? "unknown after " : ""}${amountText(value, "s")}`;
 }
 

@@ -11,6 +11,14 @@ import { unstated } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { inputOf, LOST_WRITES, runOf } from "./hand-made-runs.js";
 
+const NO_BACKUP = {
+  unnoticedUs: 0,
+  destroysBackups: false,
+  unusable: [],
+  stages: [],
+  cause: "noBackup",
+} as const;
+
 function rollout(name: string, minutes: number): ConditionRow {
   const row = { condition: "rollOut", cause: null, amount: 3, unit: "pods", detail: "" } as const;
   return { ...row, of: `deployment/shop/${name}`, fromUs: MINUTE, untilUs: (1 + minutes) * MINUTE };
@@ -100,4 +108,19 @@ describe("the scope of a failure's row", () => {
     expect(targetsOfScope(scope)).toEqual(targets);
     expect(targetsOfScope("")).toEqual([]);
   });
+});
+
+it("gives the RTO of damaged data as no recovery, which no repair would bring", () => {
+  const damaged = {
+    condition: "dataDamaged",
+    cause: null,
+    untilUs: null,
+    of: "statefulset/shop/db",
+  } as const;
+  const run = { ...runOf(0, [{ name: "db", seconds: 600, isLasting: true }]), isSettled: true };
+  const numberWith = (conditions: ConditionRow[]) =>
+    summaryOf(inputOf([{ ...run, conditions }])).facts.find(({ metric }) => metric?.metric === "rto")?.number
+      ?.text;
+  expect(numberWith([])).toBe("until repair");
+  expect(numberWith([{ ...rollout("db", 0), ...damaged, facts: { damage: NO_BACKUP } }])).toBe("no recovery");
 });

@@ -30,7 +30,7 @@ import type { ComparisonView } from "../comparison/types.js";
 import type { LayoutsDetails } from "../experiment-details.js";
 import { failuresByInterest } from "../layout-failures.js";
 import { hasStandIn, lossTexts, priceText, quorumText, storeName, timeParts, timeText } from "../layouts.js";
-import { rpoCell, yearlyCell } from "../recovery-text.js";
+import { lastingText, rpoCell, yearlyCell } from "../recovery-text.js";
 import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
 import { NO_VALUE } from "./chart-text.js";
@@ -198,8 +198,8 @@ function slowestNumber({ name, outcomes }: RatedLayout, hasObjectives: boolean):
   const [lasting, unknown] = [having("untilRepair"), having("unknown")];
   if (lasting.length + unknown.length === 0)
     return slowest ? [{ label, value: timeText(slowest), notes: [name, slowest.failure] }] : [];
-  const lastingText = lasting.some(({ rto }) => rto?.needsRestore) ? "no recovery" : "until repair";
-  const [value, open] = lasting.length > 0 ? [lastingText, lasting] : ["unknown", unknown];
+  const damage = lasting.find(({ rto }) => rto?.needsRestore);
+  const [value, open] = lasting.length > 0 ? [lastingText(damage?.rto), lasting] : ["unknown", unknown];
   const others = slowest ? [`${timeText(slowest)} where it recovers`] : [];
   const failures = listText(
     open.map(({ failure }) => failure),

@@ -9,6 +9,7 @@ import type { TopologyTerms } from "../../base/topology-terms.js";
 import { sumOf } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { DATA_METRICS, ownRunCounts } from "../../experiments/runner/objectives.js";
+import { lastingText } from "../recovery-text.js";
 import { STATE_PHRASES } from "../state-text.js";
 import { underText } from "./prose.js";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
@@ -24,6 +25,8 @@ export interface ObjectiveVerdicts {
   readonly failureCount: number;
   /** Whether the Services that miss the worst verdict are known to stay down until the repair. */
   readonly needsRepair: boolean;
+  /** Set if they are down because data is damaged. */
+  readonly needsRestore?: true;
   /** The stores whose data is damaged in the runs of the worst verdict. */
   readonly damaged: readonly string[];
   /** Whether the scenario has no other failure. */
@@ -47,7 +50,7 @@ export function measuredText(verdicts: ObjectiveVerdicts): string {
   if (worst.runs === 0) return untestedText(verdicts);
   const subject = group.some(({ of }) => of !== worst.of) ? ` for ${nameText(worst.of)}` : "";
   const others = othersText(verdicts);
-  return `${valueText(worst, lastingText(verdicts))}${subject}${whereText(verdicts)}${runsText(verdicts)}${others && `; also ${others}`}`;
+  return `${valueText(worst, endlessText(verdicts))}${subject}${whereText(verdicts)}${runsText(verdicts)}${others && `; also ${others}`}`;
 }
 
 /** The cells of the table of objectives. */
@@ -55,7 +58,7 @@ export function objectiveCells(verdicts: ObjectiveVerdicts): { label: string; re
   const { worst, unit, terms, isUnharmed, awaitsRunbook } = verdicts;
   const { metric, of, under } = worst.objective;
   const title = metricTitle({ metric, of, label: SHORT_LABELS[metric] });
-  const value = awaitsRunbook ? "unknown" : valueText(worst, lastingText(verdicts));
+  const value = awaitsRunbook ? "unknown" : valueText(worst, endlessText(verdicts));
   return {
     label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms, true)}` : ""}`,
     reached: isUnharmed ? "not affected" : worst.runs === 0 ? "–" : value,
@@ -114,9 +117,8 @@ function untestedText({ worst: { met, untested, sharedWith }, terms }: Objective
   return met ? "not tested, because no failure affected it" : "no run produced this metric";
 }
 
-/** Stands in for the length of an outage that does not end by itself. A repair does not undo damage. */
-function lastingText({ needsRepair, damaged }: ObjectiveVerdicts): string | undefined {
-  return needsRepair ? (damaged.length > 0 ? "no recovery" : "until repair") : undefined;
+function endlessText(verdicts: ObjectiveVerdicts): string | undefined {
+  return verdicts.needsRepair ? lastingText(verdicts) : undefined;
 }
 
 /** The only failure of a scenario is usually not named, but a result for damaged data must not pass for that of a lost zone. */

@@ -132,6 +132,7 @@ function resultOf(
     unit,
     terms,
     needsRepair,
+    ...(deciding.some(({ needsRestore }) => needsRestore) && { needsRestore: true as const }),
     damaged: outcomeOf(worst)?.stores.flatMap(({ store, damage }) => (damage ? store : [])) ?? [],
     isOnlyFailure: input.trialFacts?.failures?.length === 1,
     hadRunbook: (outcomeOf(worst)?.timeline?.steps.length ?? 0) > 0,

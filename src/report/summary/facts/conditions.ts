@@ -177,7 +177,7 @@ function leaderlessFact(sources: FactSources): Fact {
   const course = outcome?.quorums.find(({ of }) => of === "etcd")?.lostFor.course;
   const label = `etcd without a leader${inClustersText(outcome?.noQuorum?.clusters)}`;
   const number = {
-    ...durationNumber(label, periods, periods.worst.censored ? course : undefined),
+    ...durationNumber(label, periods, periods.worst.censored && course ? { course } : undefined),
     health: "down",
   } as const;
   return { severity: "result", isEssential: true, number };

@@ -4,11 +4,12 @@ import type { ReleasedReasonKind } from "../../../assessment/released-reasons.js
 import type { ScenarioResults } from "../../../assessment/scenario-results.js";
 import type { ConditionName } from "../../../base/metrics/conditions.js";
 import { secondsText } from "../../../base/units/duration-text.js";
-import type { FailureOutcome, RecoveryCourse, RecoveryTable } from "../../../outages/types.js";
+import type { FailureOutcome, RecoveryTable, RecoveryTime } from "../../../outages/types.js";
 import type { RankedCause } from "../../causes.js";
 import type { Health, LargeNumber } from "../../data/report.js";
 import type { StageGroup } from "../../data/timeline-types.js";
 import type { Selection } from "../../playback/selection.js";
+import { lastingText } from "../../recovery-text.js";
 import type { ExplainedState } from "../../states.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { KeyNumber, ServiceRow, Spread } from "../types.js";
@@ -120,16 +121,15 @@ export function worstNumber(
   };
 }
 
-/** Like {@link worstNumber}, for a harm with this course. The length of the run or of the repair is no result. */
-export function durationNumber(
-  label: string,
-  spread: Spread,
-  course: RecoveryCourse | undefined,
-): FactNumber {
+export type Outage = Pick<RecoveryTime, "course" | "needsRestore">;
+
+/** Like {@link worstNumber}, for the length of a harm. The length of the run or of the repair is no result. */
+export function durationNumber(label: string, spread: Spread, outage: Outage | null | undefined): FactNumber {
+  const course = outage?.course;
   const { worst, median } = spread;
   if (course !== "untilRepair" && !worst.censored) return worstNumber(label, spread, "s");
   const number = worstNumber(label, { ...spread, median: median.censored ? worst : median }, "s");
-  if (course === "untilRepair") return { ...number, text: "until repair" };
+  if (course === "untilRepair") return { ...number, text: lastingText(outage) };
   return { ...number, text: "unknown", notes: [`after ${secondsText(worst.value)}`, ...number.notes] };
 }
 

@@ -13,7 +13,6 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
-import type { RecoveryCourse } from "../../../outages/types.js";
 import { measuredText } from "../../recovery-text.js";
 import { objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed } from "../services.js";
@@ -24,6 +23,7 @@ import {
   type Fact,
   type FactNumber,
   type FactSources,
+  type Outage,
   outcomeIn,
   type Severity,
   worstNumber,
@@ -201,7 +201,7 @@ function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, seve
     ...value,
     ...(isTotalLoss && { text: "all" }),
     ...((name === "rto" || name === "fullCapacity") &&
-      durationNumber(label, spread, courseOf(sources, metric))),
+      durationNumber(label, spread, outageOf(sources, metric))),
     ...titleOf(sources, metric, label),
   };
   return [
@@ -227,21 +227,23 @@ function spreadFor(
   return spread && { ...spread, failure };
 }
 
-/** Returns the course that the recovery table has for the worst value of a recovery time. */
-function courseOf(
+/** Returns what the recovery table has for the worst value of a recovery time. */
+function outageOf(
   sources: FactSources,
   { metric, of, worst, failure }: KeyNumber,
-): RecoveryCourse | undefined {
+): Outage | null | undefined {
   const outcome = outcomeIn(sources, failure);
   if (outcome === undefined) return undefined;
   if (metric === "fullCapacity")
-    return worst.censored ? outcome.capacity.course : worst.untilRepair && "untilRepair";
-  if (worst.censored)
-    return outcome.rows.some(({ rto }) => rto?.course === "unknown") ? "unknown" : "untilRepair";
+    return worst.censored ? outcome.capacity : worst.untilRepair && { course: "untilRepair" };
+  if (worst.censored) {
+    const open = outcome.rows.flatMap(({ rto }) => (rto?.censored ? rto : []));
+    return open.find(({ course }) => course === "unknown") ?? open[0] ?? { course: "untilRepair" };
+  }
   const backends = sources.results.run(worst.replication)?.backends ?? {};
   return outcome.rows
     .filter((row) => row.of === of || backends[row.of]?.includes(of))
-    .find((row) => row.rto?.value === worst.value)?.rto?.course;
+    .find((row) => row.rto?.value === worst.value)?.rto;
 }
 
 function titleOf(

@@ -72,12 +72,12 @@ export function entryPointFacts(sources: FactSources): Fact[] {
   });
   const spread = results.spreadOf(values, "lower");
   if (spread === null) return [];
-  const course = spread.worst.censored ? outcomeIn(sources)?.rto?.course : undefined;
+  const rto = spread.worst.censored ? outcomeIn(sources)?.rto : undefined;
   return [
     {
       severity: "answer",
       of,
-      number: { ...durationNumber("Entry point outage", spread, course), subject: nameText(of) },
+      number: { ...durationNumber("Entry point outage", spread, rto), subject: nameText(of) },
     },
   ];
 }
