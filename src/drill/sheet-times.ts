@@ -30,7 +30,7 @@ const CLOCK =
 export function parseSheetTime(cell: string): SheetTime | undefined {
   const text = cell.normalize("NFKC").trim().toLowerCase().replace(/^'/, "");
   if (/^(?:|[-–—?]|n\/a|skipped|not (?:observed|measured))$/.test(text)) return { kind: "empty" };
-  if (/^(?:failed|refused|never|aborted|no end)\b/.test(text)) return { kind: "failed" };
+  if (/^(?:failed|refused|never|aborted|no end|no copy)\b/.test(text)) return { kind: "failed" };
   const elapsed = /^t?\s?\+(.+)/.exec(text)?.[1];
   const us = durationIn(elapsed ?? text);
   return us === undefined ? clockIn(text) : { kind: elapsed ? "elapsed" : "duration", us };

@@ -1,5 +1,6 @@
 /** Writes the sheet for hand-made stages. Times are in seconds. */
 import { describe, expect, it } from "vitest";
+import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import type { FailureModel } from "../../src/cluster/model/failures.js";
 import type { ActorStep } from "../../src/cluster/model/manual-actions.js";
 import { sheetStages } from "../../src/drill/sheet-stages.js";
@@ -11,6 +12,7 @@ import { sheetLines } from "../../src/report/terminal/drill.js";
 import { scenarioText } from "../cluster/applications/harness.js";
 import { compiledOf } from "../cluster/scenarios.js";
 import { DB, failureModel, type Partly, partly, SERVICE, seconds, WEB } from "../hand-made.js";
+import { inputOf, runOf } from "../report/hand-made-runs.js";
 import { NODES, sheet, sheetOfSteps, withRunbook } from "./hand-made-sheets.js";
 import { expecting, OUTAGE, PLANNED, stage } from "./hand-made-stages.js";
 
@@ -55,6 +57,25 @@ describe("the rows of a sheet", () => {
     expect(
       sheet([...stages, stage("failure", "second", 400)]).rows.map(({ section }) => section),
     ).not.toContain("The way back");
+  });
+
+  it("expect no copy if all data is lost, and the harm has the cause", () => {
+    const unusable = [{ source: { kind: "backup", backup: 0 }, cause: "backupDestroyed" }] as const;
+    const conditions = [
+      partly<ConditionRow>({
+        of: DB,
+        condition: "dataDamaged",
+        cause: "backupDestroyed",
+        fromUs: 0,
+        untilUs: null,
+        facts: { damage: { unusable, stages: [] } },
+      }),
+    ];
+    const { rows, harm } = sheet([stage("dataLoss", DB)], {
+      results: inputOf([runOf(0, [], { conditions })]),
+    });
+    expect(rows.find(({ id }) => id === `dataLoss/${DB}`)?.expected).toBe("no copy");
+    expect(harm).toContainEqual(expect.stringMatching(/^No clean copy .* destroyed/));
   });
 
   it("include a Service or etcd only if a run harms it, or it has an objective", () => {

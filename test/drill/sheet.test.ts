@@ -106,6 +106,7 @@ describe("a filled-in sheet", () => {
     "||failed: no quorum|",
     "|||never recovered",
     "|||no end",
+    "|||no copy",
     "0s|0:10:00|0:05:00|0:01:00",
   ])("finds only one reading in %s", (cells) => {
     expect(filled(cells).errors).toEqual([]);

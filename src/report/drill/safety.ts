@@ -8,6 +8,7 @@ import { isRestoreDrill } from "../../drill/restore-stages.js";
 import { counterpartId, isHarm, type Stage, stageId } from "../../drill/stages.js";
 import type { Prediction } from "../../drill/types.js";
 import { overdueUs, patienceUs } from "../../drill/undo.js";
+import { cleanCopySentences } from "../damage-text.js";
 import { failureInstructions } from "./failure-instructions.js";
 import { separateSafety } from "./separate-system.js";
 import { type StepInstructions, stepInstructions } from "./step-instructions.js";
@@ -134,6 +135,7 @@ function harmSentences(stages: readonly Stage[], prediction: Prediction): string
     ...lists.flatMap(([label, names]) =>
       names.length > 0 ? `${label}: ${listText(names, NAMES_MAX)}.` : [],
     ),
+    ...noCopySentences(prediction),
     ...(noQuorumUs >= SECOND
       ? [
           `The Kubernetes API fails ${noQuorumUs < Infinity ? `for up to ${durationText(noQuorumUs)}` : "until the failure is undone"}, because etcd has no leader.`,
@@ -142,6 +144,16 @@ function harmSentences(stages: readonly Stage[], prediction: Prediction): string
     ...(stuck ? [`Expect ${stuck.detail ?? "a drain that does not finish"}.`] : []),
   ];
   return sentences.length > 0 ? sentences : ["The model expects no failed request and no lost pod."];
+}
+
+/** Says why a damaged store has no clean copy, for the first run in which that is so. */
+function noCopySentences({ results }: Prediction): string[] {
+  const rows = results.runs
+    .flatMap(({ conditions = [] }) => conditions)
+    .filter(({ facts }) => facts?.damage !== undefined && facts.damage.copy === undefined);
+  return [...groupedBy(rows, ({ of }) => of).values()]
+    .flatMap((own) => own.slice(0, 1))
+    .map((row) => cleanCopySentences(row).join(" "));
 }
 
 /** A limit that falls after `lastUs` is left out, because nothing can be aborted then. */

@@ -1,11 +1,12 @@
 /** The content of a drill's sheet, which the page, drill.csv and the terminal share. */
+import { infiniteText } from "../../base/metrics/run-values.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { estimateOf } from "../../drill/expected.js";
 import { printedTimes } from "../../drill/printed-times.js";
 import { isRestoreDrill } from "../../drill/restore-stages.js";
 import { type Section, sheetStages } from "../../drill/sheet-stages.js";
-import { BEGIN, isAmount } from "../../drill/stages.js";
+import { BEGIN, isAmount, type Stage } from "../../drill/stages.js";
 import type { Prediction } from "../../drill/types.js";
 import type { Table } from "../../experiments/results/columns.js";
 import { summaryOf } from "../summary/summary.js";
@@ -72,7 +73,7 @@ export function sheetOf(prediction: Prediction): Sheet {
       section,
       stage: text,
       since: isAmount(stage) ? "" : `row ${ids.indexOf(after) + 1}`,
-      expected: takesUs < Infinity ? durationText(takesUs) : "no end",
+      expected: takesUs < Infinity ? durationText(takesUs) : endlessText(stage),
       range: varies ? `${timeText(takes.minUs)} to ${timeText(takes.maxUs)}` : "",
       endsAt: endUs < Infinity && !isAmount(stage) ? durationText(endUs) : "",
       how: `${stageInstruction(stage, prediction)}${detail ? ` The slowest run has ${detail}.` : ""}`,
@@ -97,6 +98,11 @@ export function sheetOf(prediction: Prediction): Sheet {
 
 export function modelVerdict({ results }: Prediction): Headline {
   return summaryOf(results, () => "").verdict;
+}
+
+/** Stands in the place of the time of a stage that has no end. `parseSheetTime` reads it as a failure. */
+export function endlessText({ kind }: Stage): string {
+  return kind === "dataLoss" ? infiniteText("rpo") : "no end";
 }
 
 /** People measure whole seconds. */

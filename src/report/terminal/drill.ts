@@ -13,7 +13,7 @@ import {
   unexplainedTexts,
   verdictSentences,
 } from "../drill/comparison.js";
-import { modelVerdict, type Sheet, timeText } from "../drill/sheet.js";
+import { endlessText, modelVerdict, type Sheet, timeText } from "../drill/sheet.js";
 import { verdictOf } from "../summary/prose.js";
 import { fittedLines, growing, SCREEN_LINES, type Section, whole } from "./screen.js";
 import type { Line } from "./styles.js";
@@ -134,7 +134,7 @@ function firstOf<Item>(
 function stageLines(rows: readonly ComparedStage[], width: number): string[] {
   const cells = rows.map((row) =>
     row.result === "agrees"
-      ? stageCells(row).with(3, row.measuredUs === undefined ? "no end" : "")
+      ? stageCells(row).with(3, row.measuredUs === undefined ? endlessText(row.stage) : "")
       : stageCells(row),
   );
   return [...table(["STAGE", "EXPECTED", "MEASURED", ""], cells, width), ...jointNotes(rows)];
