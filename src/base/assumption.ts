@@ -30,6 +30,8 @@ export interface Assumption {
   readonly decidesWith?: readonly string[];
   /** Set for a value that the user has yet to replace. The summary counts those beside the verdict. */
   readonly isPlaceholder?: true;
+  /** Set if it is only about where the pods are, which does not matter to damaged data. */
+  readonly isAboutPlacement?: true;
   /** Set for a default that is listed only if it decided the length of an outage or a loss of data. */
   readonly condition?: AssumptionCondition;
 }
@@ -66,9 +68,11 @@ export function assumed(text: string, field?: string): Assumption {
   return { text, file: "", ...(field !== undefined && { field }) };
 }
 
-/** Returns the assumptions that are listed whatever happens in the runs. */
+/** Returns the assumptions that are listed whatever the failures do in the runs. */
 export function unconditional(assumptions: readonly Assumption[] = []): Assumption[] {
-  return assumptions.filter(({ condition }) => condition === undefined);
+  return assumptions
+    .filter(({ condition }) => condition === undefined)
+    .map(({ isAboutPlacement: _, ...assumption }) => assumption);
 }
 
 /** The folder is left out, so that a report does not depend on where it was made. */

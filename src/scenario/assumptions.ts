@@ -16,7 +16,7 @@ import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem, type Place } from "./shape.js";
 import { pathAsWritten } from "./spellings.js";
 
-type Marks = Pick<Assumption, "field" | "isKey" | "decidesResult" | "isPlaceholder">;
+type Marks = Pick<Assumption, "field" | "isKey" | "decidesResult" | "isPlaceholder" | "isAboutPlacement">;
 
 type DeclaredAssumption = NonNullable<ScenarioSpec["assumptions"]>[number];
 

@@ -124,3 +124,18 @@ it("gives the RTO of damaged data as no recovery, which no repair would bring", 
   expect(numberWith([])).toBe("until repair");
   expect(numberWith([{ ...rollout("db", 0), ...damaged, facts: { damage: NO_BACKUP } }])).toBe("no recovery");
 });
+
+it.each([
+  [["dataDamage"], 0],
+  [["dataDamage", "power"], 1],
+] as const)("under %j, lists %i assumptions about the placement", (kinds, count) => {
+  const runs = kinds.map((kind, replication) => {
+    const run = runOf(replication, [{ name: "db", seconds: 60 }]);
+    return { ...run, failures: run.failures.map((row) => ({ ...row, kind })) };
+  });
+  const spread = { text: "spread", file: "" };
+  const { assumptions } = summaryOf(
+    inputOf(runs, [], { assumptions: [{ ...spread, isAboutPlacement: true }] }),
+  );
+  expect(assumptions).toEqual([spread].slice(0, count));
+});

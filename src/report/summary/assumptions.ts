@@ -16,6 +16,7 @@ import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
+import { disturbancesIn } from "../../outages/prospects.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { RankedCause } from "../causes.js";
 import { isHarmed, isUnrecovered } from "./services.js";
@@ -52,9 +53,16 @@ export function assumptionsOf(
     ...copyAssumptions(defaults, runs),
     ...lagAssumptions(defaults, outages),
     ...recoveryAssumptions(defaults, outages),
-    ...withDecidingMarks(unconditional(assumptions), outages),
+    ...withDecidingMarks(unconditional(relevantTo(runs, assumptions)), outages),
     ...layoutAssumptions(defaults, runs),
   ];
+}
+
+/** Damaged data takes a store down wherever the pods are. Only the runs show whether `--each-failure` has added other failures. */
+function relevantTo(runs: ScenarioResults["runs"], assumptions: readonly Assumption[]): Assumption[] {
+  const failures = runs.flatMap(disturbancesIn);
+  const isOnlyDamage = failures.length > 0 && failures.every(({ kind }) => kind === "dataDamage");
+  return assumptions.filter(({ isAboutPlacement }) => !(isAboutPlacement && isOnlyDamage));
 }
 
 /** The time in which a replica copies restored data decides the RTO if writes have waited for it. */

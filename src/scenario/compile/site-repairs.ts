@@ -62,7 +62,7 @@ export function withSiteRepairs(
   if (unstated.size > 0 && dependsOnSpread(spec, model)) {
     const sites = [...unstated].map((site) => placeText(termFor("site", model.terms), site));
     const text = `pods are spread again after the loss and repair of ${listText(sites)}`;
-    addAssumption(place, "actors", text, problems);
+    addAssumption(place, "actors", text, problems, { isAboutPlacement: true });
   }
   const open = models.flatMap(({ siteRepairs = [] }) =>
     siteRepairs.flatMap(({ site, assumesRedundancy }) => (assumesRedundancy ? site : [])),
