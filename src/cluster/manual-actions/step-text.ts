@@ -92,7 +92,7 @@ function actionText(step: ActorStep, { topology, controlPlane }: Model, whole: M
       return `force a quorum of ${nameText(step.of)} in ${locationText(step.centres, topology)}`;
     case "restoreData": {
       const hasReplica = storeOf(step.of, storeRulesOf(whole))?.recovery?.delayedReplica !== undefined;
-      return `restore ${nameText(step.of)} in ${locationText(step.centres, topology)} from its ${hasReplica ? "best copy" : "backup"}`;
+      return `restore ${nameText(step.of)} in ${locationText(step.centres, topology)} from its ${hasReplica ? "newest clean copy" : "backup"}`;
     }
     case "rebuildReplica":
       return `rebuild ${nameText(step.of)} in ${locationText(step.centres, topology)}`;
