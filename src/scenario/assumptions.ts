@@ -103,26 +103,6 @@ function selectedItems(spec: object, listPath: YamlPath, selector: string): Yaml
   });
 }
 
-/**
- * A screen may show only one assumption. One that decides the scenario's own question therefore precedes the inherited ones, also
- * if the compiler has recorded it after them.
- */
-export function withOwnDecidingFirst(
-  assumptions: readonly Assumption[],
-  document: Place["document"],
-): readonly Assumption[] {
-  const index = assumptions.findIndex(
-    ({ decidesResult, file }) => decidesResult && document.baseFiles?.includes(file),
-  );
-  if (index < 0) return assumptions;
-  const isAhead = (assumption: Assumption, position: number): boolean =>
-    position < index || (assumption.decidesResult === true && assumption.file === document.file);
-  return [
-    ...assumptions.filter(isAhead),
-    ...assumptions.filter((assumption, position) => !isAhead(assumption, position)),
-  ];
-}
-
 /** Gives a `shownFile` to each assumption that is in a file which the scenario extends. */
 export function withShownFiles(
   assumptions: readonly Assumption[],

@@ -174,10 +174,15 @@ function explanationSections(
   ];
 }
 
+/** People act on a PASS, so the assumptions that decide it do not give way to the rows of a table. */
 function assumptionSection(summary: Summary, width: number, showAll: boolean): Section {
   if (showAll) return whole(0, allAssumptionLines(summary, width));
-  const forms = growing(ASSUMPTION_RANKS, Math.max(1, summary.assumptions.length), false, (count) =>
+  const { assumptions, verdict } = summary;
+  const deciding = verdict.status === "pass" ? assumptions.filter(({ decidesResult }) => decidesResult) : [];
+  const countMin = Math.max(1, Math.min(deciding.length, ASSUMPTION_RANKS.length));
+  const ranks = ASSUMPTION_RANKS.map((rank, index) => (index < countMin ? 0 : rank));
+  const forms = growing(ranks, Math.max(1, assumptions.length), false, (count) =>
     wrapped(assumedSentences(summary, count).join(" "), width, "  "),
   );
-  return forms.filter(({ lines }, index) => index === 0 || lines.length <= ASSUMPTION_LINES_MAX);
+  return forms.filter(({ lines }, index) => index < countMin || lines.length <= ASSUMPTION_LINES_MAX);
 }

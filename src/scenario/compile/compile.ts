@@ -18,7 +18,7 @@ import { Problems } from "../../kube/read/problems.js";
 import { releaseNamespaceWarning } from "../../kube/read/release-namespace.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
-import { addDeclaredAssumptions, withOwnDecidingFirst, withShownFiles } from "../assumptions.js";
+import { addDeclaredAssumptions, withShownFiles } from "../assumptions.js";
 import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../busy/calibration.js";
 import { checkBusy } from "../busy/contradictions.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
@@ -284,7 +284,7 @@ function compileOnce(
     ...(wanted !== replications && { wantedReplications: wanted }),
     options: overrides.options ?? {},
     assumptions: [
-      ...withShownFiles(withOwnDecidingFirst(problems.assumptions(), document), document),
+      ...withShownFiles(problems.assumptions(), document),
       ...conditionalAssumptions(parsed, model),
     ],
     ...(unmodelled.length > 0 && { unmodelled }),

@@ -195,17 +195,10 @@ it("CloudNativePG's resources give the interval, the retention, the log and the 
 });
 
 it("a study says once, beside the verdict, that CloudNativePG schedules no backup", () => {
-  const study = studyOf(THREE_CENTRES, SMALL_TABLE, [cluster({ instances: 3 })]);
-  const text = study.text.replace(
-    /^ {2}assumptions:.*\n/m,
-    "$&    - { text: inherited, decidesResult: true }\n",
-  );
-  const { assumptions } = opened({ ...study, text });
-  expect(assumptions.filter(({ decidesResult }) => decidesResult)).toMatchObject([
-    { text: expect.stringContaining("no backup") },
-    { text: "inherited" },
+  const { assumptions } = opened(studyOf(THREE_CENTRES, SMALL_TABLE, [cluster({ instances: 3 })]));
+  expect(assumptions.filter(({ text }) => /schedule.*backup/i.test(text))).toMatchObject([
+    { decidesResult: true },
   ]);
-  expect(assumptions.filter(({ text }) => /schedule.*backup/i.test(text))).toHaveLength(1);
 });
 
 it("init does not call the resources ignored from which it takes the backup", () => {
