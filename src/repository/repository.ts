@@ -7,7 +7,11 @@ import { valuesFilesIn } from "./discovery/chart-roots.js";
 import { discover, filesOfRelease } from "./discovery/discover.js";
 import { type MissedProduction, missedProduction } from "./discovery/missed-production.js";
 import type { Scan } from "./discovery/scan.js";
-import { includedProductionTrees, withoutWrappers } from "./discovery/scenario-search.js";
+import {
+  includedProductionTrees,
+  withoutExampleDeployers,
+  withoutWrappers,
+} from "./discovery/scenario-search.js";
 import { withoutTestData } from "./discovery/test-data.js";
 import { remarkOn, unlistedSources, unusedFiles, unusedPart } from "./discovery/unused.js";
 import { isInside } from "./discovery/walk.js";
@@ -75,12 +79,15 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   );
   const rest = unusedPart(kept, usageOf(listed, root).isUsed);
   const expandFound = (source: Source): Promise<Tree> => treeOf(rootName(source, root), source);
+  const searchesForScenario = options.searches !== false && isForScenario === true;
+  const candidates = searchesForScenario ? withoutExampleDeployers(rest, inputs, checkout) : rest;
   const discovered = options.searches
-    ? await discover(rest, from, expandFound, options.searches === "deployers")
+    ? await discover(candidates, from, expandFound, options.searches === "deployers")
     : [];
-  const findsIncluded = options.searches !== false && isForScenario === true;
-  const found = findsIncluded ? await withoutWrappers(discovered, kept, checkout, expandFound) : discovered;
-  const included = findsIncluded
+  const found = searchesForScenario
+    ? await withoutWrappers(discovered, kept, checkout, expandFound)
+    : discovered;
+  const included = searchesForScenario
     ? await includedProductionTrees(kept, [...listed, ...found], root, expandFound)
     : [];
   const trees = [...listed, ...found, ...included];
@@ -118,7 +125,7 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
       : one;
   const isDivided = given.length === 0 || options.dividesEnvironments;
   const stated = new Set(trees.flatMap((tree) => (tree.environment === undefined ? [] : tree.releases)));
-  const studied = findsIncluded
+  const studied = searchesForScenario
     ? [...kept.includedProduction, ...releases.map(({ source }) => sourceFolder(source))]
     : [];
   const bases = kept.includedOverlays.filter((folder) => !studied.includes(folder));

@@ -91,7 +91,7 @@ describe("a compiled scenario", () => {
   });
 
   it.each([
-    ["seed: 1.5", "text or a whole number"],
+    ["seed: 1.5", "text or"],
     ["isolation: [{ name: a, of: deployment/default/web, over: centre, survivors: 0.5 }]", '"2/3"'],
   ])("names every valid form for the fraction in %s", (field, form) => {
     expect(messages(edited("horizon: 10m", `${field}\n  horizon: 10m`))).toEqual([

@@ -5,11 +5,13 @@
  * misses production, another environment is studied in its place and can pass. These layouts would cause that:
  * - The kustomization at the root lists overlays/production, which therefore counts as a base, and gives the root no name.
  * - overlays/loadtest includes overlays/production, which therefore counts as a base.
+ * - An Application in examples/ gives charts/shop values that production does not have.
  * - The user names charts/shop, whose values are in environments/production/values.yaml.
  */
 import { posix } from "node:path";
 import type { Omission } from "../../base/problem.js";
 import type { FileSource } from "../../kube/read/file-source.js";
+import { deployersIn } from "../deployers/registry.js";
 import { nameOf, sourceFolder } from "../environments.js";
 import type { Tree } from "../expand.js";
 import type { Checkout } from "../in-memory.js";
@@ -18,9 +20,29 @@ import type { KustomizationSource, Release, Source } from "../types.js";
 import { valuesFilesOf } from "./chart-roots.js";
 import { environmentOfPath, isOverlayOfStage, isSameEnvironment } from "./names.js";
 import { type Scan, scan } from "./scan.js";
-import { isLoadTest, isOtherStage } from "./stages.js";
+import { isExample, isLoadTest, isOtherStage } from "./stages.js";
 import { withoutTestData } from "./test-data.js";
 import { isInside } from "./walk.js";
+
+/** Leaves out the deployers in the examples of a repository, unless they are all that it has, or the user has named them. */
+export function withoutExampleDeployers(
+  scanned: Scan,
+  inputs: readonly string[],
+  { root, from }: Pick<Checkout, "root" | "from">,
+): Scan {
+  const isInExamples = (path: string): boolean => isExample(posix.relative(root, path));
+  const folders = [...scanned.charts, ...scanned.kustomizations].map(({ folder }) => folder);
+  if (inputs.some(isInExamples) || folders.every(isInExamples)) return scanned;
+  const isExampleDeployer = (file: string): boolean =>
+    isInExamples(file) && /\.ya?ml$/.test(file) && deployersIn(from.readFile(file) ?? "") !== undefined;
+  return {
+    ...scanned,
+    manifests: scanned.manifests.filter((file) => !isExampleDeployer(file)),
+    kustomizations: scanned.kustomizations.filter(
+      ({ folder, files }) => !(isInExamples(folder) && files.some(isExampleDeployer)),
+    ),
+  };
+}
 
 /** These fields of a kustomization change no object. */
 const LISTING_FIELDS = ["apiVersion", "kind", "metadata", "resources"];

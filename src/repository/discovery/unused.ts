@@ -9,7 +9,7 @@ import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.js";
 import { isPassedOver } from "./discover.js";
 import { environmentOfValues } from "./names.js";
 import { isOtherJson, type Scan } from "./scan.js";
-import { isInside } from "./walk.js";
+import { isInside, isSamePath } from "./walk.js";
 
 type IsUsed = (file: string) => boolean;
 
@@ -92,8 +92,4 @@ export function unlistedSources({ charts, kustomizations, manifests }: Scan, fro
   ].map((path) =>
     remarkOn(path, "it is not one of the listed sources; spec.sources in seatrial.yaml changes that"),
   );
-}
-
-function isSamePath(a: string, b: string): boolean {
-  return posix.relative(a, b) === "";
 }

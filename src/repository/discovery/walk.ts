@@ -37,3 +37,7 @@ export function foldersAbove(path: string): string[] {
   const parent = posix.dirname(path);
   return parent === path || posix.basename(path) === ".." ? [] : [parent, ...foldersAbove(parent)];
 }
+
+export function isSamePath(a: string, b: string): boolean {
+  return posix.relative(a, b) === "";
+}

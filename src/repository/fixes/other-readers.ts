@@ -3,51 +3,42 @@
  *
  * The writer edits no base and no earlier values file of a source that the user names. Three cases are left, which only a search
  * of the repository shows:
- * - A chart without further values has only its values.yaml, on which values-staging.yaml or the values of a deployer build.
+ * - A chart without further values has only its values.yaml, on which values-staging.yaml builds.
  * - The kustomization that the scenario names is itself the base of another environment.
- * - Flux or Argo CD sends one folder to several clusters.
+ * - Flux or Argo CD also uses the file for another cluster or stage.
  */
 import { posix } from "node:path";
 import { isDeepEqual } from "../../base/units/plain-data.js";
-import { Deployments, isChangedByDeployer, isDeploymentOf } from "../deployments.js";
+import {
+  type DeployedRelease,
+  Deployments,
+  includesSource,
+  isChangedByDeployer,
+  isForOtherStage,
+  lastValuesOf,
+  usesValues,
+} from "../deployments.js";
 import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.js";
 import { environmentOfPath, isSameEnvironment } from "../discovery/names.js";
-import { scan } from "../discovery/scan.js";
+import { type Scan, scan } from "../discovery/scan.js";
+import type { Checkout } from "../in-memory.js";
 import type { ScenarioSource } from "../scenario-sources.js";
 import type { Release, Source } from "../types.js";
-import { lineageOf } from "./verify.js";
+import { lineageOf, rootOf } from "./verify.js";
+
+type Reading = readonly [file: string, reader: string];
 
 /** Returns each such file with one of its readers. `all` are the sources of the scenario. */
 export async function otherReadersOf(
-  { given, releases, repository: { checkout } }: ScenarioSource,
+  { given: { source }, repository: { checkout } }: ScenarioSource,
   all: readonly ScenarioSource[],
 ): Promise<Map<string, string>> {
-  const defaults = defaultsOf(given.source);
-  const hasDeployers = releases.some(({ deployer }) => deployer !== undefined);
-  if (!hasDeployers && valuesFilesIn(given.source).some((file) => file !== defaults)) return new Map();
   const scanned = scan([checkout.root], checkout.from);
-  const readers = new Map<string, string>();
-  const chart = scanned.charts.find(({ folder }) => posix.join(folder, "values.yaml") === defaults);
-  const used = all.flatMap((source) => valuesFilesIn(source.given.source));
-  const unused = chart && valuesFilesOf(chart, scanned, checkout.from).find((file) => !used.includes(file));
-  if (defaults !== undefined && unused !== undefined) readers.set(defaults, unused);
-  const environmentOf = (folder: string) => environmentOfPath(posix.relative(checkout.root, folder));
-  const folders = all.flatMap((source) => source.given.paths);
-  for (const { folder, files } of given.source.kind === "kustomization" ? scanned.kustomizations : []) {
-    const name = environmentOf(folder);
-    // clusters/prod may only wrap apps/production.
-    const isSimulated = folders.some((path) => isSameEnvironment(name, environmentOf(path)));
-    if (name !== undefined && !isSimulated) for (const file of files) readers.set(file, folder);
-  }
-  if (!hasDeployers && defaults === undefined) return readers;
-  const found = await new Deployments(checkout, "", scanned).search(all.map((source) => source.given));
-  const simulated = all.flatMap((source) => source.releases.flatMap(lineageOf));
-  for (const release of found?.environments.flatMap((environment) => environment.releases) ?? []) {
-    const { deployer, files } = release;
-    if (deployer === undefined || simulated.some((other) => isSameDeployment(release, other))) continue;
-    for (const file of files) readers.set(file, `${deployer.kind} ${deployer.name} in ${deployer.file}`);
-  }
-  return readers;
+  return new Map([
+    ...readingsOfValues(source, all, scanned, checkout),
+    ...(source.kind === "kustomization" ? readingsOfOverlays(all, scanned, checkout) : []),
+    ...(await readingsOfDeployers(all, scanned, checkout)),
+  ]);
 }
 
 /** Returns the values.yaml of a chart in the repository. */
@@ -57,14 +48,89 @@ export function defaultsOf(source: Source): string | undefined {
     : undefined;
 }
 
-/** The search finds the simulated releases again, possibly below a further root, which gives them other ids. */
-function isSameDeployment(found: Release, simulated: Release): boolean {
-  if (simulated.deployer === undefined && simulated.source.kind === "chart")
-    return isDeploymentOf(found, simulated.source) && !isChangedByDeployer(found, simulated);
+function readingsOfValues(
+  source: Source,
+  all: readonly ScenarioSource[],
+  scanned: Scan,
+  { from }: Checkout,
+): Reading[] {
+  const defaults = defaultsOf(source);
+  const chart = scanned.charts.find(({ folder }) => posix.join(folder, "values.yaml") === defaults);
+  const used = all.flatMap(({ given }) => valuesFilesIn(given.source));
+  const unused = chart && valuesFilesOf(chart, scanned, from).find((file) => !used.includes(file));
+  return defaults === undefined || unused === undefined ? [] : [[defaults, unused]];
+}
+
+function readingsOfOverlays(all: readonly ScenarioSource[], scanned: Scan, { root }: Checkout): Reading[] {
+  const environmentOf = (folder: string) => environmentOfPath(posix.relative(root, folder));
+  const folders = all.flatMap(({ given }) => given.paths);
+  return scanned.kustomizations.flatMap(({ folder, files }) => {
+    const name = environmentOf(folder);
+    // clusters/prod may only wrap apps/production.
+    const isSimulated = folders.some((path) => isSameEnvironment(name, environmentOf(path)));
+    return name === undefined || isSimulated ? [] : files.map((file): Reading => [file, folder]);
+  });
+}
+
+async function readingsOfDeployers(
+  all: readonly ScenarioSource[],
+  scanned: Scan,
+  checkout: Checkout,
+): Promise<Reading[]> {
+  const deployed = (await Deployments.search(checkout, scanned, ""))?.all ?? [];
+  if (deployed.length === 0) return [];
+  const simulated = new Set(all.flatMap(({ releases }) => releases.flatMap(lineageOf)));
+  // What deploys a simulated release is of the same environment.
+  const ofScenario = new Set(
+    [...simulated]
+      .flatMap((release) => counterpartsOf(release, deployed, checkout.root))
+      .flatMap(({ release }) => lineageOf(release)),
+  );
+  // Helm gets all files in a chart's folder, but reads only the values files that it is told to.
+  const valuesFiles = new Set(
+    scanned.charts.flatMap((chart) => valuesFilesOf(chart, scanned, checkout.from)),
+  );
+  return deployed
+    .filter(({ release }) => !ofScenario.has(release))
+    .flatMap(({ release, deployer: { kind, name, file: deployerFile } }) =>
+      [...release.files]
+        .filter(
+          (file) => release.source.kind !== "chart" || !valuesFiles.has(file) || usesValues(release, file),
+        )
+        .map((file): Reading => [file, `${kind} ${name} in ${deployerFile}`]),
+    );
+}
+
+/**
+ * The search finds a simulated release again, possibly below further deployers. If those send it to several stages, the scenario
+ * is about the stage that it is named after, or else about production.
+ */
+function counterpartsOf(
+  simulated: Release,
+  deployed: readonly DeployedRelease[],
+  root: string,
+): DeployedRelease[] {
   const deployersOf = (release: Release) =>
     lineageOf(release).flatMap(({ deployer, id }) =>
       deployer ? { file: deployer.file, name: id.slice(deployer.parent.id.length) } : [],
     );
-  const [path, known] = [deployersOf(found), deployersOf(simulated)];
-  return known.length > 0 && isDeepEqual(path.slice(0, known.length), known);
+  const known = deployersOf(simulated);
+  const matching = deployed.filter(({ release }) => {
+    const top = lineageOf(release)[known.length];
+    return (
+      top !== undefined &&
+      isDeepEqual(deployersOf(release).slice(0, known.length), known) &&
+      standsFor(top, rootOf(simulated))
+    );
+  });
+  const ofStage = matching.filter(({ isProduction }) => isProduction !== isForOtherStage(simulated, root));
+  return ofStage.length > 0 ? ofStage : matching;
+}
+
+/** A deployer may add to a values file, for example an image. One that adds to the defaults is an environment of its own. */
+function standsFor(found: Release, entry: Release): boolean {
+  if (!includesSource(found, entry.source)) return false;
+  if (entry.source.kind !== "chart") return true;
+  const values = lastValuesOf(entry.source);
+  return values === undefined ? !isChangedByDeployer(found, entry) : usesValues(found, values);
 }

@@ -73,8 +73,8 @@ function fluxKustomization(path: string, more: object = {}): string {
   });
 }
 
-function application(path: string, more: object = {}): string {
-  return object("argoproj.io/v1alpha1", "Application", "web", {
+function application(path: string, more: object = {}, name = "web"): string {
+  return object("argoproj.io/v1alpha1", "Application", name, {
     spec: {
       source: { repoURL: "https://git.example/repo", path, ...more },
       destination: { server: "https://kubernetes.default.svc", namespace: "shop" },
@@ -130,6 +130,50 @@ describe.skipIf(!isOnPath("helm") || !isOnPath("kustomize"))("A source whose dep
       ["shop 1"],
     ],
     [
+      "a cluster's patch of the overlay that includes it",
+      {
+        ...OVERLAY,
+        "overlays/kustomization.yaml": "resources: [production]\n",
+        "clusters/production/apps.yaml": fluxKustomization("overlays", {
+          patches: [{ target: { kind: "Deployment" }, patch: patch.replace("/values", "") }],
+        }),
+      },
+      "overlays/production",
+      ["shop 4"],
+    ],
+    [
+      "only the child for production of an Application that has several stages",
+      {
+        "root.yaml": application("argocd", {}, "root"),
+        "argocd/web-dev.yaml": application(
+          "charts/web",
+          { helm: { valuesObject: { replicas: 1 } } },
+          "web-dev",
+        ),
+        "argocd/web-prod.yaml": application("charts/web", { helm: { valuesObject: { replicas: 2 } } }),
+      },
+      "charts/web",
+      ["shop 2"],
+    ],
+    [
+      "the values that its deployer names, if several files could be production's",
+      {
+        "deploy/web-values.yaml": "replicas: 2\n",
+        "argocd/web.yaml": application("charts/web", { helm: { valueFiles: ["/deploy/web-values.yaml"] } }),
+      },
+      "charts/web",
+      ["shop 2"],
+    ],
+    [
+      "its values file if only an example has a deployer",
+      {
+        "charts/web/values-prod.yaml": "replicas: 2\n",
+        "examples/production/web.yaml": helmRelease({ replicas: 5 }),
+      },
+      ".",
+      ["default 2"],
+    ],
+    [
       "its values file if only dev has a deployer",
       { ...ARGO, "argocd/web-prod.yaml": "" },
       "charts/web",
@@ -147,6 +191,17 @@ describe.skipIf(!isOnPath("helm") || !isOnPath("kustomize"))("A source whose dep
     await expect(study(files, "charts/web")).rejects.toThrow("found prod-eu and prod-us");
     expect(await study(files, "charts/web", { environment: "prod-us" })).toMatchObject({
       replicas: ["ops 2"],
+    });
+  });
+
+  it("says so beside each verdict if its only deployer does not use the values of production", async () => {
+    const files = {
+      "charts/web/values-prod.yaml": "replicas: 2\n",
+      "clusters/eu-west-1/web.yaml": helmRelease({ replicas: 1 }),
+    };
+    expect(await study(files, "charts/web")).toMatchObject({
+      replicas: ["ops 1"],
+      stated: [expect.stringContaining("charts/web/values-prod.yaml")],
     });
   });
 

@@ -44,6 +44,13 @@ function projectWith(entry: string, files: Readonly<Record<string, string>>): Pr
   return project;
 }
 
+function application(name: string, path: string, helm = ""): string {
+  return `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: ${name}}
+spec: {source: {repoURL: "https://example.org/shop/work", path: ${path}, helm: {${helm}}}}\n`;
+}
+
 /** Each list of edits is one change. */
 async function fix(project: Project, ...proposed: (Edit[] | Pick<Change, "edits" | "topic">)[]) {
   let changes = new ChangeSet(await project.open());
@@ -128,18 +135,30 @@ describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
   });
 
   it("leaves it alone if a deployer builds on it, and then states that the set must be deployed", async () => {
-    const application = (helm: string) => `apiVersion: argoproj.io/v1alpha1
-kind: Application
-metadata: {name: web}
-spec: {source: {repoURL: "https://example.org/shop/work", path: web, helm: {${helm}}}}\n`;
-    const asSimulated = chart("{ chart: web }", { "argocd/web.yaml": application("") });
+    const asSimulated = chart("{ chart: web }", { "argocd/web.yaml": application("web", "web") });
     expect((await fix(asSimulated, replicas(2))).files).toEqual(["web/values.yaml"]);
-    const project = chart("{ chart: web }", { "argocd/web.yaml": application("valuesObject: {a: 1}") });
+    const project = chart("{ chart: web }", {
+      "argocd/web.yaml": application("web", "web", "valuesObject: {a: 1}"),
+    });
     expect((await fix(project, replicas(2))).files).toEqual(["scenario.yaml"]);
     const { compiled } = await (await project.open()).compile();
     expect(compiled.assumptions.filter(({ decidesResult }) => decidesResult)).toMatchObject([
       { text: expect.stringContaining("replicaCount") },
     ]);
+  });
+
+  it.each([
+    ["[values-dev.yaml]", ["web/values-prod.yaml"]],
+    ["[values-prod.yaml, values-dev.yaml]", []],
+  ])("of an Application below another one, if dev has the values %s, edits %j", async (ofDev, edited) => {
+    const project = chart("{ manifests: [argocd/prod.yaml] }", {
+      "root.yaml": application("root", "argocd"),
+      "argocd/prod.yaml": application("web", "web", "valueFiles: [values-prod.yaml]"),
+      "argocd/dev.yaml": application("web-dev", "web", `valueFiles: ${ofDev}`),
+    });
+    project.write("web/values-prod.yaml", "replicaCount: 1\n");
+    project.write("web/values-dev.yaml", "image: {tag: next}\n");
+    expect((await fix(project, replicas(2))).files).toEqual(edited);
   });
 
   it("edits the set that decides the value, unless its line has a credential", async () => {
@@ -305,12 +324,11 @@ spec: {path: ./base, sourceRef: {kind: GitRepository, name: flux-system}}\n`;
     const files = { ...BASE, "clusters/production/apps.yaml": apps };
     const entry = "{ manifests: [clusters/production] }";
     expect((await fix(projectWith(entry, files), replicas(3))).files).toEqual(["base/web.yaml"]);
-    const { byHand } = await fix(
-      projectWith(entry, { ...files, "clusters/staging/apps.yaml": apps }),
-      replicas(3),
-    );
-    expect(byHand).toEqual([
-      expect.stringMatching(/also serves .*clusters\/staging\/apps.yaml, which was not simulated/),
-    ]);
+    for (const named of [entry, "{ kustomization: base }"]) {
+      const project = projectWith(named, { ...files, "clusters/staging/apps.yaml": apps });
+      expect((await fix(project, replicas(3))).byHand).toEqual([
+        expect.stringMatching(/also serves .*clusters\/staging\/apps.yaml, which was not simulated/),
+      ]);
+    }
   });
 });

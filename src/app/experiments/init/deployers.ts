@@ -2,8 +2,8 @@
  * Lets `seatrial init` study a chart or an overlay as Flux or Argo CD deploys it, also if the user names only its folder.
  *
  * A deployer elsewhere in the repository can add values or patches. Without them, the scenario could pass although production
- * would not. The scenario therefore refers to the deployer if that changes anything. Values on the command line are used as given,
- * and the verdict then names the deployer that they replace.
+ * would not. The scenario therefore refers to the deployer if that changes anything, or if a fix could otherwise only edit a file
+ * that another stage uses too. Values on the command line are used as given, and the verdict then names the deployer.
  *
  * For example, `init charts/web` finds the Applications web-dev and web-prod, and the second one sets the replicas. The scenario
  * gets the entry `{ manifests: argocd/web-prod.yaml }`.
@@ -11,141 +11,167 @@
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.js";
 import { listText } from "../../../base/words.js";
-import type { Warn } from "../../../experiments/input/bad-input.js";
+import { unknownValue, type Warn } from "../../../experiments/input/bad-input.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import { textAt } from "../../../repository/deployers/context.js";
 import {
   type DeployedRelease,
   Deployments,
   type EnvironmentPart,
+  includesSource,
   isChangedByDeployer,
-  isDeploymentOf,
+  isForOtherStage,
+  isSameSource,
+  lastValuesOf,
+  usesValues,
 } from "../../../repository/deployments.js";
-import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
+import { scan } from "../../../repository/discovery/scan.js";
 import { hasOtherStage, isOtherStage } from "../../../repository/discovery/stages.js";
-import { nameOf, sourceFolder } from "../../../repository/environments.js";
-import { defaultsOf } from "../../../repository/fixes/other-readers.js";
-import type { Checkout } from "../../../repository/in-memory.js";
+import { isSamePath } from "../../../repository/discovery/walk.js";
+import { sourceFolder } from "../../../repository/environments.js";
 import type { RenderedRepository } from "../../../repository/repository.js";
-import type { Environment, Release } from "../../../repository/types.js";
+import type { Release } from "../../../repository/types.js";
 import type { Guess } from "../../../scenario/init/part.js";
-import { choiceOf, FIELD, productionAmong, severalEnvironments } from "./environments.js";
+import { otherStageOf, SOURCES_FIELD, severalEnvironments } from "./environments.js";
 
 export interface DeployerSearch {
   readonly input: string;
-  readonly checkout: Checkout;
   /** The environment of the releases that are not named after one. */
   readonly name: string;
   readonly environment?: string | undefined;
   readonly hasGivenValues?: boolean;
+  /** Set if the input is a chart with several possible values, among which only a deployer can decide. */
+  readonly isUndecided: boolean;
   readonly warn: Warn;
 }
 
+/** What the deployers mean for the sources that the search of the input has found. */
 export interface Deployed {
-  /** What the scenario refers to. */
+  /** The sources that `parts` replace. */
+  readonly replaced: readonly Release[];
   readonly parts: readonly EnvironmentPart[];
   readonly assumptions: readonly Guess[];
   /** The further names that `--environment` may have. */
   readonly environments: readonly string[];
 }
 
-/**
- * `found` is what the search of the input has chosen, and `choice` states that choice. Returns both as they are if no deployer
- * changes it. Throws {@link BadInput}.
- */
+export const NOT_DEPLOYED: Deployed = { replaced: [], parts: [], assumptions: [], environments: [] };
+
+/** Throws {@link BadInput}. */
 export async function asDeployed(
-  found: EnvironmentPart,
-  choice: readonly Guess[],
+  { repository: { checkout }, environment }: EnvironmentPart,
   search: DeployerSearch,
 ): Promise<Deployed> {
-  const { input, checkout, hasGivenValues } = search;
-  const { releases } = found.environment;
-  const sources = releases.filter(({ source, deployer }) => !deployer && source.kind !== "manifests");
+  const sources = environment.releases.filter(
+    ({ source, deployer }) => deployer === undefined && source.kind !== "manifests",
+  );
   // A search of the whole repository has followed the deployers already.
-  const hasSearchedAll = posix.relative(checkout.root, input) === "" && !hasGivenValues;
-  const deployments = new Deployments(checkout, search.name);
-  const repository = sources.length === 0 || hasSearchedAll ? undefined : await deployments.search();
-  if (repository === undefined) return { parts: [found], assumptions: choice, environments: [] };
+  if (sources.length === 0 || (isSamePath(checkout.root, search.input) && !search.hasGivenValues))
+    return NOT_DEPLOYED;
+  const deployments = await Deployments.search(checkout, scan([checkout.root], checkout.from), search.name);
+  if (deployments === undefined) return NOT_DEPLOYED;
+  const results: Deployed[] = [];
+  for (const bare of sources) results.push(await sourceAsDeployed(bare, deployments, search));
+  return {
+    replaced: results.flatMap(({ replaced }) => replaced),
+    parts: results.flatMap(({ parts }) => parts),
+    assumptions: results.flatMap(({ assumptions }) => assumptions),
+    environments: results.flatMap(({ environments }) => environments),
+  };
+}
 
-  const parts: EnvironmentPart[] = [];
-  const assumptions: Guess[] = [];
-  const replaced: Release[] = [];
-  for (const alone of sources) {
-    const environments = environmentsWith(alone, repository, search);
-    const changing = environments
-      .flatMap((environment) => deploymentsIn(environment, alone))
-      .filter((release) => isChangedByDeployer(release, alone));
-    const [environment, rival] = environments;
-    if (environment === undefined || changing.length === 0 || hasGivenValues) {
-      const leftOut = [
-        ...changing.map(({ deployer }) => deployer.document),
-        ...blockedFor(alone, repository),
-      ];
-      assumptions.push(...leftOutValues(leftOut, changing.length > 0, search));
-      continue;
-    }
-    if (rival !== undefined) throw severalEnvironments(input, environments);
-    const deployed = deploymentsIn(environment, alone);
-    parts.push(...(await deployments.smallestSourcesOf(deployed, { repository, environment })));
-    const documents = deployed.map(({ deployer }) => deployer.document);
-    const folder = posix.relative(checkout.root, sourceFolder(alone.source)) || "the chart or overlay";
-    assumptions.push(
-      { text: `${folder} is deployed by ${deployersText(documents, checkout.root)}`, field: FIELD },
-      ...choiceOf({ ...environment, releases: deployed }, checkout.root, false),
-    );
-    replaced.push(alone);
-  }
-  const kept = releases.filter((release) => !replaced.includes(release));
-  if (kept.length > 0) {
-    parts.unshift({ ...found, environment: { ...found.environment, releases: kept } });
-    assumptions.unshift(...choice);
-  }
-  const environments = repository.environments.filter((environment) =>
-    sources.some((alone) => deploymentsIn(environment, alone).length > 0),
+/** `bare` is the chart or overlay as it renders without a deployer. */
+async function sourceAsDeployed(
+  bare: Release,
+  deployments: Deployments,
+  search: DeployerSearch,
+): Promise<Deployed> {
+  const { root } = deployments.repository;
+  const all = deployments.all.filter(({ release }) => includesSource(release, bare.source));
+  const environments = [...new Set(all.flatMap(namesOf))];
+  const meant = meantAmong(all, bare, root, search);
+  const changing = meant.filter(({ release }) => isChangedByDeployer(release, bare));
+  const values = lastValuesOf(bare.source);
+  const isShared = all.some(
+    (other) => !meant.includes(other) && (values === undefined || usesValues(other.release, values)),
   );
-  return { parts, assumptions, environments: environments.map(({ name }) => name) };
+  const isNeeded = changing.length > 0 || search.isUndecided || isShared;
+  if (meant.length === 0 || !isNeeded || search.hasGivenValues) {
+    const lacking = [...documentsOf(changing), ...blockedFor(bare, deployments.repository)];
+    const assumptions = lackingValues(lacking, changing.length > 0, root, search);
+    return { ...NOT_DEPLOYED, assumptions, environments };
+  }
+  const clusters = [...new Set(meant.map(({ environment }) => environment))];
+  const { environment: wanted } = search;
+  if (clusters.length > 1 && wanted === undefined) throw severalEnvironments(search.input, clusters);
+  if (clusters.length > 1 && wanted !== undefined)
+    throw unknownValue("--environment", `one of ${clusters.map(({ name }) => name).join(", ")}`, wanted, []);
+  const folder = posix.relative(root, sourceFolder(bare.source)) || "the chart or overlay";
+  const text = `${folder} is deployed by ${deployersText(documentsOf(meant), root)}`;
+  const stages = meant.map(({ stage, environment }) => stage ?? environment.name);
+  return {
+    replaced: [bare],
+    parts: await deployments.smallestSourcesOf(meant),
+    assumptions: [
+      { text, field: SOURCES_FIELD },
+      ...otherStageOf(stages),
+      ...unusedValues(values, meant, root, search),
+    ],
+    environments,
+  };
 }
 
-function deploymentsIn({ releases }: Environment, { source }: Release): DeployedRelease[] {
-  return releases.filter((release) => isDeploymentOf(release, source));
-}
-
-/** Returns the environments whose deployers stand for `alone`, which was rendered without one. */
-function environmentsWith(
-  alone: Release,
-  repository: RenderedRepository,
+/**
+ * Returns the deployed releases that the user means by the source. For example, web-dev and web-prod deploy a chart. Its folder
+ * means web-prod, and so does `--values values-prod.yaml`. `--environment dev` and `--values values-dev.yaml` mean web-dev.
+ */
+function meantAmong(
+  all: readonly DeployedRelease[],
+  bare: Release,
+  root: string,
   { environment: wanted, hasGivenValues }: DeployerSearch,
-): Environment[] {
-  const all = repository.environments.filter((environment) => deploymentsIn(environment, alone).length > 0);
-  const named = all.filter(({ name }) => name === wanted);
-  if (named.length > 0) return named;
-  const productionOf = (environments: readonly Environment[]): Environment[] =>
-    productionAmong(
-      environments.filter(({ exclusion }) => exclusion === undefined),
-      repository,
-    );
-  const ownValues = valuesFilesIn(alone.source).findLast((file) => file !== defaultsOf(alone.source));
-  if (ownValues === undefined && alone.source.kind === "chart") return productionOf(all);
-  const sharing = all.filter(
-    (environment) =>
-      ownValues === undefined ||
-      deploymentsIn(environment, alone).some(({ source }) =>
-        valuesFilesIn(source).some((file) => posix.relative(file, ownValues) === ""),
-      ),
+): DeployedRelease[] {
+  const named = all.filter((deployed) => wanted !== undefined && namesOf(deployed).includes(wanted));
+  const isProduction = !isForOtherStage(bare, root);
+  const ofStage = (named.length > 0 ? named : all).filter(
+    (deployed) => deployed.isProduction === isProduction,
   );
-  const production = productionOf(sharing);
-  if (production.length > 0) return production;
-  // A deployer for staging may build on what production has, so it counts only if the source itself is for such a stage.
-  if (sharing.length > 0) return isOtherStage(nameOf(alone, repository.root) ?? "") ? sharing : [];
-  // A pipeline may deploy production with the values file, and Argo CD only the other stages.
-  return wanted === undefined && !hasGivenValues ? all.filter(({ name }) => PRODUCTION.test(name)) : [];
+  if (named.length > 0) return ofStage.length > 0 ? ofStage : named;
+  const direct = ofStage.filter(({ release }) => isSameSource(release.source, bare.source));
+  const candidates = direct.length > 0 ? direct : ofStage;
+  const chosenValues = wanted !== undefined || hasGivenValues ? lastValuesOf(bare.source) : undefined;
+  if (chosenValues === undefined) return candidates;
+  const using = candidates.filter(({ release }) => usesValues(release, chosenValues));
+  // A file on the command line that no deployer uses takes the place of what production has.
+  return using.length === 0 && hasGivenValues && isProduction ? candidates : using;
+}
+
+function namesOf({ environment, stage }: DeployedRelease): string[] {
+  return stage === undefined ? [environment.name] : [stage, environment.name];
+}
+
+function documentsOf(deployed: readonly DeployedRelease[]): YamlDocument[] {
+  return deployed.map(({ deployer }) => deployer.document);
+}
+
+/** A pipeline may deploy production with that file, and the deployers may be for something else. */
+function unusedValues(
+  file: string | undefined,
+  meant: readonly DeployedRelease[],
+  root: string,
+  { isUndecided }: DeployerSearch,
+): Guess[] {
+  if (file === undefined || isUndecided || meant.some(({ release }) => usesValues(release, file))) return [];
+  const path = posix.relative(root, file);
+  const text = `production does not use ${path}, since its deployer does not name that file`;
+  return PRODUCTION.test(path) ? [{ text, field: SOURCES_FIELD, decidesResult: true }] : [];
 }
 
 /** Returns the deployers of the chart whose values are unknown, for example because they are in another repository. */
 function blockedFor({ source }: Release, { blocked, root }: RenderedRepository): YamlDocument[] {
   const definition = posix.join(sourceFolder(source), "Chart.yaml");
   return blocked
-    .filter(({ paths = [] }) => paths.some((path) => posix.relative(path, definition) === ""))
+    .filter(({ paths = [] }) => paths.some((path) => isSamePath(path, definition)))
     .map(({ document }) => document)
     .filter(
       ({ data, file }) =>
@@ -153,18 +179,20 @@ function blockedFor({ source }: Release, { blocked, root }: RenderedRepository):
     );
 }
 
-function leftOutValues(
+function lackingValues(
   deployers: readonly YamlDocument[],
   canBeStudied: boolean,
-  { input, checkout, warn }: DeployerSearch,
+  root: string,
+  { input, warn }: DeployerSearch,
 ): Guess[] {
   if (deployers.length === 0) return [];
-  const values = `the values of ${deployersText(deployers, checkout.root)}`;
+  const values = `the values of ${deployersText(deployers, root)}`;
   const advice = canBeStudied
     ? "to use them, leave out --values and --set"
     : "they cannot be read here, so pass them with --values";
   warn(`${input}: warning: the scenario lacks ${values}; ${advice}`);
-  return [{ text: `${values} change nothing`, field: FIELD, decidesResult: true }];
+  const text = `${values}, which the scenario lacks, would not change the result`;
+  return [{ text, field: SOURCES_FIELD, decidesResult: true }];
 }
 
 /** For example `Application web-prod in argocd/web-prod.yaml`. */

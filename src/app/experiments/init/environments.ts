@@ -13,7 +13,7 @@ import type { Environment, Release } from "../../../repository/types.js";
 import type { Guess } from "../../../scenario/init/part.js";
 
 /** The field of the scenario that the assumptions about its sources point to. */
-export const FIELD = "workload.manifests";
+export const SOURCES_FIELD = "workload.manifests";
 
 /**
  * Leaves out an environment that only holds Applications which deploy to another one and could not be followed. Beside an
@@ -53,7 +53,7 @@ export function severalEnvironments(input: string, production: readonly Environm
   ]);
 }
 
-/** A result for another stage is easily taken for one of production, so that choice is stated beside each verdict. */
+/** States which environment is studied. `isGuessed` is set if the user has not chosen it among several. */
 export function choiceOf({ name, releases }: Environment, root: string, isGuessed: boolean): Guess[] {
   // A folder such as k8s/loadtest gives its environment no name.
   const stages = releases.flatMap((release) => {
@@ -61,12 +61,28 @@ export function choiceOf({ name, releases }: Environment, root: string, isGuesse
     const isOverlay = source.kind === "kustomization" && deployer === undefined;
     return nameOf(release, root) ?? (isOverlay ? posix.basename(sourcePath(source, root)) : []);
   });
+  const stated = otherStageOf(stages);
+  return stated.length > 0 || !isGuessed
+    ? stated
+    : [{ text: `the environment to study is ${name} (--environment)`, field: SOURCES_FIELD }];
+}
+
+/** A result for another stage is easily taken for one of production, so that choice is stated beside each verdict. */
+export function otherStageOf(stages: readonly string[]): Guess[] {
   const [stage] = stages;
-  if (stage !== undefined && stages.every((other) => isOtherStage(other, true) || isLoadTest(other))) {
-    const text = `the environment to study is ${stage}, which does not look like production`;
-    return [{ text, field: FIELD, decidesResult: true }];
-  }
-  return isGuessed ? [{ text: `the environment to study is ${name} (--environment)`, field: FIELD }] : [];
+  if (stage === undefined || !stages.every((other) => isOtherStage(other, true) || isLoadTest(other)))
+    return [];
+  const text = `the environment to study is ${stage}, which does not look like production`;
+  return [{ text, field: SOURCES_FIELD, decidesResult: true }];
+}
+
+/** Whether the environments differ only in the values of one chart. */
+export function areVariantsOfOneChart(environments: readonly Environment[]): boolean {
+  const releases = environments.flatMap((environment) => environment.releases);
+  return (
+    releases.every(({ source, deployer }) => source.kind === "chart" && deployer === undefined) &&
+    new Set(releases.map(({ source }) => sourceFolder(source))).size === 1
+  );
 }
 
 /** Each chart is an environment of its own. Earlier releases read the manifests, and skipped the charts. */

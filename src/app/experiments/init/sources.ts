@@ -26,6 +26,7 @@ import type { EnvironmentPart } from "../../../repository/deployments.js";
 import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
 import { chartField, isOtherJson, normalised, scan } from "../../../repository/discovery/scan.js";
 import { sourceFolder } from "../../../repository/environments.js";
+import { identityOf } from "../../../repository/fixes/data.js";
 import { defaultsOf } from "../../../repository/fixes/other-readers.js";
 import { rootOf } from "../../../repository/fixes/verify.js";
 import { isAmong } from "../../../repository/given-sources.js";
@@ -38,14 +39,15 @@ import { canBeStudied, type InitRequest, type ReferencedSources } from "../../..
 import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
 import { mapPaths } from "../../../scenario/paths.js";
 import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.js";
-import { asDeployed, type Deployed } from "./deployers.js";
+import { asDeployed, NOT_DEPLOYED } from "./deployers.js";
 import {
+  areVariantsOfOneChart,
   choiceOf,
-  FIELD,
   hasDeployers,
   isManifestsBesideCharts,
   isPlain,
   productionAmong,
+  SOURCES_FIELD,
   severalEnvironments,
 } from "./environments.js";
 import { valuesToWrite } from "./given-values.js";
@@ -127,7 +129,9 @@ export async function withReferencedSources(
       (path) => !contents.some((other) => other !== content && other.repository?.isUsed(normalised(path))),
     ),
   );
-  const entries = contents.flatMap((content) => content.entries ?? []);
+  // Two paths can have one deployer.
+  const allEntries = contents.flatMap((content) => content.entries ?? []);
+  const entries = [...new Map(allEntries.map((entry) => [identityOf(entry), entry])).values()];
   const assumptions = contents.flatMap((content) => content.assumptions ?? []);
   const { documents, assumptions: ofAddOns } = await renderEntries(entries, remaining, from, search);
   return {
@@ -196,7 +200,13 @@ async function contentOf(
     );
     const named = environments.filter((candidate) => candidate.name === environment);
     const [chosen, ...rivals] = named.length > 0 ? named : production;
-    if (chosen === undefined || rivals.length > 0) {
+    const isUndecided = rivals.length > 0;
+    const isListed = config.sources.some((source) => isAmong(source, [input]));
+    const deployed =
+      chosen === undefined || isListed || (isUndecided && !areVariantsOfOneChart(production))
+        ? NOT_DEPLOYED
+        : await asDeployed({ repository, environment: chosen }, { ...search, input, isUndecided });
+    if (chosen === undefined || (isUndecided && deployed.replaced.length === 0)) {
       if (environment !== undefined)
         throw unknownValue("--environment", `one of ${names.join(", ")}`, environment, names);
       const error = severalEnvironments(input, production);
@@ -212,17 +222,25 @@ async function contentOf(
       return asWritten(new BadInput([`${lacking.missingProgram} is not on the PATH`]));
     for (const { subject, message, affectsVerdict } of repository.unused)
       if (affectsVerdict) warn(`${subject}: warning: ${message}`);
-    const found = { repository, environment: chosen };
-    const choice = choiceOf(chosen, repository.root, environments.length > 1 && named.length === 0);
-    const deployed: Deployed = config.sources.some((source) => isAmong(source, [input]))
-      ? { parts: [found], assumptions: choice, environments: [] }
-      : await asDeployed(found, choice, { ...search, input, checkout: repository.checkout });
+    const kept = {
+      ...chosen,
+      releases: chosen.releases.filter((release) => !deployed.replaced.includes(release)),
+    };
+    const isKept = kept.releases.length > 0;
+    const choice = isKept
+      ? choiceOf(kept, repository.root, environments.length > 1 && named.length === 0)
+      : [];
     const contents: SourcesContent[] = [];
-    for (const part of deployed.parts) contents.push(await contentOfPart(part, input, from, search));
+    for (const part of [...(isKept ? [{ repository, environment: kept }] : []), ...deployed.parts])
+      contents.push(await contentOfPart(part, input, from, search));
     return {
       paths: contents.flatMap(({ paths }) => paths),
       entries: contents.flatMap(({ entries }) => entries),
-      assumptions: [...deployed.assumptions, ...contents.flatMap(({ assumptions }) => assumptions)],
+      assumptions: [
+        ...choice,
+        ...deployed.assumptions,
+        ...contents.flatMap(({ assumptions }) => assumptions),
+      ],
       environments: [...names, ...deployed.environments],
       repository,
     };
@@ -279,7 +297,7 @@ function contentOfSources(
     } else if (!isRendered && skipsFailures) {
       warn(`left out: ${sourceFolder(source)} cannot be rendered: ${present(root.failure, "it has failed")}`);
       const text = `no pods of ${sourceFolder(source)}, which could not be rendered`;
-      assumptions.push({ text, field: FIELD, decidesResult: true });
+      assumptions.push({ text, field: SOURCES_FIELD, decidesResult: true });
     } else {
       const set = source.kind === "chart" ? valuesToWrite(source, placeholders, from, warn) : {};
       assumptions.push(...defaultValuesOf(source, from));
@@ -300,7 +318,7 @@ function defaultValuesOf(source: Source, from: FileSource): Guess[] {
   if (valuesFilesIn(source).some((file) => file !== defaultsOf(source))) return [];
   const name = chartField(source.chart, "name", from);
   const text = `the chart ${name} is deployed with only its default values file`;
-  return [{ text, field: FIELD, decidesResult: true }];
+  return [{ text, field: SOURCES_FIELD, decidesResult: true }];
 }
 
 /** The facts come from the entries as they are written, so that they are those of a run. */
