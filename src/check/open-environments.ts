@@ -14,7 +14,7 @@ import { openCheckout } from "../repository/checkout.js";
 import { textAt } from "../repository/deployers/context.js";
 import { valuesFilesIn } from "../repository/discovery/chart-roots.js";
 import { normalised, type Scan, scan } from "../repository/discovery/scan.js";
-import { withValuesElsewhere } from "../repository/discovery/scenario-search.js";
+import { scanForScenario, withValuesElsewhere } from "../repository/discovery/scenario-search.js";
 import { isInside } from "../repository/discovery/walk.js";
 import { isWorkloadKind, sourceFolder } from "../repository/environments.js";
 import { hasMixedPaths } from "../repository/exclusions.js";
@@ -98,7 +98,7 @@ export async function openEnvironments(
     values: (options.values ?? []).map(normalised),
   });
   try {
-    const scanned = scan(inputs, checkout.from);
+    const scanned = (isForScenario ? scanForScenario : scan)(inputs, checkout.from);
     const chart = chartOfOptions(options, scanned, from, checkout);
     const listed = config.sources.filter((one) => isAmong(one, inputs));
     const given = chart === undefined ? listed : [chart];

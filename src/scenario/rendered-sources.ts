@@ -46,6 +46,25 @@ export function renderingKey(entry: WrittenSource, file: string, kubernetesVersi
   );
 }
 
+/** Entries have the same key if they install a chart under one name in one namespace. It is undefined for any other entry. */
+export function releaseKey({ chart, release, namespace = "default" }: WrittenSource): string | undefined {
+  return chart === undefined ? undefined : JSON.stringify([chart, release, namespace]);
+}
+
+/** Helm would replace the earlier release. Simulated together, the pods of each could serve the Services of both. */
+export function checkReleaseNames(
+  manifests: readonly ManifestsEntry[],
+  place: Place,
+  problems: Problems,
+): void {
+  const keys = manifests.map((entry) => (typeof entry === "string" ? undefined : releaseKey(entry)));
+  const message =
+    "expected another release or namespace, because an earlier entry installs this chart under the same name";
+  for (const [index, key] of keys.entries())
+    if (key !== undefined && keys.indexOf(key) < index)
+      addProblem(place, ["workload", "manifests", index], { message }, problems);
+}
+
 export function renderingOf(
   entry: WrittenSource,
   file: string,

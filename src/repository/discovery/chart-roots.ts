@@ -38,11 +38,14 @@ export function chartSources(chart: FoundFolder, scanned: Scan, from: FileSource
 
 /** The release has the name of the chart, so that most charts give their objects that name too. */
 export function chartDefaults(folder: string, from: FileSource): ChartSource {
-  const release = chartField(folder, "name", from)
-    .toLowerCase()
-    .replace(/[^a-z0-9-]+/g, "-")
-    .replace(/^-+|-+$/g, "");
-  return { kind: "chart", chart: folder, release: release || "release", namespace: "default", values: [] };
+  const release = releaseName(chartField(folder, "name", from));
+  return { kind: "chart", chart: folder, release, namespace: "default", values: [] };
+}
+
+/** Returns the nearest name that Helm accepts for a release. */
+export function releaseName(text: string): string {
+  const name = text.toLowerCase().replace(/[^a-z0-9-]+/g, "-");
+  return name.replace(/^-+|-+$/g, "") || "release";
 }
 
 /** The values files that a source is rendered with. */
@@ -62,7 +65,8 @@ export function valuesFilesOf({ folder, files }: FoundFolder, scanned: Scan, fro
   };
   const hasKeysOf = (chart: string, file: string): boolean => {
     const [keys, defaults] = [Object.keys(dataOf(file)), dataOf(posix.join(chart, "values.yaml"))];
-    return keys.filter((key) => key in defaults).length > keys.length / 2;
+    const { subchartKeys = [] } = scanned.charts.find((found) => found.folder === chart) ?? {};
+    return keys.filter((key) => key in defaults || subchartKeys.includes(key)).length > keys.length / 2;
   };
   const inside = files.filter((file) => {
     const path = posix.relative(folder, file);

@@ -17,6 +17,8 @@ export interface FoundFolder {
   readonly folder: string;
   /** The files of a chart, or those that a kustomization and its bases name. */
   readonly files: readonly string[];
+  /** The keys that the values of a chart can have although its values.yaml lacks them (scenario-search.ts). */
+  readonly subchartKeys?: readonly string[];
 }
 
 export interface Scan {

@@ -6,11 +6,14 @@
  * - The kustomization at the root lists overlays/production, which therefore counts as a base, and gives the root no name.
  * - overlays/loadtest includes overlays/production, which therefore counts as a base.
  * - An Application in examples/ gives charts/shop values that production does not have.
+ * - The values of production set only those of subcharts, which the values.yaml of the umbrella chart does not mention.
  * - The user names charts/shop, whose values are in environments/production/values.yaml.
  */
 import { posix } from "node:path";
 import type { Omission } from "../../base/problem.js";
+import { listAt } from "../../base/units/plain-data.js";
 import type { FileSource } from "../../kube/read/file-source.js";
+import { parseValues, textAt } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
 import { nameOf, sourceFolder } from "../environments.js";
 import type { Tree } from "../expand.js";
@@ -19,10 +22,27 @@ import { localResources, pathIn, topKustomization } from "../render/kustomizatio
 import type { KustomizationSource, Release, Source } from "../types.js";
 import { valuesFilesOf } from "./chart-roots.js";
 import { environmentOfPath, isOverlayOfStage, isSameEnvironment } from "./names.js";
-import { type Scan, scan } from "./scan.js";
+import { chartField, type Scan, scan } from "./scan.js";
 import { isExample, isLoadTest, isOtherStage } from "./stages.js";
 import { withoutTestData } from "./test-data.js";
 import { isInside } from "./walk.js";
+
+/** Scans the paths, and lets a values file fit an umbrella chart by the names of its subcharts. */
+export function scanForScenario(inputs: readonly string[], from: FileSource): Scan {
+  const scanned = scan(inputs, from);
+  const charts = scanned.charts.map((chart) => {
+    const definition = parseValues(from.readFile(posix.join(chart.folder, "Chart.yaml")) ?? "");
+    const listed = listAt(definition, "dependencies").map(
+      (dependency) => textAt(dependency, "alias") || textAt(dependency, "name"),
+    );
+    const vendored = (from.list(posix.join(chart.folder, "charts")) ?? [])
+      .filter((name) => name.endsWith("/"))
+      .map((name) => chartField(posix.join(chart.folder, "charts", name), "name", from));
+    const names = [...listed, ...vendored];
+    return names.length === 0 ? chart : { ...chart, subchartKeys: ["global", ...names] };
+  });
+  return { ...scanned, charts };
+}
 
 /** Leaves out the deployers in the examples of a repository, unless they are all that it has, or the user has named them. */
 export function withoutExampleDeployers(
@@ -146,7 +166,7 @@ export function withValuesElsewhere(
 ): Scan {
   const isScanned = (path: string): boolean => folders.some((folder) => isInside(path, folder));
   if (scanned.charts.length === 0 || isScanned(root)) return scanned;
-  const whole = withoutTestData(scan([root], from), [root]).kept;
+  const whole = withoutTestData(scanForScenario([root], from), [root]).kept;
   const paired = whole.charts
     .filter(({ folder }) => scanned.charts.some((chart) => posix.relative(chart.folder, folder) === ""))
     .flatMap((chart) => valuesFilesOf(chart, whole, from))

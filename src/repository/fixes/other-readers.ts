@@ -20,7 +20,9 @@ import {
 } from "../deployments.js";
 import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.js";
 import { environmentOfPath, isSameEnvironment } from "../discovery/names.js";
-import { type Scan, scan } from "../discovery/scan.js";
+import type { Scan } from "../discovery/scan.js";
+import { scanForScenario } from "../discovery/scenario-search.js";
+import { isSamePath } from "../discovery/walk.js";
 import type { Checkout } from "../in-memory.js";
 import type { ScenarioSource } from "../scenario-sources.js";
 import type { Release, Source } from "../types.js";
@@ -33,7 +35,7 @@ export async function otherReadersOf(
   { given: { source }, repository: { checkout } }: ScenarioSource,
   all: readonly ScenarioSource[],
 ): Promise<Map<string, string>> {
-  const scanned = scan([checkout.root], checkout.from);
+  const scanned = scanForScenario([checkout.root], checkout.from);
   return new Map([
     ...readingsOfValues(source, all, scanned, checkout),
     ...(source.kind === "kustomization" ? readingsOfOverlays(all, scanned, checkout) : []),
@@ -55,9 +57,11 @@ function readingsOfValues(
   { from }: Checkout,
 ): Reading[] {
   const defaults = defaultsOf(source);
-  const chart = scanned.charts.find(({ folder }) => posix.join(folder, "values.yaml") === defaults);
+  const chart = scanned.charts.find(({ folder }) => defaults && isSamePath(folder, posix.dirname(defaults)));
   const used = all.flatMap(({ given }) => valuesFilesIn(given.source));
-  const unused = chart && valuesFilesOf(chart, scanned, from).find((file) => !used.includes(file));
+  const unused =
+    chart &&
+    valuesFilesOf(chart, scanned, from).find((file) => !used.some((other) => isSamePath(file, other)));
   return defaults === undefined || unused === undefined ? [] : [[defaults, unused]];
 }
 
@@ -87,15 +91,17 @@ async function readingsOfDeployers(
       .flatMap(({ release }) => lineageOf(release)),
   );
   // Helm gets all files in a chart's folder, but reads only the values files that it is told to.
+  const fromRoot = (file: string): string => posix.relative(checkout.root, file);
   const valuesFiles = new Set(
-    scanned.charts.flatMap((chart) => valuesFilesOf(chart, scanned, checkout.from)),
+    scanned.charts.flatMap((chart) => valuesFilesOf(chart, scanned, checkout.from).map(fromRoot)),
   );
   return deployed
     .filter(({ release }) => !ofScenario.has(release))
     .flatMap(({ release, deployer: { kind, name, file: deployerFile } }) =>
       [...release.files]
         .filter(
-          (file) => release.source.kind !== "chart" || !valuesFiles.has(file) || usesValues(release, file),
+          (file) =>
+            release.source.kind !== "chart" || !valuesFiles.has(fromRoot(file)) || usesValues(release, file),
         )
         .map((file): Reading => [file, `${kind} ${name} in ${deployerFile}`]),
     );

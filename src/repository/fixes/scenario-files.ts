@@ -167,7 +167,10 @@ export class EditableSource {
     this.#environments = repository.environments.filter((environment) =>
       environment.releases.some((release) => releases.includes(release)),
     );
-    const readers = remembered(() => otherReadersOf(source, all));
+    const readers = remembered(async () => {
+      const found = [...(await otherReadersOf(source, all))];
+      return new Map(found.map(([file, reader]) => [this.#canonical(file), reader]));
+    });
     this.#otherReaders = () => readers(undefined);
     this.verify = verifier({ ...repository, renderEdited: (texts) => this.#renderEdited(texts) });
   }
@@ -262,6 +265,11 @@ export class EditableSource {
     (environment: Environment) => new RenderedObjects(environment, this.source.repository.render, true),
   );
 
+  /** Seen from a folder in the repository, a file can have several paths, and a write has this one. */
+  #canonical(file: string): string {
+    return this.files?.canonical(file) ?? file;
+  }
+
   /** It is undefined if no write changes it. */
   #setAfter(writes: readonly Write[]): unknown {
     const changes = writes.filter(({ file }) => file === this.setFile);
@@ -286,7 +294,8 @@ export class EditableSource {
    * goes into `set`. That comes last, because the scenario is not deployed.
    */
   #withPrivateRoutes(origin: Origin, otherReaders: ReadonlyMap<string, string>): Origin {
-    const defaults = defaultsOf(this.source.given.source);
+    const written = defaultsOf(this.source.given.source);
+    const defaults = written && this.#canonical(written);
     const routes = origin.routes.flatMap((route): Route | readonly Route[] => {
       if (route.writes.every(({ file }) => !otherReaders.has(file))) return route;
       if (route.writes.some(({ file }) => file !== defaults)) return [];

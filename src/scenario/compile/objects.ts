@@ -44,7 +44,7 @@ import { isBackupResource } from "../evidence/cloudnativepg-copies.js";
 import type { Facts } from "../evidence/facts.js";
 import { isEvidence, type RawManifest } from "../evidence/manifests.js";
 import { pathBeside, relativePath, shownPath } from "../paths.js";
-import { type ManifestsEntry, renderedDocuments } from "../rendered-sources.js";
+import { checkReleaseNames, type ManifestsEntry, renderedDocuments } from "../rendered-sources.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
 import type { ArrivalInput } from "../schema/workload.js";
@@ -213,6 +213,7 @@ export function manifestDocuments(
   manifests: readonly ManifestsEntry[],
   { file, from, place, problems, ignoredParts = [] }: ObjectContext,
 ): YamlDocument[] {
+  checkReleaseNames(manifests, place, problems);
   const seen = new Set<string>();
   return manifests.flatMap((manifest, index) => {
     if (typeof manifest !== "string")

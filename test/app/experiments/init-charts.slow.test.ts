@@ -1,4 +1,5 @@
 /** Tests the values with which `initScenario` and its scenario render a chart. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
@@ -17,7 +18,7 @@ async function study(files: Files, path: string, options: Partial<InitOptions> =
     replicas: compiled.model.objects.flatMap((found) =>
       found.kind === "Deployment" ? `${found.metadata.namespace} ${found.replicas}` : [],
     ),
-    stated: compiled.assumptions.flatMap(({ text, decidesResult }) => (decidesResult ? text : [])),
+    stated: (compiled.assumptions ?? []).flatMap(({ text, decidesResult }) => (decidesResult ? text : [])),
     missing: (compiled.unmodelled ?? []).map(({ message }) => message),
   };
 }
@@ -35,7 +36,37 @@ describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
     expect(await study(files, "charts/web")).toEqual({ replicas: ["default 1"], stated: [], missing: [] });
   });
 
-  it("needs --environment if there are several of those", async () => {
+  it("gets them if they set only the values of a subchart", async () => {
+    const files = {
+      "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+      ...chart("shop/charts/api", "replicas: 3\n"),
+      "environments/production/values.yaml": "api: { replicas: 1 }\n",
+    };
+    expect(await study(files, "shop")).toEqual({ replicas: ["default 1"], stated: [], missing: [] });
+  });
+
+  it("gives each service that it serves a release of its own", async () => {
+    const root = repository({
+      ".git/HEAD": "",
+      ...chart("charts/web", "name: web\nreplicas: 3\n"),
+      "charts/web/templates/app.yaml": app("{{ .Values.name }}", "{{ .Values.replicas }}", ""),
+      "values/prod/api.yaml": "name: api\n",
+      "values/prod/cart.yaml": "name: cart\n",
+    });
+    await initScenario([root], { out: root, warn: () => {} });
+    const text = readFileSync(join(root, "scenario.yaml"), "utf8");
+    expect(text.match(/release: \w+/g)).toEqual(["release: api", "release: cart"]);
+  });
+
+  it("is named beside each verdict if only another chart has values for production", async () => {
+    const files = { ...chart("charts/cart"), "charts/cart/values-prod.yaml": "replicas: 2\n" };
+    expect(await study(files, ".", { environment: "prod" })).toMatchObject({
+      replicas: ["default 2"],
+      stated: [expect.stringContaining("charts/web")],
+    });
+  });
+
+  it("needs --environment if several environments are production", async () => {
     const files = { ...PRODUCTION, "environments/prod-eu/values.yaml": "replicas: 2\n" };
     await expect(study(files, "charts/web")).rejects.toThrow("found prod-eu and production");
   });

@@ -81,6 +81,14 @@ describe.skipIf(process.platform === "win32")("a chart in a scenario", () => {
     expect(helmRuns()).toEqual([expect.stringMatching(/--kube-version=1\.35\.0 .* front .*affinity: null/)]);
   });
 
+  it("cannot be installed twice under one name", async () => {
+    const entries = [CHART, { ...CHART, namespace: "other" }, { ...CHART, set: { replicas: 2 } }];
+    const { file } = written({ "study/scenario.yaml": scenario(entries) });
+    expect(await problemsOf(file)).toContainEqual(
+      expect.objectContaining({ path: "spec.workload.manifests[2]", severity: "error" }),
+    );
+  });
+
   it("is not rendered again for a derived scenario, even one in another folder", async () => {
     const { root, file, helmRuns } = written({ "study/scenario.yaml": scenario([CHART]) });
     const opened = await openScenario(file, {}, "first");

@@ -142,7 +142,7 @@ describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
     });
     expect((await fix(project, replicas(2))).files).toEqual(["scenario.yaml"]);
     const { compiled } = await (await project.open()).compile();
-    expect(compiled.assumptions.filter(({ decidesResult }) => decidesResult)).toMatchObject([
+    expect(compiled.assumptions?.filter(({ decidesResult }) => decidesResult)).toMatchObject([
       { text: expect.stringContaining("replicaCount") },
     ]);
   });
@@ -267,8 +267,11 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("the patch for a
 
   it("does not edit a kustomization on which another environment builds", async () => {
     const files = { ...BASE, "staging/kustomization.yaml": overlay() };
-    const { byHand } = await fix(projectWith("{ kustomization: base }", files), replicas(3));
-    expect(byHand).toEqual([expect.stringMatching(/^base\/web.yaml also serves staging, /)]);
+    // A scenario outside the repository has the second path.
+    for (const path of ["base", "../work/base"]) {
+      const { byHand } = await fix(projectWith(`{ kustomization: ${path} }`, files), replicas(3));
+      expect(byHand).toEqual([expect.stringMatching(/^base\/web.yaml also serves \S*staging, /)]);
+    }
   });
 
   it("edits a resource in JSON", async () => {

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.js";
 import { listText } from "../../../base/words.js";
-import { BadInput } from "../../../experiments/input/bad-input.js";
+import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
 import { blockedInto, hasWorkloads } from "../../../repository/deployed.js";
 import { readerOf } from "../../../repository/deployers/registry.js";
 import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
@@ -35,14 +35,42 @@ export function productionAmong<Rated extends Environment>(
   );
 }
 
-/** A file such as config/production.yaml may be the settings of another program, unless it is named after the chart. */
-function isDefaultsOfChartIn(environments: readonly Environment[], { source, deployer }: Release): boolean {
-  if (source.kind !== "chart" || deployer !== undefined || valuesFilesIn(source).length > 0) return false;
-  const folder = sourceFolder(source);
+/** A file such as config/production.yaml may be the settings of another program, unless it is named after the chart, or is below `values`. */
+function isDefaultsOfChartIn(environments: readonly Environment[], found: Release): boolean {
+  if (!isChartWithDefaults(found)) return false;
+  const folder = sourceFolder(found.source);
   return environments
     .flatMap(({ releases }) => releases.filter((release) => sourceFolder(release.source) === folder))
     .flatMap((release) => valuesFilesIn(release.source))
-    .some((file) => posix.basename(file, posix.extname(file)) === posix.basename(folder));
+    .some(
+      (file) =>
+        posix.basename(file, posix.extname(file)) === posix.basename(folder) ||
+        posix.relative(folder, file).split("/").includes("values"),
+    );
+}
+
+/** A chart without values for the chosen environment is an environment of its own, but may well run there with its defaults. */
+export function chartsLeftOut(
+  { name, releases }: Environment,
+  production: readonly Environment[],
+  root: string,
+  warn: Warn,
+): Guess[] {
+  if (!PRODUCTION.test(name)) return [];
+  const studied = releases.map(({ source }) => sourceFolder(source));
+  const leftOut = production
+    .flatMap((environment) => environment.releases)
+    .filter((release) => isChartWithDefaults(release) && !studied.includes(sourceFolder(release.source)));
+  return leftOut.map(({ source }) => {
+    const advice = "to study it too, pass the folder of each chart";
+    warn(`${sourceFolder(source)}: warning: it is left out, because it has no values for ${name}; ${advice}`);
+    const text = `no pods of ${sourcePath(source, root)}, which has no values for ${name}`;
+    return { text, field: SOURCES_FIELD, decidesResult: true };
+  });
+}
+
+function isChartWithDefaults({ source, deployer }: Release): boolean {
+  return source.kind === "chart" && deployer === undefined && valuesFilesIn(source).length === 0;
 }
 
 /** The error for a path that has several production environments. */

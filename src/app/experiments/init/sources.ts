@@ -39,9 +39,10 @@ import { canBeStudied, type InitRequest, type ReferencedSources } from "../../..
 import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
 import { mapPaths } from "../../../scenario/paths.js";
 import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.js";
-import { asDeployed, NOT_DEPLOYED } from "./deployers.js";
+import { asDeployed, type Deployed, NOT_DEPLOYED } from "./deployers.js";
 import {
   areVariantsOfOneChart,
+  chartsLeftOut,
   choiceOf,
   hasDeployers,
   isManifestsBesideCharts,
@@ -51,6 +52,7 @@ import {
   severalEnvironments,
 } from "./environments.js";
 import { valuesToWrite } from "./given-values.js";
+import { withOwnReleases } from "./release-names.js";
 
 /** These options have the same meaning as in `seatrial check`. */
 export interface InitSourceOptions {
@@ -222,31 +224,49 @@ async function contentOf(
       return asWritten(new BadInput([`${lacking.missingProgram} is not on the PATH`]));
     for (const { subject, message, affectsVerdict } of repository.unused)
       if (affectsVerdict) warn(`${subject}: warning: ${message}`);
-    const kept = {
-      ...chosen,
-      releases: chosen.releases.filter((release) => !deployed.replaced.includes(release)),
-    };
-    const isKept = kept.releases.length > 0;
-    const choice = isKept
-      ? choiceOf(kept, repository.root, environments.length > 1 && named.length === 0)
-      : [];
-    const contents: SourcesContent[] = [];
-    for (const part of [...(isKept ? [{ repository, environment: kept }] : []), ...deployed.parts])
-      contents.push(await contentOfPart(part, input, from, search));
+    const isGuessed = environments.length > 1 && named.length === 0;
+    const content = await contentOfChoice(
+      { repository, environment: chosen },
+      deployed,
+      isGuessed,
+      input,
+      from,
+      search,
+    );
     return {
-      paths: contents.flatMap(({ paths }) => paths),
-      entries: contents.flatMap(({ entries }) => entries),
-      assumptions: [
-        ...choice,
-        ...deployed.assumptions,
-        ...contents.flatMap(({ assumptions }) => assumptions),
-      ],
+      ...content,
+      assumptions: [...content.assumptions, ...chartsLeftOut(chosen, production, repository.root, warn)],
       environments: [...names, ...deployed.environments],
       repository,
     };
   } finally {
     opened.close();
   }
+}
+
+/** Refers to the chosen releases, or to the deployers that replace them. */
+async function contentOfChoice(
+  { repository, environment }: EnvironmentPart,
+  deployed: Deployed,
+  isGuessed: boolean,
+  input: string,
+  from: FileSource,
+  search: Search,
+): Promise<SourcesContent> {
+  const releases = environment.releases.filter((release) => !deployed.replaced.includes(release));
+  const kept = releases.length === 0 ? [] : [{ repository, environment: { ...environment, releases } }];
+  const contents: SourcesContent[] = [];
+  for (const part of [...kept, ...deployed.parts])
+    contents.push(await contentOfPart(part, input, from, search));
+  return {
+    paths: contents.flatMap(({ paths }) => paths),
+    entries: contents.flatMap(({ entries }) => entries),
+    assumptions: [
+      ...kept.flatMap((part) => choiceOf(part.environment, repository.root, isGuessed)),
+      ...deployed.assumptions,
+      ...contents.flatMap(({ assumptions }) => assumptions),
+    ],
+  };
 }
 
 async function contentOfPart(
@@ -270,7 +290,7 @@ async function contentOfPart(
   );
   const besideScenario = (path: string): string =>
     posix.relative(normalised(search.out), posix.join(repository.root, path)) || ".";
-  const entries = content.entries.map((entry) =>
+  const entries = withOwnReleases(content.entries).map((entry) =>
     entry.repository === undefined
       ? mapPaths(sourceSchema, entry, besideScenario)
       : { ...mapPaths(sourceSchema, entry, besideScenario), chart: entry.chart },
