@@ -47,7 +47,7 @@ export function renderingKey(entry: WrittenSource, file: string, kubernetesVersi
 }
 
 /** Entries have the same key if they install a chart under one name in one namespace. It is undefined for any other entry. */
-export function releaseKey({ chart, release, namespace = "default" }: WrittenSource): string | undefined {
+function releaseKey({ chart, release, namespace = "default" }: WrittenSource): string | undefined {
   return chart === undefined ? undefined : JSON.stringify([chart, release, namespace]);
 }
 

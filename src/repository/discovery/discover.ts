@@ -12,6 +12,7 @@ import type { Tree } from "../expand.js";
 import type { Source } from "../types.js";
 import { chartSources, valuesFilesIn } from "./chart-roots.js";
 import type { Scan } from "./scan.js";
+import { layeredChartSources } from "./values-layers.js";
 import { isInside } from "./walk.js";
 
 interface SourceCandidate {
@@ -105,11 +106,13 @@ function candidatesOf(scanned: Scan, from: FileSource): SourceCandidate[] {
   };
   const charts = scanned.charts.flatMap((chart) => {
     const rank = rankOf(chart.folder, chart.files, RANKS.charts);
-    return chartSources(chart, scanned, from).map((source) => {
-      // A chart of Applications is an entry point, and each of its values files may start another cluster.
-      const values = rank < RANKS.helmReleases ? valuesFilesIn(source) : [];
-      return { source, rank, marks: [posix.join(chart.folder, "Chart.yaml"), ...values] };
-    });
+    return (scanned.isForScenario ? layeredChartSources : chartSources)(chart, scanned, from).map(
+      (source) => {
+        // A chart of Applications is an entry point, and each of its values files may start another cluster.
+        const values = rank < RANKS.helmReleases ? valuesFilesIn(source) : [];
+        return { source, rank, marks: [posix.join(chart.folder, "Chart.yaml"), ...values] };
+      },
+    );
   });
   const kustomizations = scanned.kustomizations.map(({ folder, files }) => ({
     source: { kind: "kustomization", folder } as const,

@@ -44,6 +44,8 @@ export interface Scan {
   readonly ignoredFolders: readonly string[];
   /** False if the input is nothing but manifests to read as they are. */
   readonly needsRendering: boolean;
+  /** Set if values files are taken for layers of each other (values-layers.ts). */
+  readonly isForScenario?: true;
 }
 
 const MANIFEST = /\b(?:apiVersion|kind)"?\s*:/;

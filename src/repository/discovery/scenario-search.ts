@@ -25,14 +25,13 @@ import { environmentOfPath, isOverlayOfStage, isSameEnvironment } from "./names.
 import { chartField, type Scan, scan } from "./scan.js";
 import { isExample, isLoadTest, isOtherStage } from "./stages.js";
 import { withoutTestData } from "./test-data.js";
-import { isInside } from "./walk.js";
+import { isInside, isSamePath } from "./walk.js";
 
-/** Scans the paths, and lets a values file fit an umbrella chart by the names of its subcharts. */
+/** Scans the paths. A values file then also fits an umbrella chart by the names of its subcharts. */
 export function scanForScenario(inputs: readonly string[], from: FileSource): Scan {
   const scanned = scan(inputs, from);
   const charts = scanned.charts.map((chart) => {
-    const definition = parseValues(from.readFile(posix.join(chart.folder, "Chart.yaml")) ?? "");
-    const listed = listAt(definition, "dependencies").map(
+    const listed = dependenciesOf(chart.folder, from).map(
       (dependency) => textAt(dependency, "alias") || textAt(dependency, "name"),
     );
     const vendored = (from.list(posix.join(chart.folder, "charts")) ?? [])
@@ -41,7 +40,28 @@ export function scanForScenario(inputs: readonly string[], from: FileSource): Sc
     const names = [...listed, ...vendored];
     return names.length === 0 ? chart : { ...chart, subchartKeys: ["global", ...names] };
   });
-  return { ...scanned, charts };
+  return { ...scanned, charts, isForScenario: true };
+}
+
+/** Returns the folders of the charts that have this one as a subchart, apart from examples. */
+export function parentChartsOf(
+  chart: string,
+  scanned: Scan,
+  { root, from }: Pick<Checkout, "root" | "from">,
+): string[] {
+  const dependsOnChart = (folder: string): boolean =>
+    dependenciesOf(folder, from).some((dependency) => {
+      const path = /^file:\/\/(.*)/.exec(textAt(dependency, "repository"))?.[1];
+      return path !== undefined && isSamePath(posix.join(folder, path), chart);
+    });
+  return withoutTestData(scanned, [root])
+    .kept.charts.map(({ folder }) => folder)
+    .filter((folder) => !isExample(posix.relative(root, folder)))
+    .filter((folder) => isInside(chart, posix.join(folder, "charts")) || dependsOnChart(folder));
+}
+
+function dependenciesOf(chart: string, from: FileSource): readonly unknown[] {
+  return listAt(parseValues(from.readFile(posix.join(chart, "Chart.yaml")) ?? ""), "dependencies");
 }
 
 /** Leaves out the deployers in the examples of a repository, unless they are all that it has, or the user has named them. */

@@ -62,6 +62,11 @@ export function differOnlyInStage(path: string, other: string): boolean {
   );
 }
 
+/** Whether the word names a region or a provider, or is a number. */
+export function isQualifier(word: string): boolean {
+  return wordsOf(word).every((rest) => rest === "");
+}
+
 /** Leaves out the qualifiers at the end. */
 function wordsOf(name: string): string[] {
   const words = name

@@ -43,7 +43,7 @@ export function unusedFiles(
     );
   const bases = trees
     .flatMap(({ releases }) => releases.slice(0, 1).flatMap(({ source }) => valuesFilesIn(source)))
-    .filter((file) => environmentOfValues(posix.basename(file)) === "base");
+    .filter((file) => !scanned.isForScenario && environmentOfValues(posix.basename(file)) === "base");
   const deployed = trees.flatMap(({ releases }) => releases.filter(({ deployer }) => deployer));
   const deployedFolders = new Set(deployed.flatMap(({ files }) => [...files].map(posix.dirname)));
   return [

@@ -3,11 +3,12 @@
  *
  * The writer edits no base and no earlier values file of a source that the user names. Three cases are left, which only a search
  * of the repository shows:
- * - A chart without further values has only its values.yaml, on which values-staging.yaml builds.
+ * - Production has only a values.yaml, on which values-staging.yaml or an umbrella chart builds.
  * - The kustomization that the scenario names is itself the base of another environment.
  * - Flux or Argo CD also uses the file for another cluster or stage.
  */
 import { posix } from "node:path";
+import { present } from "../../base/assert.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import {
   type DeployedRelease,
@@ -21,7 +22,8 @@ import {
 import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.js";
 import { environmentOfPath, isSameEnvironment } from "../discovery/names.js";
 import type { Scan } from "../discovery/scan.js";
-import { scanForScenario } from "../discovery/scenario-search.js";
+import { parentChartsOf, scanForScenario } from "../discovery/scenario-search.js";
+import { valuesLayers } from "../discovery/values-layers.js";
 import { isSamePath } from "../discovery/walk.js";
 import type { Checkout } from "../in-memory.js";
 import type { ScenarioSource } from "../scenario-sources.js";
@@ -54,15 +56,21 @@ function readingsOfValues(
   source: Source,
   all: readonly ScenarioSource[],
   scanned: Scan,
-  { from }: Checkout,
+  checkout: Checkout,
 ): Reading[] {
   const defaults = defaultsOf(source);
-  const chart = scanned.charts.find(({ folder }) => defaults && isSamePath(folder, posix.dirname(defaults)));
+  if (defaults === undefined) return [];
+  const folder = posix.dirname(defaults);
+  const chart = scanned.charts.find((found) => isSamePath(found.folder, folder));
+  const files = chart ? valuesFilesOf(chart, scanned, checkout.from) : [];
   const used = all.flatMap(({ given }) => valuesFilesIn(given.source));
-  const unused =
-    chart &&
-    valuesFilesOf(chart, scanned, from).find((file) => !used.some((other) => isSamePath(file, other)));
-  return defaults === undefined || unused === undefined ? [] : [[defaults, unused]];
+  const isUnused = (file: string): boolean => !used.some((other) => isSamePath(file, other));
+  const readersOfDefaults = [...parentChartsOf(folder, scanned, checkout), ...files.filter(isUnused)];
+  const ofLayers = valuesLayers(files, chart?.folder ?? folder).flatMap((layers) => {
+    const last = present(layers.at(-1), "a release has a values file");
+    return isUnused(last) ? layers.map((file): Reading => [file, last]) : [];
+  });
+  return [...ofLayers, ...readersOfDefaults.slice(0, 1).map((reader): Reading => [defaults, reader])];
 }
 
 function readingsOfOverlays(all: readonly ScenarioSource[], scanned: Scan, { root }: Checkout): Reading[] {

@@ -1,5 +1,4 @@
 /** Tests the values with which `initScenario` and its scenario render a chart. */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { type InitOptions, initScenario } from "../../../src/app/experiments/init/init.js";
@@ -45,17 +44,41 @@ describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
     expect(await study(files, "shop")).toEqual({ replicas: ["default 1"], stated: [], missing: [] });
   });
 
-  it("gives each service that it serves a release of its own", async () => {
-    const root = repository({
-      ".git/HEAD": "",
-      ...chart("charts/web", "name: web\nreplicas: 3\n"),
-      "charts/web/templates/app.yaml": app("{{ .Values.name }}", "{{ .Values.replicas }}", ""),
-      "values/prod/api.yaml": "name: api\n",
-      "values/prod/cart.yaml": "name: cart\n",
+  it("gives each service that it serves a release of its own, with its base", async () => {
+    const files = {
+      "services/api/values.yaml": "replicas: 1\nimage: api\n",
+      "services/api/values-prod.yaml": "image: api-1\n",
+      "services/cart/values-prod.yaml": "replicas: 2\n",
+      ...chart("charts/web", "replicas: 3\nimage: web\n"),
+    };
+    expect(await study(files, ".")).toMatchObject({
+      replicas: ["default 1", "default 2"],
+      stated: [expect.stringContaining("api and cart")],
     });
-    await initScenario([root], { out: root, warn: () => {} });
-    const text = readFileSync(join(root, "scenario.yaml"), "utf8");
-    expect(text.match(/release: \w+/g)).toEqual(["release: api", "release: cart"]);
+  });
+
+  it("needs --environment if those differ only by a region", async () => {
+    const files = { "eu-1/values-prod.yaml": "replicas: 1\n", "us-1/values-prod.yaml": "replicas: 2\n" };
+    await expect(study(files, ".")).rejects.toThrow("--environment");
+  });
+
+  it.each([
+    [
+      "the values that a region may build on",
+      { "charts/web/values-prod.yaml": "replicas: 2\n", "charts/web/values-prod-us.yaml": "replicas: 1\n" },
+      { environment: "prod-us" },
+      "charts/web/values-prod.yaml",
+    ],
+    [
+      "a chart that has it as a subchart",
+      {
+        "shop/Chart.yaml": 'name: shop\ndependencies: [{ name: web, repository: "file://../charts/web" }]\n',
+      },
+      {},
+      "subchart of shop",
+    ],
+  ])("names beside each verdict %s", async (_, files, options, words) => {
+    expect((await study(files, "charts/web", options)).stated).toContainEqual(expect.stringContaining(words));
   });
 
   it("is named beside each verdict if only another chart has values for production", async () => {

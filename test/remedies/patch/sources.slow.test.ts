@@ -134,6 +134,17 @@ describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
     }
   });
 
+  it("edits no values on which an umbrella chart or another stage builds", async () => {
+    const umbrella = 'name: shop\ndependencies: [{ name: web, repository: "file://../web" }]\n';
+    const subchart = chart("{ chart: web }", { "shop/Chart.yaml": umbrella });
+    expect((await fix(subchart, replicas(2))).files).toEqual(["scenario.yaml"]);
+    const base = chart("{ chart: web, values: [deploy/values.yaml] }", {
+      "deploy/values.yaml": "replicaCount: 1\n",
+      "deploy/values-staging.yaml": "image: {tag: next}\n",
+    });
+    expect((await fix(base, replicas(2))).byHand).toEqual([expect.stringContaining("values-staging.yaml")]);
+  });
+
   it("leaves it alone if a deployer builds on it, and then states that the set must be deployed", async () => {
     const asSimulated = chart("{ chart: web }", { "argocd/web.yaml": application("web", "web") });
     expect((await fix(asSimulated, replicas(2))).files).toEqual(["web/values.yaml"]);

@@ -25,7 +25,7 @@ import {
   lastValuesOf,
   usesValues,
 } from "../../../repository/deployments.js";
-import { scan } from "../../../repository/discovery/scan.js";
+import { scanForScenario } from "../../../repository/discovery/scenario-search.js";
 import { hasOtherStage, isOtherStage } from "../../../repository/discovery/stages.js";
 import { isSamePath } from "../../../repository/discovery/walk.js";
 import { sourceFolder } from "../../../repository/environments.js";
@@ -68,7 +68,11 @@ export async function asDeployed(
   // A search of the whole repository has followed the deployers already.
   if (sources.length === 0 || (isSamePath(checkout.root, search.input) && !search.hasGivenValues))
     return NOT_DEPLOYED;
-  const deployments = await Deployments.search(checkout, scan([checkout.root], checkout.from), search.name);
+  const deployments = await Deployments.search(
+    checkout,
+    scanForScenario([checkout.root], checkout.from),
+    search.name,
+  );
   if (deployments === undefined) return NOT_DEPLOYED;
   const results: Deployed[] = [];
   for (const bare of sources) results.push(await sourceAsDeployed(bare, deployments, search));

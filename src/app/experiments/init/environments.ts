@@ -2,10 +2,9 @@
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.js";
 import { listText } from "../../../base/words.js";
-import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
+import { BadInput } from "../../../experiments/input/bad-input.js";
 import { blockedInto, hasWorkloads } from "../../../repository/deployed.js";
 import { readerOf } from "../../../repository/deployers/registry.js";
-import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
 import { isLoadTest, isOtherStage } from "../../../repository/discovery/stages.js";
 import { nameOf, sourceFolder, sourcePath } from "../../../repository/environments.js";
 import type { RenderedRepository } from "../../../repository/repository.js";
@@ -16,61 +15,21 @@ import type { Guess } from "../../../scenario/init/part.js";
 export const SOURCES_FIELD = "workload.manifests";
 
 /**
- * Leaves out an environment that only holds Applications which deploy to another one and could not be followed. Beside an
- * environment that is named after production, it also leaves out a load test, and the defaults of a chart that has values there.
+ * Leaves out an environment that only holds Applications which deploy to another one and could not be followed, and a load
+ * test beside an environment that is named after production.
  */
 export function productionAmong<Rated extends Environment>(
   rated: readonly Rated[],
   { blocked }: RenderedRepository,
 ): Rated[] {
-  const named = rated.filter(({ name }) => PRODUCTION.test(name));
-  const isSuperseded = ({ name, releases }: Environment): boolean =>
-    isLoadTest(name) || releases.every((release) => isDefaultsOfChartIn(named, release));
-  const production = rated.filter((environment) => named.length === 0 || !isSuperseded(environment));
+  const isNamed = rated.some(({ name }) => PRODUCTION.test(name));
+  const production = rated.filter(({ name }) => !(isNamed && isLoadTest(name)));
   const senders = production
     .flatMap(({ releases }) => blockedInto(releases, blocked))
     .map(({ parent }) => parent);
   return production.filter(
     ({ releases }) => hasWorkloads(releases, blocked) || !senders.some((sender) => releases.includes(sender)),
   );
-}
-
-/** A file such as config/production.yaml may be the settings of another program, unless it is named after the chart, or is below `values`. */
-function isDefaultsOfChartIn(environments: readonly Environment[], found: Release): boolean {
-  if (!isChartWithDefaults(found)) return false;
-  const folder = sourceFolder(found.source);
-  return environments
-    .flatMap(({ releases }) => releases.filter((release) => sourceFolder(release.source) === folder))
-    .flatMap((release) => valuesFilesIn(release.source))
-    .some(
-      (file) =>
-        posix.basename(file, posix.extname(file)) === posix.basename(folder) ||
-        posix.relative(folder, file).split("/").includes("values"),
-    );
-}
-
-/** A chart without values for the chosen environment is an environment of its own, but may well run there with its defaults. */
-export function chartsLeftOut(
-  { name, releases }: Environment,
-  production: readonly Environment[],
-  root: string,
-  warn: Warn,
-): Guess[] {
-  if (!PRODUCTION.test(name)) return [];
-  const studied = releases.map(({ source }) => sourceFolder(source));
-  const leftOut = production
-    .flatMap((environment) => environment.releases)
-    .filter((release) => isChartWithDefaults(release) && !studied.includes(sourceFolder(release.source)));
-  return leftOut.map(({ source }) => {
-    const advice = "to study it too, pass the folder of each chart";
-    warn(`${sourceFolder(source)}: warning: it is left out, because it has no values for ${name}; ${advice}`);
-    const text = `no pods of ${sourcePath(source, root)}, which has no values for ${name}`;
-    return { text, field: SOURCES_FIELD, decidesResult: true };
-  });
-}
-
-function isChartWithDefaults({ source, deployer }: Release): boolean {
-  return source.kind === "chart" && deployer === undefined && valuesFilesIn(source).length === 0;
 }
 
 /** The error for a path that has several production environments. */

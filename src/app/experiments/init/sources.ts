@@ -42,7 +42,6 @@ import { source as sourceSchema, type WrittenSource } from "../../../scenario/sc
 import { asDeployed, type Deployed, NOT_DEPLOYED } from "./deployers.js";
 import {
   areVariantsOfOneChart,
-  chartsLeftOut,
   choiceOf,
   hasDeployers,
   isManifestsBesideCharts,
@@ -52,7 +51,7 @@ import {
   severalEnvironments,
 } from "./environments.js";
 import { valuesToWrite } from "./given-values.js";
-import { withOwnReleases } from "./release-names.js";
+import { leftOutOf } from "./left-out.js";
 
 /** These options have the same meaning as in `seatrial check`. */
 export interface InitSourceOptions {
@@ -222,20 +221,19 @@ async function contentOf(
     );
     if (lacking !== undefined && findManifests([input], from).files.length > 0)
       return asWritten(new BadInput([`${lacking.missingProgram} is not on the PATH`]));
-    for (const { subject, message, affectsVerdict } of repository.unused)
-      if (affectsVerdict) warn(`${subject}: warning: ${message}`);
+    const kept = {
+      repository,
+      environment: {
+        ...chosen,
+        releases: chosen.releases.filter((release) => !deployed.replaced.includes(release)),
+      },
+    };
+    const leftOut = leftOutOf(kept, production, warn);
     const isGuessed = environments.length > 1 && named.length === 0;
-    const content = await contentOfChoice(
-      { repository, environment: chosen },
-      deployed,
-      isGuessed,
-      input,
-      from,
-      search,
-    );
+    const content = await contentOfChoice(kept, deployed, isGuessed, input, from, search);
     return {
       ...content,
-      assumptions: [...content.assumptions, ...chartsLeftOut(chosen, production, repository.root, warn)],
+      assumptions: [...content.assumptions, ...leftOut],
       environments: [...names, ...deployed.environments],
       repository,
     };
@@ -244,17 +242,16 @@ async function contentOf(
   }
 }
 
-/** Refers to the chosen releases, or to the deployers that replace them. */
+/** Refers to the chosen releases that no deployer replaces, and to the deployers. */
 async function contentOfChoice(
-  { repository, environment }: EnvironmentPart,
+  chosen: EnvironmentPart,
   deployed: Deployed,
   isGuessed: boolean,
   input: string,
   from: FileSource,
   search: Search,
 ): Promise<SourcesContent> {
-  const releases = environment.releases.filter((release) => !deployed.replaced.includes(release));
-  const kept = releases.length === 0 ? [] : [{ repository, environment: { ...environment, releases } }];
+  const kept = chosen.environment.releases.length === 0 ? [] : [chosen];
   const contents: SourcesContent[] = [];
   for (const part of [...kept, ...deployed.parts])
     contents.push(await contentOfPart(part, input, from, search));
@@ -262,7 +259,7 @@ async function contentOfChoice(
     paths: contents.flatMap(({ paths }) => paths),
     entries: contents.flatMap(({ entries }) => entries),
     assumptions: [
-      ...kept.flatMap((part) => choiceOf(part.environment, repository.root, isGuessed)),
+      ...kept.flatMap(({ environment, repository }) => choiceOf(environment, repository.root, isGuessed)),
       ...deployed.assumptions,
       ...contents.flatMap(({ assumptions }) => assumptions),
     ],
@@ -290,7 +287,7 @@ async function contentOfPart(
   );
   const besideScenario = (path: string): string =>
     posix.relative(normalised(search.out), posix.join(repository.root, path)) || ".";
-  const entries = withOwnReleases(content.entries).map((entry) =>
+  const entries = content.entries.map((entry) =>
     entry.repository === undefined
       ? mapPaths(sourceSchema, entry, besideScenario)
       : { ...mapPaths(sourceSchema, entry, besideScenario), chart: entry.chart },
