@@ -228,6 +228,19 @@ describe.skipIf(!isOnPath("helm") || !isOnPath("kustomize"))("A source whose dep
       ["default 2"],
     ],
     [
+      "no other application if its deployer changes nothing",
+      {
+        ...chart("charts/cart"),
+        "charts/web/values-prod.yaml": "replicas: 2\n",
+        "argocd/dev.yaml": application("charts/web", { helm: { valueFiles: ["values-prod.yaml"] } }),
+        "argocd/prod.yaml":
+          application("charts/web", { helm: { valueFiles: ["values-prod.yaml"] } }) +
+          application("charts/cart", {}, "cart"),
+      },
+      "charts/web",
+      ["default 2"],
+    ],
+    [
       "its values file if only dev has a deployer",
       { ...ARGO, "argocd/web-prod.yaml": "" },
       "charts/web",
@@ -256,6 +269,18 @@ describe.skipIf(!isOnPath("helm") || !isOnPath("kustomize"))("A source whose dep
     expect(await study(files, "charts/web")).toMatchObject({
       replicas: ["ops 1"],
       stated: [expect.stringContaining("charts/web/values-prod.yaml")],
+    });
+  });
+
+  it("keeps those values, and names a deployer of the defaults that has other applications too", async () => {
+    const files = {
+      ...chart("charts/cart"),
+      "charts/web/values-prod.yaml": "replicas: 2\n",
+      "argocd/all.yaml": application("charts/web") + application("charts/cart", {}, "cart"),
+    };
+    expect(await study(files, "charts/web")).toMatchObject({
+      replicas: ["default 2"],
+      stated: [expect.stringContaining("Application web in argocd/all.yaml")],
     });
   });
 

@@ -96,10 +96,7 @@ async function sourceAsDeployed(
   const meant = meantAmong(all, bare, root, search);
   const changing = meant.filter(({ release }) => isChangedByDeployer(release, bare));
   const values = lastValuesOf(bare.source);
-  const isShared = all.some(
-    (other) => !meant.includes(other) && (values === undefined || usesValues(other.release, values)),
-  );
-  const isNeeded = changing.length > 0 || search.isUndecided || isShared;
+  const isNeeded = search.isUndecided || (await needsDeployers(bare, meant, all, deployments));
   if (meant.length === 0 || !isNeeded || search.hasGivenValues) {
     const lacking = [...documentsOf(changing), ...blockedFor(bare, deployments.repository)];
     const assumptions = lackingValues(lacking, changing.length > 0, root, search);
@@ -150,6 +147,32 @@ function meantAmong(
   return using.length === 0 && hasGivenValues && isProduction ? candidates : using;
 }
 
+/**
+ * The deployers are needed if they add anything. Those of a chart also help if they do without its values file, or if a fix cannot
+ * edit that file because another deployer uses it. Neither is a reason to study other applications, such as those of an ApplicationSet.
+ */
+async function needsDeployers(
+  bare: Release,
+  meant: readonly DeployedRelease[],
+  all: readonly DeployedRelease[],
+  deployments: Deployments,
+): Promise<boolean> {
+  const { source } = bare;
+  const changing = meant.filter(({ release }) => isChangedByDeployer(release, bare));
+  if (source.kind !== "chart") return changing.length > 0;
+  const withDefaults = { ...bare, source: { ...source, values: [] } };
+  if (changing.some(({ release }) => isChangedByDeployer(release, withDefaults))) return true;
+  const values = lastValuesOf(source);
+  const isShared = all.some(
+    (other) => !meant.includes(other) && (values === undefined || usesValues(other.release, values)),
+  );
+  if (changing.length === 0 && !isShared) return false;
+  const parts = await deployments.smallestSourcesOf(meant);
+  return parts
+    .flatMap(({ environment }) => environment.releases)
+    .every((release) => release.deployer === undefined || includesSource(release, source));
+}
+
 function namesOf({ environment, stage }: DeployedRelease): string[] {
   return stage === undefined ? [environment.name] : [stage, environment.name];
 }
@@ -187,12 +210,12 @@ function lackingValues(
   deployers: readonly YamlDocument[],
   canBeStudied: boolean,
   root: string,
-  { input, warn }: DeployerSearch,
+  { input, hasGivenValues, warn }: DeployerSearch,
 ): Guess[] {
   if (deployers.length === 0) return [];
   const values = `the values of ${deployersText(deployers, root)}`;
   const advice = canBeStudied
-    ? "to use them, leave out --values and --set"
+    ? `to use them, ${hasGivenValues ? "leave out --values and --set" : "pass the file of that object"}`
     : "they cannot be read here, so pass them with --values";
   warn(`${input}: warning: the scenario lacks ${values}; ${advice}`);
   const text = `${values}, which the scenario lacks, would not change the result`;
