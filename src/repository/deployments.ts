@@ -140,8 +140,8 @@ export function isForOtherStage(release: Release, root: string): boolean {
 }
 
 /** Whether the release renders the source, by itself or as a part, such as a base or a subchart. */
-export function includesSource({ source: own, files }: Release, source: Source): boolean {
-  if (isSameSource(own, source)) return true;
+export function includesSource({ source: rendered, files }: Release, source: Source): boolean {
+  if (isSameSource(rendered, source)) return true;
   const isSourceFile = (file: string): boolean => {
     if (source.kind === "manifests") return source.files.some((other) => isSamePath(file, other));
     const name = posix.basename(file);

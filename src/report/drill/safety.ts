@@ -152,7 +152,7 @@ function noCopySentences({ results }: Prediction): string[] {
     .flatMap(({ conditions = [] }) => conditions)
     .filter(({ facts }) => facts?.damage !== undefined && facts.damage.copy === undefined);
   return [...groupedBy(rows, ({ of }) => of).values()]
-    .flatMap((own) => own.slice(0, 1))
+    .flatMap((group) => group.slice(0, 1))
     .map((row) => cleanCopySentences(row).join(" "));
 }
 
