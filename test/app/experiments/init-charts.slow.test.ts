@@ -62,23 +62,29 @@ describe.skipIf(!isOnPath("helm"))("The folder of a chart", () => {
     await expect(study(files, ".")).rejects.toThrow("--environment");
   });
 
-  it.each([
-    [
-      "the values that a region may build on",
-      { "charts/web/values-prod.yaml": "replicas: 2\n", "charts/web/values-prod-us.yaml": "replicas: 1\n" },
-      { environment: "prod-us" },
-      "charts/web/values-prod.yaml",
-    ],
-    [
-      "a chart that has it as a subchart",
-      {
-        "shop/Chart.yaml": 'name: shop\ndependencies: [{ name: web, repository: "file://../charts/web" }]\n',
-      },
-      {},
-      "subchart of shop",
-    ],
-  ])("names beside each verdict %s", async (_, files, options, words) => {
-    expect((await study(files, "charts/web", options)).stated).toContainEqual(expect.stringContaining(words));
+  it("needs --values if the file of a region may build on another that matters", async () => {
+    const withRegion = (values: string) => ({
+      "charts/web/values-prod.yaml": "replicas: 2\n",
+      "charts/web/values-prod-us.yaml": values,
+    });
+    const options = { environment: "prod-us" };
+    await expect(study(withRegion("region: us\n"), "charts/web", options)).rejects.toThrow(
+      /--values.*values-prod\.yaml/,
+    );
+    expect(await study(withRegion("replicas: 1\n"), "charts/web", options)).toEqual({
+      replicas: ["default 1"],
+      stated: [],
+      missing: [],
+    });
+  });
+
+  it("names beside each verdict a chart that has it as a subchart", async () => {
+    const files = {
+      "shop/Chart.yaml": 'name: shop\ndependencies: [{ name: web, repository: "file://../charts/web" }]\n',
+    };
+    expect((await study(files, "charts/web")).stated).toContainEqual(
+      expect.stringContaining("subchart of shop"),
+    );
   });
 
   it("is named beside each verdict if only another chart has values for production", async () => {

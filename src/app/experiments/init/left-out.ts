@@ -2,17 +2,21 @@
  * Names what a repository has beside the sources of a scenario, and what may still be a part of production.
  *
  * Without a deployer, only names show how a chart is installed. Where they leave that open, `init` warns, and the scenario states
- * its guess beside each verdict. For example, values-prod-us.yaml may be complete, or may build on values-prod.yaml.
+ * its guess beside each verdict. For example, a chart that has no values for production may run there with its defaults.
  */
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.js";
 import { groupedBy } from "../../../base/units/lists.js";
+import { valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
-import type { Warn } from "../../../experiments/input/bad-input.js";
+import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
+import { parseValues } from "../../../repository/deployers/context.js";
 import { type EnvironmentPart, isSameSource, lastValuesOf } from "../../../repository/deployments.js";
+import { valuesFilesIn } from "../../../repository/discovery/chart-roots.js";
 import { parentChartsOf, scanForScenario } from "../../../repository/discovery/scenario-search.js";
 import { isSamePath } from "../../../repository/discovery/walk.js";
 import { nameOf, sourceFolder } from "../../../repository/environments.js";
+import { entriesBelow } from "../../../repository/fixes/data.js";
 import type { RenderedRepository } from "../../../repository/repository.js";
 import type { Environment, Release } from "../../../repository/types.js";
 import type { Guess } from "../../../scenario/init/part.js";
@@ -25,13 +29,16 @@ interface LeftOut {
   readonly assumed?: ((path: string) => string) | undefined;
 }
 
-/** `production` are the environments that look like production. */
+/** `production` are the environments that look like production. Throws {@link BadInput}. */
 export function leftOutOf(
   { repository, environment }: EnvironmentPart,
   production: readonly Environment[],
   warn: Warn,
 ): Guess[] {
-  const others = production.filter(({ name }) => name !== environment.name);
+  const others = production.flatMap(({ name, releases }) =>
+    name === environment.name ? [] : releases.filter(isBareChart),
+  );
+  refuseUnknownLayers(environment, others, repository);
   const all = [
     ...unusedFiles(repository),
     ...(PRODUCTION.test(environment.name) ? otherCharts(environment, others, repository.root) : []),
@@ -62,30 +69,47 @@ function unusedFiles({ unused, root }: RenderedRepository): LeftOut[] {
     }));
 }
 
-/** A chart without values for the chosen environment is an environment of its own, and so is a more general values file. */
-function otherCharts(
+/** A chart without values for the chosen environment is an environment of its own, but may well run there. */
+function otherCharts({ name, releases }: Environment, others: readonly Release[], root: string): LeftOut[] {
+  return others.flatMap((release) => {
+    const values = lastValuesOf(release.source);
+    const isStudied = releases.some(({ source }) => isSameSource(source, release.source));
+    if (nameOf(release, root) !== undefined || (isStudied && values === undefined)) return [];
+    return {
+      path: values ?? sourceFolder(release.source),
+      warning: `it is left out, because it has no values for ${name}; if it runs there, add it to workload.manifests`,
+      assumed: (path: string) => `no pods of ${path}, which has no values for ${name}`,
+    };
+  });
+}
+
+/**
+ * values-prod-us.yaml may be complete, or may build on values-prod.yaml. A wrong guess could pass, or give a patch that overrides
+ * the replicas of the general file with fewer. The user has to say which it is, unless the regional file overrides all of it.
+ */
+function refuseUnknownLayers(
   { name, releases }: Environment,
-  others: readonly Environment[],
-  root: string,
-): LeftOut[] {
-  return others
-    .flatMap((other) => other.releases.filter(isBareChart))
-    .flatMap((release): LeftOut | LeftOut[] => {
-      const [stage, values] = [nameOf(release, root), lastValuesOf(release.source)];
-      const isStudied = releases.some(({ source }) => isSameSource(source, release.source));
-      if (stage === undefined && (values !== undefined || !isStudied))
-        return {
-          path: values ?? sourceFolder(release.source),
-          warning: `it is left out, because it has no values for ${name}; if it runs there, add it to workload.manifests`,
-          assumed: (path) => `no pods of ${path}, which has no values for ${name}`,
-        };
-      if (values === undefined || !isStudied || !name.startsWith(`${stage}-`)) return [];
-      return {
-        path: values,
-        warning: `it is left out; if ${name} builds on it, pass both files with --values`,
-        assumed: (path) => `${name} does not build on ${path}`,
-      };
-    });
+  others: readonly Release[],
+  { root, checkout: { from } }: RenderedRepository,
+): void {
+  const valuesIn = (file: string) => parseValues(from.readFile(file) ?? "");
+  const errors = releases.filter(isBareChart).flatMap(({ source }) => {
+    const files = valuesFilesIn(source);
+    const layers = files.map(valuesIn);
+    const isOverridden = (file: string): boolean =>
+      entriesBelow(valuesIn(file)).every(({ path }) =>
+        layers.some((data) => valueAt(data, path) !== undefined),
+      );
+    return others
+      .filter((other) => isSameSource(other.source, source) && name.startsWith(`${nameOf(other, root)}-`))
+      .flatMap((other) => lastValuesOf(other.source) ?? [])
+      .filter((general) => !isOverridden(general))
+      .map(
+        (general) =>
+          `${sourceFolder(source)}: expected --values with the files of ${name}, because ${files.at(-1)} may or may not build on ${general}; pass them in Helm's order, instead of --environment`,
+      );
+  });
+  if (errors.length > 0) throw new BadInput(errors);
 }
 
 function parentCharts({ releases }: Environment, { checkout }: RenderedRepository): LeftOut[] {
