@@ -24,6 +24,7 @@ import type { Actors } from "./manual-actions/actors.js";
 import type { Membership } from "./membership.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import type { PairedRuns } from "./paired-runs.js";
+import type { Rest } from "./rest.js";
 import { withDatabaseCauses } from "./results/conditions-leaders.js";
 import type { ClusterRecorder } from "./results/recorder.js";
 import { hasRepair, withRunbookStages } from "./results/runbook-stages.js";
@@ -37,6 +38,8 @@ export abstract class ClusterBase<Store extends ClusterStore> {
   abstract readonly recorder: ClusterRecorder;
   abstract readonly actors: Actors;
   abstract readonly earlyEnd: EarlyEnd | undefined;
+  /** It is undefined unless only the failures can disturb the cluster. */
+  abstract readonly rest: Rest | undefined;
   /** The events of this object's own components. */
   protected readonly events: SimulationPart<EventName>;
   readonly core: ClusterCore;
@@ -68,7 +71,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
   ) {
     const { stepsMax } = options;
     // A run that ends early changes the horizon of its model.
-    const model = given.earlyEnd || membership ? { ...given } : withTimeToFinish(given);
+    const model = given.earlyEnd || options.endsAtRest || membership ? { ...given } : withTimeToFinish(given);
     this.model = model;
     this.horizonUs = given.horizonUs;
     this.isReference = options.reference ?? options.literal ?? false;
@@ -90,7 +93,9 @@ export abstract class ClusterBase<Store extends ClusterStore> {
 
   /** Simulates up to the end of the run. */
   run(): void {
-    if (this.earlyEnd === undefined) this.sim.run(this.horizonUs);
+    const earliestEndUs = Math.min(this.model.earlyEnd?.fromUs ?? Infinity, this.horizonUs);
+    if (this.rest?.runUntilAtRest(earliestEndUs)) this.endNow();
+    else if (this.earlyEnd === undefined) this.sim.run(this.horizonUs);
     else {
       this.earlyEnd.run(this.horizonUs);
       this.endNow();
@@ -113,12 +118,13 @@ export abstract class ClusterBase<Store extends ClusterStore> {
       sim.steps,
       components.warnings(),
       this.options.pendingReasons,
-      paired,
+      paired && { ...paired, atRestUntilUs: this.rest?.untilUs },
       runbooks,
     );
-    const end = (model.finishJobs ?? model.earlyEnd) && {
+    const hasEndedAtRest = this.rest?.hasEndedRun === true;
+    const end = (model.finishJobs ?? model.earlyEnd ?? hasEndedAtRest) && {
       endUs: model.horizonUs,
-      ...(this.earlyEnd?.isSettled && { isSettled: true as const }),
+      ...((hasEndedAtRest || this.earlyEnd?.isSettled) && { isSettled: true as const }),
     };
     return components.appendResults(
       {
@@ -130,6 +136,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
           interventionsUs: interventionTimesUs(runbooks),
           ...run.facts,
           ...(pending.length > 0 && { pendingRunbooks: pending }),
+          ...(hasEndedAtRest && { hasEndedAtRest }),
         },
       },
       model.horizonUs,

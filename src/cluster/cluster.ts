@@ -57,6 +57,7 @@ import { Monitoring } from "./manual-actions/monitoring.js";
 import { NodeUpgrades } from "./manual-actions/node-upgrades.js";
 import { centreStoresOf } from "./model/data.js";
 import type { Model } from "./model/model.js";
+import { staysAtRest } from "./model/stays-at-rest.js";
 import { NetworkState } from "./network/network.js";
 import { Reroutings } from "./network/reroutings.js";
 import { externalLocation } from "./network/rules/locations.js";
@@ -65,6 +66,7 @@ import { NodeLeases } from "./nodes/leases.js";
 import type { PairedRuns } from "./paired-runs.js";
 import { PlaybackRecorder } from "./playback/playback-recorder.js";
 import { KueueController } from "./queues/kueue-controller.js";
+import { Rest } from "./rest.js";
 import { createRecorder } from "./results/create-recorder.js";
 import { DataItems } from "./results/data-items.js";
 import { EtcdLosses } from "./results/etcd-losses.js";
@@ -288,6 +290,9 @@ export class Cluster extends ClusterBase<ClusterStore> {
   );
   readonly earlyEnd = this.add(
     this.model.earlyEnd && new EarlyEnd(this.sim, this.model.earlyEnd, this.actors, this.model),
+  );
+  readonly rest: Rest | undefined = this.add(
+    !this.isReference && staysAtRest(this.model) ? new Rest(this, this.model, this.options) : undefined,
   );
   readonly descheduler = this.add(
     this.model.descheduler && new Descheduler(this.core, this.model.descheduler),

@@ -8,20 +8,20 @@ import type { Simulation } from "../engine/simulation.js";
 import type { EventName } from "./events.js";
 import { lastRepairUs } from "./failures/failure-times.js";
 import type { Actors } from "./manual-actions/actors.js";
-import type { Model } from "./model/model.js";
+import type { Model, SettlingTimes } from "./model/model.js";
 
 export class EarlyEnd {
   /** Whether the run has ended because nothing more was to be expected. */
   isSettled = false;
   readonly #sim: Simulation<EventName>;
-  readonly #model: NonNullable<Model["earlyEnd"]>;
+  readonly #model: SettlingTimes;
   readonly #actors: Pick<Actors, "lastBusyUs">;
   /** The last repair so far, or a later one that the scenario states. */
   #repairedUs: Micros;
 
   constructor(
     sim: Simulation<EventName>,
-    model: NonNullable<Model["earlyEnd"]>,
+    model: SettlingTimes,
     actors: Pick<Actors, "lastBusyUs">,
     { failures, linksAfterPowerUs = 0 }: Pick<Model, "failures" | "linksAfterPowerUs">,
   ) {

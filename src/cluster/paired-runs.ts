@@ -25,6 +25,8 @@ export interface PairedRuns {
   simulate(change: RunChange, untilUs: Micros): Simulated;
   /** The run may last beyond `untilUs`, so that others can share it. */
   withoutFailures(untilUs: Micros, change: RunChange): UserRecord;
+  /** Set if the run was at rest until its first failure, at this time (rest.ts). */
+  readonly atRestUntilUs?: Micros | undefined;
   /** Whether no run may be skipped or shared. */
   readonly isReference: boolean;
 }

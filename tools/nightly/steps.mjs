@@ -119,6 +119,7 @@ export function nightlySteps(seed) {
       "laws/confirmed-plans",
       "laws/harm-is-no-gain",
       "laws/longer-run",
+      "laws/rest",
       "laws/same-judgement-plans",
     ]),
     // A seed has seven challenges, and takes about a minute.

@@ -487,7 +487,9 @@ export interface Replication {
     readonly slowedCommits?: readonly SlowedCommit[];
     /** The workloads behind the global Services whose callers moved from one remote cluster to another. */
     readonly redirected?: readonly string[];
-    /** The conditions of the same run without its failures, if a bad state made the runner simulate that. */
+    /** Set if `RunOptions.endsAtRest` has shortened the run. Such a run is never shown or stored. */
+    readonly hasEndedAtRest?: true;
+    /** The conditions of the same run without its failures, if a bad state made the runner ask for them. */
     readonly conditionsWithoutFailures?: readonly ConditionRow[];
   };
   readonly pods: readonly PodRow[];

@@ -144,6 +144,11 @@ export class Application {
     );
   }
 
+  get isAtRest(): boolean {
+    const hasTwoWriters = this.#rivals.rows().some(({ untilUs }) => untilUs === null);
+    return Math.min(this.nextUs, this.steps.nextUs) === Infinity && !hasTwoWriters && !this.isDamaged;
+  }
+
   add(pod: PodRecord, role: Role): void {
     if (this.#shards !== undefined) this.#shards.add(pod, role);
     else

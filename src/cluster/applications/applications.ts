@@ -174,6 +174,14 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     return [...this.all, ...this.placed.all.map(({ application }) => application)];
   }
 
+  /** Whether no store waits for a time, and none loses more writes the longer the run lasts. */
+  get isAtRest(): boolean {
+    return (
+      this.withPlaced.every(({ isAtRest }) => isAtRest) &&
+      this.copies.all.every(({ nextUs }) => nextUs === Infinity)
+    );
+  }
+
   get #counted(): Application[] {
     return [...this.all, ...this.placed.counted.map(({ application }) => application)];
   }

@@ -10,6 +10,7 @@ import { mergeHistories } from "../requests/success-history.js";
 import { comparedUntilUs } from "./comparisons.js";
 import { counterfactualsOf, type Suspect } from "./counterfactuals.js";
 import { isOngoing, lowestRate, type OutageRules, outagesIn, type UserView } from "./outage-periods.js";
+import { withOwnControl } from "./own-control.js";
 import { type BlameContext, ServiceBlame } from "./service-blame.js";
 import { type SuspectedStep, stepTrialsOf } from "./step-trials.js";
 import { triedAmong, triedOutages } from "./tried-failures.js";
@@ -36,7 +37,9 @@ export class RunBlame {
     const tried = triedAmong(suspects);
     const untilUs = comparedUntilUs(outages, rules);
     const singlyUntilUs = comparedUntilUs(triedOutages(outages, tried, rules), rules);
-    const runs = paired && counterfactualsOf(model, suspects, paired, { untilUs, singlyUntilUs });
+    const runs =
+      paired &&
+      counterfactualsOf(model, suspects, withOwnControl(paired, record, rules), { untilUs, singlyUntilUs });
     const stepTrials = paired ? stepTrialsOf(model, runbooks, paired, untilUs) : [];
     const [{ warmUpUs }, isReference] = [model, paired?.isReference === true];
     this.context = { suspects, tried, stepTrials, rules, detectionUs, warmUpUs, runs, isReference };

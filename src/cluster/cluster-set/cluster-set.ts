@@ -143,6 +143,7 @@ export class ClusterSet extends ClusterBase<SetStore> {
       shiftTraffic: (centres, isAway, stepUs) => this.traffic.shiftTraffic(centres, isAway, stepUs),
     }),
   );
+  readonly rest = undefined;
   readonly earlyEnd = this.add(
     this.model.earlyEnd && new EarlyEnd(this.sim, this.model.earlyEnd, this.actors, this.model),
   );

@@ -121,6 +121,11 @@ export class Load {
     sim.after(this.#stepUs, sim.kinds["load-step"], 0);
   }
 
+  /** Whether the queues fail no requests, and each further step is like the last until something else changes. */
+  get isSteady(): boolean {
+    return this.#steady.isSteady;
+  }
+
   onSuccessRate(listener: SuccessRateListener): void {
     this.#successRateListeners.push(listener);
   }

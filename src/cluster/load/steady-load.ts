@@ -16,6 +16,10 @@ export class SteadyLoad {
   #state: readonly number[] | undefined;
   #isSteady = false;
 
+  get isSteady(): boolean {
+    return this.#isSteady;
+  }
+
   /** Must be called when pods or request paths have changed. */
   disturb(): void {
     this.#state = undefined;

@@ -61,8 +61,8 @@ export interface Model {
   readonly horizonUs: Micros;
   /** Set if only the arrivals end at the horizon, and the run continues until its jobs have finished. */
   readonly finishJobs?: true;
-  /** If set, a run ends before the horizon: from `fromUs` on, once no runbook has worked for `quietUs`. */
-  readonly earlyEnd?: { readonly fromUs: Micros; readonly quietUs: Micros } | undefined;
+  /** If set, a run ends before the horizon, once it has settled. */
+  readonly earlyEnd?: SettlingTimes | undefined;
   readonly topology: Topology;
   /** Who repairs and upgrades the nodes. `providerOfNode` gives that of each node. */
   readonly provider?: ProviderName;
@@ -147,6 +147,12 @@ export interface Model {
   readonly cluster?: number;
 }
 
+/** A run has settled from `fromUs` on, once no runbook has worked and no failure was repaired for `quietUs`. */
+export interface SettlingTimes {
+  readonly fromUs: Micros;
+  readonly quietUs: Micros;
+}
+
 export interface StartedObjects {
   /** What was written to the API after `objects` had been applied. */
   readonly writes: readonly TimedWrite[];
@@ -220,6 +226,11 @@ export interface RunOptions {
    * depends on them.
    */
   readonly runbookCredit?: boolean;
+  /**
+   * Set it if nothing reads the means, the time series or the length of the run. The run then ends once it has settled, provided
+   * that the cluster is at rest (rest.ts), and has `facts.hasEndedAtRest`.
+   */
+  readonly endsAtRest?: SettlingTimes | undefined;
   /** Leave out the yearly downtime of a failure with rates, unless continuing the run is enough to measure it. */
   readonly defersCost?: boolean;
   /** Set to false to skip the audit of isolation rules. */

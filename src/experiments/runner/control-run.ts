@@ -66,6 +66,14 @@ export function withControlRun(run: Replication, ended: EndedSimulation): Replic
       isBadState(row, endUs) && !impliesFailure(row) && !isQueueing(row) && (row.untilUs ?? endUs) > firstUs,
   );
   if (!ended.options.controlRun || !mayBeCaused) return run;
-  const conditionsWithoutFailures = ended.paired.controlRun(endUs).conditions;
+  const conditionsWithoutFailures =
+    conditionsAtRest(run, ended.cluster.rest?.untilUs) ?? ended.paired.controlRun(endUs).conditions;
   return { ...run, facts: { ...run.facts, conditionsWithoutFailures } };
+}
+
+/** A cluster at rest would get no further condition. Returns undefined if one was still open, whose end is then unknown. */
+function conditionsAtRest({ conditions = [] }: Replication, atRestUntilUs: Micros | undefined) {
+  if (atRestUntilUs === undefined) return undefined;
+  const earlier = conditions.filter(({ fromUs }) => fromUs < atRestUntilUs);
+  return earlier.every(({ untilUs }) => untilUs !== null && untilUs < atRestUntilUs) ? earlier : undefined;
 }
