@@ -20,4 +20,4 @@ export interface AssessedScenario extends Version {
 }
 
 export type AssessOptions = FollowUpOptions &
-  Pick<ChallengeOptions, "isWanted" | "unoptimised" | "onSampling">;
+  Pick<ChallengeOptions, "isWanted" | "unoptimised" | "onSampling" | "onFail" | "endsAtFail" | "keptSamples">;

@@ -194,6 +194,8 @@ export interface RecoveryRow extends MeasuredRow {
   readonly atRisk?: true;
   /** Set if other placements were searched for a miss of what this row meets. */
   readonly isSearched?: true;
+  /** Set if the challenge has left out some or all of those placements, because the scenario fails elsewhere. */
+  readonly isUnsearched?: true;
   /** Set if the RTO rests on too few pods, whose overload is not simulated. See `carriedLoad`. */
   readonly assumesCapacity?: true;
   /** The metrics whose objectives were missed. */

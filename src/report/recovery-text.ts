@@ -39,15 +39,16 @@ export function hiddenText<Row extends RecoveryRow>(
   const resultOf = ({ result, atRisk }: Row) => (atRisk && result !== "missed" ? "atRisk" : result);
   const count = (result: RecoveryResult | "atRisk"): number =>
     countOf(hidden.filter((row) => resultOf(row) === result));
+  const met = soFar("met", hidden.some(isMetSoFar));
   const parts = [
     ...(count("missed") > 0 ? [`${count("missed")} missed`] : []),
     ...(count("atRisk") > 0 ? [`${count("atRisk")} at risk`] : []),
     ...(count("warn") > 0 ? [`${count("warn")} with a warning`] : []),
-    ...(count("met") > 0 ? [`${count("met")} met`] : []),
+    ...(count("met") > 0 ? [`${count("met")} ${met}`] : []),
   ];
   const total = countOf(hidden);
   const more = `… and ${counted(total, `more ${noun}`)}`;
-  if (total > 1 && count("met") === total) return `${more}, all met.`;
+  if (total > 1 && count("met") === total) return `${more}, all ${met}.`;
   return `${more}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
 }
 
@@ -167,34 +168,41 @@ export function manualActionCell({ rto, manualAction }: RecoveryRow): string {
 export const METRIC_NAMES: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO", writesLost: "RPO" };
 
 /** A bare "met" is about all of the row's figures. Otherwise the cell says which objective was met. */
-export function resultCell({
-  result,
-  missed,
-  bounded,
-  rto,
-  store,
-  isCache,
-  isUndecided,
-  isUncovered,
-  atRisk,
-}: RecoveryRow): string {
+export function resultCell(row: RecoveryRow): string {
+  const { result, missed, isUndecided, isUncovered, atRisk, isUnsearched } = row;
   if (atRisk && result !== "missed") return "at risk";
   if (isUndecided) return "not decided";
   if (result === "none") return isUncovered ? "not covered" : "no objective";
   if (result === "warn") return "warning";
   if (result === "met") {
-    const met = bounded.map((metric) => METRIC_NAMES[metric] ?? metric);
-    const figures = [...(rto === null ? [] : ["RTO"]), ...(store === null || isCache ? [] : ["RPO"])];
-    if (figures.every((name) => met.includes(name))) return "met";
-    const figure = figures.find((name) => met.includes(name));
-    if (figure !== undefined) return `${figure} met`;
-    if (bounded.includes(REQUIREMENTS)) return "recovers";
-    if (bounded.includes("fullCapacity")) return "capacity met";
-    return bounded.includes("availability") ? "availability met" : "no objective";
+    const met = metText(row);
+    return met === undefined ? "no objective" : soFar(met, isUnsearched);
   }
   const names = new Set(missed.map((metric) => METRIC_NAMES[metric]));
   if (names.has(undefined)) return "missed";
   return `${names.size > 1 ? "both" : [...names].join()} missed`;
+}
+
+function metText({ bounded, rto, store, isCache }: RecoveryRow): string | undefined {
+  const met = bounded.map((metric) => METRIC_NAMES[metric] ?? metric);
+  const figures = [...(rto === null ? [] : ["RTO"]), ...(store === null || isCache ? [] : ["RPO"])];
+  if (figures.every((name) => met.includes(name))) return "met";
+  const figure = figures.find((name) => met.includes(name));
+  if (figure !== undefined) return `${figure} met`;
+  if (bounded.includes(REQUIREMENTS)) return "recovers";
+  if (bounded.includes("fullCapacity")) return "capacity met";
+  return bounded.includes("availability") ? "availability met" : undefined;
+}
+
+/** Marks a good result that has not had its whole challenge. {@link UNSEARCHED_NOTE} explains that. */
+export function soFar(text: string, isUnsearched: boolean | undefined): string {
+  return isUnsearched ? `${text} so far` : text;
+}
+
+export const UNSEARCHED_NOTE = "So far: not searched for risks after the FAIL.";
+
+export function isMetSoFar({ result, isUnsearched, atRisk }: RecoveryRow): boolean {
+  return result === "met" && isUnsearched === true && !atRisk;
 }
 
 export const RESULT_HEALTH: Readonly<Record<RecoveryResult, Health>> = {

@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import { cross } from "d3-array";
 import { afterAll, expect, it } from "vitest";
-import { screenedSamples } from "../../src/assessment/challenge/screened-samples.js";
 import { PolicyRunError } from "../../src/base/policy-run-error.js";
 import { MINUTE } from "../../src/base/units/time.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
@@ -12,7 +11,7 @@ import { keepingWorkers } from "../../src/experiments/runner/idle-workers.js";
 import { compileWithFailures } from "../../src/outages/compile-failures.js";
 import { answerInWorkers } from "../../src/placement/pools/parallel-check.js";
 import { Workspace } from "../app/cli/harness.js";
-import { openedOf } from "../assessment/challenge/support.js";
+import { openedOf, samplesOf } from "../assessment/challenge/support.js";
 import { nodePool, sizedWorkload, writeScenario } from "../small-scenario.js";
 import { RUNBOOK } from "../work/jobs.js";
 
@@ -24,10 +23,7 @@ const atUs = 3 * MINUTE;
 it("takes the same samples when workers divide them", () =>
   keepingWorkers(async () => {
     const { version } = await openedOf(RUNBOOK, true);
-    const samplesWith = async (workers: number) => {
-      const { ownPlacements, samples } = await screenedSamples(version, { atUs, pool: { workers } }, 2);
-      return { ownPlacements, samples };
-    };
+    const samplesWith = (workers: number) => samplesOf(version, atUs, workers, 2);
     const alone = await samplesWith(0);
     expect(alone.samples.length).toBeGreaterThan(100);
     expect(await samplesWith(2)).toEqual(alone);
@@ -44,7 +40,7 @@ export default definePolicy({ name: "tired", description: "Fails late", filter()
   );
   const file = writeScenario(workspace, { a: [nodePool("app", 2)] }, [sizedWorkload("web", 2, 1)]);
   const opened = await openScenario(file, { policy: [join(workspace.folder, policy)] }, "first");
-  const sampled = screenedSamples(await compileWithFailures(opened), { atUs, pool: { workers } }, 1);
+  const sampled = samplesOf(await compileWithFailures(opened), atUs, workers);
   await expect(sampled).rejects.toBeInstanceOf(PolicyRunError);
   await expect(sampled).rejects.toMatchObject({ message: "too many calls", line: 3 });
 });

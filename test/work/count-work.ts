@@ -17,8 +17,10 @@ export interface Work {
   readonly timelessSchedulingCycles: number;
 }
 
-/** `job` must start no workers. */
-export async function countWork<Result>(job: () => Promise<Result>): Promise<Work & { result: Result }> {
+/** `job` must start no workers. It gets a function that returns the number of simulations so far. */
+export async function countWork<Result>(
+  job: (simulationsSoFar: () => number) => Promise<Result>,
+): Promise<Work & { result: Result }> {
   const started: Simulated[] = [];
   const cycles = { schedulingCycles: 0, timelessSchedulingCycles: 0 };
   let depth = 0;
@@ -45,7 +47,7 @@ export async function countWork<Result>(job: () => Promise<Result>): Promise<Wor
   // Whether a shared warm-up is still there must not depend on the garbage collector.
   vi.stubGlobal("WeakRef", StrongRef);
   try {
-    const result = await job();
+    const result = await job(() => workOf(started).simulations);
     return { result, ...workOf(started), ...cycles };
   } finally {
     ClusterBase.prototype.start = start;

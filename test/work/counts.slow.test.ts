@@ -10,12 +10,15 @@ import { textOf } from "../assessment/challenge/support.js";
 import { countWork, type Work } from "./count-work.js";
 import { JOBS } from "./jobs.js";
 
+/** A job that fails also has the simulations that it made before it said so. */
+type Counts = Work & { readonly simulationsBeforeFail?: number };
+
 const FILE = new URL("counts.json", import.meta.url);
 const IS_WRITING = process.env.SEATRIAL_WRITE_COUNTS === "1";
 /** A gain that is not recorded could be lost again unnoticed. */
 const FALL_MAX = 0.2;
 
-const recorded: Record<string, Work> = JSON.parse(readFileSync(FILE, "utf8"));
+const recorded: Record<string, Counts> = JSON.parse(readFileSync(FILE, "utf8"));
 const workspace = new Workspace();
 
 afterAll(() => {
@@ -23,26 +26,35 @@ afterAll(() => {
   if (IS_WRITING) writeFileSync(FILE, `${JSON.stringify(recorded, undefined, 2)}\n`);
 });
 
-describe.each(Object.entries(JOBS))("%s", (name, { spec, command, flags }) => {
-  const resultsWith = async (workers: number) => {
+describe.each(Object.entries(JOBS))("%s", (name, { spec, command, flags, fails }) => {
+  const resultsWith = async (workers: number, onErrorLine?: (line: string) => void) => {
     rmSync(join(workspace.folder, name), { recursive: true, force: true });
     const file = workspace.write(`${name}.yaml`, textOf(spec));
     const args = [command, file, ...flags, "--out", name, `--workers=${workers}`];
-    const { code, stdout, stderr } = await workspace.inProcess(...args);
+    const { code, stdout, stderr } = await workspace.watched(args, onErrorLine);
     // A job that ends early would look cheap.
-    expect(code, stderr).toBe(0);
+    expect(code, stderr).toBe(fails ? 1 : 0);
     return { stdout, files: workspace.allTexts(name) };
   };
-  let withoutWorkers: Work & { result: object };
+  let withoutWorkers: Counts & { result: object };
   beforeAll(async () => {
-    withoutWorkers = await countWork(() => resultsWith(0));
+    let simulationsBeforeFail: number | undefined;
+    const work = await countWork((simulationsSoFar) =>
+      resultsWith(0, (line) => {
+        if (line.startsWith("Verdict (FAIL)")) simulationsBeforeFail ??= simulationsSoFar();
+      }),
+    );
+    withoutWorkers = {
+      ...work,
+      ...(fails && { simulationsBeforeFail: simulationsBeforeFail ?? work.simulations }),
+    };
   });
 
   it("takes no more work than recorded", () => {
     const { result: _, ...work } = withoutWorkers;
     if (IS_WRITING) recorded[name] = work;
     const changes = Object.entries(work).flatMap(([key, count]) => {
-      const before = recorded[name]?.[key as keyof Work];
+      const before = recorded[name]?.[key as keyof Counts];
       const isHeld = before !== undefined && count <= before && count >= (1 - FALL_MAX) * before;
       return isHeld ? [] : `${key} changed from ${before} to ${count}`;
     });

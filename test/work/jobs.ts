@@ -42,6 +42,12 @@ export const RUNBOOK = specOf(
   { a: 2, b: 1, c: 1 },
 );
 
+/** Its own runs have the pods in two centres, but a new cluster can have both in one. The horizon is longer than any trial needs. */
+export const LUCKY = specOf(app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") }), {
+  horizon: "1h",
+  objectives: [rto(WEB)],
+});
+
 const MARGINS = specOf(app("web", 3), { objectives: [rto(WEB)] }, {}, { a: 1, b: 1, c: 1 });
 
 const PLAN = specOf(
@@ -51,10 +57,18 @@ const PLAN = specOf(
   { a: 1, b: 1, c: 1 },
 );
 
+interface Job {
+  readonly spec: object;
+  readonly command: string;
+  readonly flags: readonly string[];
+  readonly fails?: true;
+}
+
 /** Each command gets its scenario as the first argument. */
-export const JOBS: Readonly<Record<string, { spec: object; command: string; flags: readonly string[] }>> = {
+export const JOBS: Readonly<Record<string, Job>> = {
   comparison: { spec: POLICIES, command: "compare", flags: [] },
   eachFailure: { spec: RUNBOOK, command: "run", flags: ["--each-failure", "--replications=1"] },
+  fail: { spec: LUCKY, command: "run", flags: ["--each-failure", "--replications=1"], fails: true },
   margins: { spec: MARGINS, command: "run", flags: ["--each-failure", "--margins", "--replications=1"] },
   plan: { spec: PLAN, command: "plan", flags: ["--survive=anyZone", "--drained=1", "--replications=1"] },
 };

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { type ExperimentEnd, experimentFails } from "../../assessment/exit-code.js";
 import { listText } from "../../base/words.js";
 import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
-import type { Experiment, ResultSoFar } from "../../experiments/execution/kind.js";
+import type { Experiment, MainRunListener, ResultSoFar } from "../../experiments/execution/kind.js";
 import { leftResultsText, RESUME_HINT } from "../../experiments/results/complete-results.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { ExperimentDetails } from "../experiments/open.js";
@@ -18,6 +18,7 @@ import { interruptible } from "./interrupt.js";
 import { openReport } from "./open-page.js";
 import { type ExecutionOptions, type OutputOptions, poolOf } from "./options.js";
 import { type ProgressDisplay, withProgress } from "./progress.js";
+import { quietPeriod } from "./quiet-period.js";
 import type { Terminal } from "./terminal.js";
 
 /** Opens and runs the experiment, prints its results and returns the exit code. */
@@ -57,6 +58,7 @@ async function runOpened(
         onProgress: display.countdown(experiment.head.name),
         progressOf: (step: string) => display.progressOf(step),
         onResultSoFar: (result: ResultSoFar) => terminal.err(soFarLine(result)),
+        onRowSoFar: rowPrinter(terminal),
       }),
     });
     display.end();
@@ -97,6 +99,20 @@ function endOf({ details, verdicts }: Execution<ExperimentDetails>): ExperimentE
       ? { isAdvisory: details.isAdvisory === true, bestPasses: details.answer.choice?.passes !== false }
       : undefined;
   return { judgement: details?.answer.judgement, verdicts, layouts };
+}
+
+/** The rows of runs that take longer than this are printed as they end. */
+const ROWS_AFTER_MS = 1_000;
+
+function rowPrinter(terminal: Terminal): MainRunListener["onRow"] {
+  const isDue = quietPeriod(terminal, ROWS_AFTER_MS);
+  const waiting: Parameters<MainRunListener["onRow"]>[0][] = [];
+  return (row) => {
+    waiting.push(row);
+    if (!isDue()) return;
+    for (const text of waiting.splice(0).flatMap((textOf) => textOf() ?? []))
+      terminal.err(`So far, ${text}.`);
+  };
 }
 
 /** It has no label unless something is wrong, because only the whole result can be a PASS. */

@@ -236,6 +236,6 @@ export function noChallengeOption(): Option {
 export function failOnRiskOption(): Option {
   return new Option(
     "--fail-on-risk",
-    "exit with 1 if an objective is met, but missed on a placement that the cluster can get",
+    "exit with 1 if an objective is met, but missed on a placement that the cluster can get; search for those even after a FAIL",
   );
 }

@@ -59,19 +59,24 @@ export class ProgressDisplay {
     return ({ finished, total, resumed = 0, running = 0 }) => {
       if (finished === total) return this.#update(doneText(total));
       const done = finished + running;
-      const leftSeconds = (((Date.now() - startedMs) / 1000) * (total - done)) / (done - resumed);
       const runs = total === 1 ? "" : `, ${finished} of ${total} runs`;
-      const left = durationText(Math.ceil(leftSeconds) * SECOND);
-      this.#update(`${Math.floor((100 * done) / total)}%${runs}, about ${left} left`);
+      this.#update(
+        `${Math.floor((100 * done) / total)}%${runs}${leftText(startedMs, done - resumed, total - done)}`,
+      );
     };
   }
 
-  /** Begins a step. It can have several batches of runs, and overlap with other steps. */
+  /**
+   * Begins a step. It can have several batches of runs, and overlap with other steps. A batch ends when `finished` reaches
+   * `total`, which a search estimates.
+   */
   progressOf(step: string): OnProgress {
+    const startedMs = Date.now();
     let earlier = 0;
-    const onProgress: OnProgress = ({ finished, total }) => {
+    const onProgress: OnProgress = ({ finished, total, running = 0 }) => {
       if (finished < total) {
-        this.#open.set(onProgress, `${step}, ${earlier + finished} of ${earlier + total} runs`);
+        const left = leftText(startedMs, earlier + finished + running, total - finished - running);
+        this.#open.set(onProgress, `${step}, ${earlier + finished} of ${earlier + total} runs${left}`);
       } else {
         earlier += total;
         this.#open.delete(onProgress);
@@ -92,4 +97,12 @@ export class ProgressDisplay {
 
 function doneText(runs: number): string {
   return `${counted(runs, "run")} done`;
+}
+
+/** It is empty until a run has shown how long one takes. */
+function leftText(startedMs: number, doneRuns: number, leftRuns: number): string {
+  const leftSeconds = (((Date.now() - startedMs) / 1000) * leftRuns) / doneRuns;
+  return doneRuns > 0 && leftSeconds > 0
+    ? `, about ${durationText(Math.ceil(leftSeconds) * SECOND)} left`
+    : "";
 }

@@ -6,7 +6,7 @@ import type { Headline } from "../../report/summary/types.js";
 import { type ExperimentDetails, type OpenExperimentOptions, openExperiment } from "./open.js";
 
 export interface AssessFilesOptions
-  extends Omit<OpenExperimentOptions, "survive" | "drained" | "expectRuns" | "failOnRisk">,
+  extends Omit<OpenExperimentOptions, "survive" | "drained" | "expectRuns">,
     Partial<Pick<InMemoryOptions, "workers" | "signal" | "onProgress">> {}
 
 export interface AssessedFiles extends Omit<ExperimentEvaluation<ExperimentDetails>, "write"> {

@@ -3,6 +3,8 @@
  * for a single variant of a Study.
  */
 
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
+import { KeptSamples } from "../../assessment/challenge/kept-samples.js";
 import { omissionOfScenario } from "../../assessment/challenge/left-out.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
@@ -46,6 +48,7 @@ import type { Summary } from "../../report/summary/types.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import { relativePath } from "../../scenario/paths.js";
 import { sourceEntries } from "../../scenario/rendered-sources.js";
+import { failFirstOptions, watchRuns } from "./early-answers.js";
 import { FIX_FILES } from "./fix-files.js";
 import { checkFollowUp, checkSurvive } from "./follow-up-options.js";
 import { PENDING, PendingParts } from "./pending.js";
@@ -147,6 +150,9 @@ export async function openScenarioExperiment(
       ...(kinds.length > 0 && { tried: [], namesPolicies: !isDefaultChoice }),
     },
     plan: planWith({}),
+    ...(scenario.policies.length === 1 && {
+      watchRuns: (listener) => watchRuns({ compiled: scenario, objectives }, listener),
+    }),
     source: {
       command: "compare",
       entryFiles: [opened.parsed.file],
@@ -184,8 +190,10 @@ export async function openScenarioExperiment(
       const result = shard ? undefined : ownResult(experiment.setup, outcomes);
       const ranked =
         result && ((some?: CandidateEvidence) => resultsWith(experiment.setup, result, some).results);
+      const keptSamples = kinds.length > 0 ? new KeptSamples() : undefined;
+      const failFirst = purpose === "verdict" && failFirstOptions(options, runner);
       const assessed = isAssessed
-        ? await assessPolicies(subject, ranked, { ...runner, onSampling })
+        ? await assessPolicies(subject, ranked, { ...runner, onSampling, keptSamples, ...failFirst })
         : undefined;
       const fits =
         isAssessed &&
@@ -193,7 +201,10 @@ export async function openScenarioExperiment(
         (await (
           await import("../../capacity/loss-fits.js")
         ).lossFitsOf(compiled, opened.parsed.scenario.spec, runner));
-      parts.ended(PENDING.placements, assessed?.length === scenario.policies.length);
+      parts.ended(
+        PENDING.placements,
+        assessed?.length === scenario.policies.length && !assessed.some(wasStopped),
+      );
       const plans =
         survive && (await (await import("./policy-plans.js")).planPolicies(opened, survive, runner));
       parts.ended(PENDING.needs);
@@ -205,7 +216,10 @@ export async function openScenarioExperiment(
       };
       const tried =
         kinds.length > 0 &&
-        (await tryContenders(subject, kinds, result && assessedResults(challenged, result).report, runner));
+        (await tryContenders(subject, kinds, result && assessedResults(challenged, result).report, {
+          ...runner,
+          keptSamples,
+        }));
       parts.ended(PENDING.losses);
       const setup = { ...challenged, ...(tried && { tried }) };
       parts.announce(() => {
@@ -253,6 +267,10 @@ export async function openScenarioExperiment(
       };
     },
   };
+}
+
+function wasStopped({ omission }: ChallengeRecord): boolean {
+  return omission?.cause === "stopped";
 }
 
 /** Nearly every chart gets a warning, which must not make the report depend on the current folder. */

@@ -12,7 +12,7 @@
  *   states      `STATES` in states/table.ts has the other times of the day, such as the peak. Each gets all of the above.
  *
  * The depth (depth.ts) ends the work early: `passesAt` in passes.ts leaves out the histories, doubts/search.ts the doubts, and
- * states/search.ts the states that can only warn.
+ * states/search.ts the states that can only warn. That file also puts first what can fail the scenario, and stops after a FAIL.
  *
  * For example, `web` has two replicas that are spread over nodes, and must recover within 3m from the loss of centre a. Its three
  * own runs take at most 50s. The record has 280 samples, 2 simulations, the risk that both pods are in centre a, and a chosen
@@ -34,10 +34,12 @@ import type { TriedPolicy } from "../choice/loss-trials.js";
 import type { ChallengeDepth } from "../depth.js";
 import { doubtsAbout } from "../doubts/table.js";
 import { missingChallenge, type Reason } from "../judgement/reasons.js";
+import type { CertainFail } from "./certain-fail.js";
 import type { ChosenRun } from "./chosen-runs.js";
 import { policyErrorOf } from "./policy-errors.js";
 import type { PlacementFindings } from "./risks.js";
 import { canChallenge, coverageOf, lacksFixedTimes, statesToTry } from "./scope.js";
+import { SearchProgress } from "./search-progress.js";
 import { type WitnessBases, witnessBases } from "./witness-scenario.js";
 
 /** The result of a challenge. It is plain data, which a shard stores. */
@@ -60,11 +62,14 @@ interface SinglePolicyScenario {
   readonly known: (replication: number) => CompactRun | undefined;
 }
 
-/** Returns undefined if it was interrupted. An error of ours is thrown, because no verdict may rest on it. */
+/**
+ * Returns undefined if it was interrupted, unless it has told `onFail` of a FAIL, which then stands. An error of ours is thrown,
+ * because no verdict may rest on it.
+ */
 export async function challengeScenario(
   subject: AssessedScenario,
   depth: ChallengeDepth,
-  { progressOf, ...runner }: AssessOptions,
+  { progressOf, onFail, ...runner }: AssessOptions,
 ): Promise<ChallengeRecord | undefined> {
   if (runner.signal?.aborted === true) return undefined;
   const { purpose } = subject;
@@ -80,10 +85,27 @@ export async function challengeScenario(
   const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
   const isCovered = coverageOf(version);
   const isWanted = (turn: FailureModel): boolean => isCovered(turn) && (runner.isWanted?.(turn) ?? true);
-  const options = { ...runner, depth, purpose, isWanted, known, ...(onProgress && { onProgress }) };
+  const progress = onProgress && new SearchProgress(onProgress);
+  let failingRun: ChosenRun | undefined;
+  const noteFail = (found: CertainFail): void => {
+    failingRun ??= found.chosen;
+    onFail?.(found);
+  };
+  // After a later error in a policy file, no run of the challenge counts, so none is certain to.
+  const listener = onFail !== undefined && policy.file === undefined && { onFail: noteFail };
+  const options = { ...runner, ...listener, depth, purpose, isWanted, known, progress };
+  const unsearched = { ...emptyRecord, findings: { ...emptyRecord.findings, searches: [] } };
   try {
     const challenge = await challengeInAllStates(opened, version, options);
-    if (challenge === undefined) return undefined;
+    if (challenge === undefined)
+      return (
+        failingRun && {
+          ...unsearched,
+          chosenRuns: [failingRun],
+          omission: missingChallenge({ cause: "stopped" }),
+        }
+      );
+    progress?.end();
     const { chosenRuns, ...findings } = challenge;
     const hasWitness = [...findings.risks, ...findings.untried, ...(findings.deciding ?? [])].length > 0;
     const bases = hasWitness ? witnessBases(opened, version.compiled.model.terms) : {};
@@ -100,7 +122,7 @@ export async function challengeScenario(
       policy: policy.name,
       error: policyErrorOf(error, policy),
     });
-    return { ...emptyRecord, findings: { ...emptyRecord.findings, searches: [] }, omission };
+    return { ...unsearched, omission };
   }
 }
 
@@ -120,15 +142,11 @@ export async function assessUnderOtherLosses(
   if (kinds.length === 0) return { policy: candidate, trials: [] };
   const { tryOtherLosses } = await import("./other-losses.js");
   const onProgress = progressOf?.(`${candidate} under other losses`);
+  const progress = onProgress && new SearchProgress(onProgress);
   try {
-    const options = {
-      ...runner,
-      depth: "full",
-      purpose: "comparison",
-      known,
-      ...(onProgress && { onProgress }),
-    } as const;
+    const options = { ...runner, depth: "full", purpose: "comparison", known, progress } as const;
     const trials = await tryOtherLosses(opened, version, kinds, options);
+    if (trials) progress?.end();
     return trials && { policy: candidate, trials };
   } catch (error) {
     return { policy: candidate, trials: [], error: policyErrorOf(error, policy) };

@@ -65,3 +65,7 @@ export interface ScreenedCluster {
 export function isSerious({ weight }: PlaceExposure): boolean {
   return weight > WEIGHTS.partial;
 }
+
+export function isFatal({ weight }: PlaceExposure): boolean {
+  return weight >= WEIGHTS.fatal;
+}

@@ -74,7 +74,7 @@ async function tryKind(
 async function runsOf(
   { compiled, originals }: MovedFailures,
   originalModel: Model,
-  { known, ...runner }: TrialOptions,
+  { known, progress, ...runner }: TrialOptions,
 ): Promise<CompactRun[]> {
   const originalTurns = turnsOf(originalModel);
   const planned = planRuns(1, compiled.replications);
@@ -85,7 +85,9 @@ async function runsOf(
   });
   const missing = planned.filter(({ replication }) => runs[replication] === undefined);
   const plan = scenarioPlan(compiled, missing, ({ pods: _pods, nodes: _nodes, ...run }): CompactRun => run);
-  for (const outcome of await runPlan(plan, runner)) runs[outcome.replication] = resultOfTrial(outcome);
+  progress?.runsBegan(missing.length);
+  for (const outcome of await runPlan(plan, { ...runner, onProgress: () => progress?.runEnded() }))
+    runs[outcome.replication] = resultOfTrial(outcome);
   return runs.map((run) => present(run, "every run is known or simulated"));
 }
 

@@ -4,6 +4,9 @@
  * Each family gets two passes: the first over the placements of a new cluster, and the second over those after a history,
  * such as an upgrade. A miss in a new cluster can fail the scenario, while one after a history is only a risk. The new cluster
  * therefore comes first, and the second pass simulates only what is worse than anything that the first has had.
+ *
+ * Within a pass, every family tries its fatal placements before any tries the others, so that a FAIL is found early. The
+ * families are independent of each other, so that order changes no result.
  */
 
 import { range } from "d3-array";
@@ -13,105 +16,147 @@ import { concurrently } from "../../experiments/runner/concurrency.js";
 import type { SampledPlacement } from "../../placement/sampling/samples.js";
 import { reaches } from "../depth.js";
 import { areOwnRunsJudged, type OwnRunBaseline, type OwnRunBaselines } from "./baselines.js";
+import { isFatal } from "./exposures.js";
 import type { FailureFamily } from "./failure-families.js";
 import { isOnEveryRun } from "./misses.js";
 import type { ChallengeOptions } from "./placements.js";
-import { type ScreenedSamples, screenedSamples } from "./screened-samples.js";
-import { FamilySearch, type PlacementTrial, type UntriedSuspect } from "./search.js";
+import { type ScreenedSamples, type SearchPass, startSampler } from "./screened-samples.js";
+import { FamilySearch, type PlacementTrial, type SuspectPlacement, type UntriedSuspect } from "./search.js";
 import type { FailureTrials, TrialResult } from "./trials.js";
 
-export type SearchPass = "inNewCluster" | "afterHistory";
-
-export interface PassResults {
-  /** The trials on new clusters precede those after a history. */
+export interface PassResults extends Pick<ScreenedSamples, "repairs"> {
+  readonly sampleCount: number;
   readonly simulated: readonly PlacementTrial[];
   readonly untried: readonly UntriedSuspect[];
 }
 
+export interface FirstPass {
+  readonly inNewCluster: PassResults;
+  /** Makes the second pass, if the depth has one. Call it at most once. */
+  afterHistory(): Promise<PassResults>;
+}
+
+export const NO_PASS: PassResults = { sampleCount: 0, simulated: [], untried: [], repairs: [] };
+
 /** The limit for each family in each pass. The serious suspects that are left then are reported as untried. */
 const RUNS_MAX = 12;
 
-/** The harm of each family begins at the time of `trials`. */
-export async function searchInPasses(
+/** The harm of each family begins at the time of `trials`. `onSimulated` gets each trial of the first pass as it ends. */
+export async function makeFirstPass(
   files: OpenedScenario,
   families: readonly FailureFamily[],
   trials: FailureTrials,
   options: ChallengeOptions,
-): Promise<PassResults & Pick<ScreenedSamples, "repairs"> & { readonly sampleCount: number }> {
+  onSimulated: (trial: PlacementTrial) => void,
+): Promise<FirstPass> {
+  const { original, atUs, pool, baselines } = trials;
   // Only a verdict has evaluated all own runs by now. Otherwise the number of samples would depend on the runs of this process.
   const openFamilies =
-    options.purpose === "verdict"
-      ? await familiesToTry(families, trials.baselines, "inNewCluster")
-      : families;
-  if (openFamilies.length === 0) return { sampleCount: 0, simulated: [], untried: [], repairs: [] };
+    options.purpose === "verdict" ? await familiesToTry(families, baselines, "inNewCluster") : families;
+  if (openFamilies.length === 0) return { inNewCluster: NO_PASS, afterHistory: async () => NO_PASS };
 
-  const { ownPlacements, samples, screening, repairs } = await samplesFor(families, trials, options);
+  options.onSampling?.();
+  const hasSecondPass = reaches(options.depth, "full");
+  options.progress?.expectPasses(families.length * (hasSecondPass ? 2 : 1));
+  const { ownPlacements, screening, take } = await startSampler(
+    original,
+    { ...options, atUs, pool },
+    baselines.rounds,
+  );
+  const wanted = async (pass: SearchPass) => ({ [pass]: await familiesToTry(families, baselines, pass) });
+  // The histories take most of the sampling, and a FAIL should not wait for them.
+  const takesBothAtOnce = hasSecondPass && (options.unoptimised || !looksForFailFirst(options));
+  const first = await take({
+    ...(await wanted("inNewCluster")),
+    ...(takesBothAtOnce && (await wanted("afterHistory"))),
+  });
+
   const searches = families.map((family) => new FamilySearch(family, screening));
-  const offered: Record<SearchPass, SampledPlacement[]> = {
-    inNewCluster: samples.filter(({ history }) => history === "new"),
-    afterHistory: samples.filter(({ history }) => history !== "new"),
-  };
   if (areOwnRunsJudged(options)) {
     // Under an objective on the mean, a placement that only some runs had can still be a risk.
-    const mustBeInEach = !trials.original.objectives.every(isOnEveryRun);
+    const mustBeInEach = !original.objectives.every(isOnEveryRun);
     for (const search of searches)
       if (!(options.hasOtherMachines && search.family.isInterchangeable))
         search.clear(ownPlacements, mustBeInEach);
   }
-  if (!areOwnRunsJudged(options) || options.hasOtherMachines) offered.inNewCluster.push(...ownPlacements);
-
-  const passes = passesAt(options);
-  const byFamily = await concurrently(searches, trials.pool, async (search) => {
-    const results: PassResults[] = [];
-    for (const pass of passes) results.push(await runPass(files, search, offered[pass], trials, pass));
-    return results;
-  });
-  const byPass = passes.map((_, index) => byFamily.flatMap((results) => results[index] ?? []));
+  const run = { files, trials, options };
+  const ofNewClusters = first.samples.filter(({ history }) => history === "new");
+  const triesOwn = !areOwnRunsJudged(options) || options.hasOtherMachines;
+  const offered = triesOwn ? [...ofNewClusters, ...ownPlacements] : ofNewClusters;
+  const found = await runPass(searches, offered, { ...run, pass: "inNewCluster", onSimulated });
   return {
-    sampleCount: samples.length,
-    repairs: passes.includes("afterHistory") ? repairs : [],
-    simulated: byPass.flatMap(interleavedTrials),
-    untried: byPass.flat().flatMap(({ untried }) => untried),
+    inNewCluster: { ...found, sampleCount: ofNewClusters.length, repairs: [] },
+    afterHistory: async () => {
+      if (!hasSecondPass) return NO_PASS;
+      const { samples, repairs } = takesBothAtOnce ? first : await take(await wanted("afterHistory"));
+      const aged = samples.filter(({ history }) => history !== "new");
+      return {
+        ...(await runPass(searches, aged, { ...run, pass: "afterHistory" })),
+        sampleCount: aged.length,
+        repairs,
+      };
+    },
   };
 }
 
-function passesAt({ depth }: ChallengeOptions): SearchPass[] {
-  return reaches(depth, "full") ? ["inNewCluster", "afterHistory"] : ["inNewCluster"];
+/** Whether the caller does anything with a FAIL before the challenge has ended. */
+export function looksForFailFirst({ onFail, endsAtFail }: ChallengeOptions): boolean {
+  return onFail !== undefined || endsAtFail === true;
 }
 
-/** The same samples are taken at every depth. Only their shortages are limited to the losses that a pass can simulate. */
-async function samplesFor(
-  families: readonly FailureFamily[],
-  { original, atUs, pool, baselines }: FailureTrials,
-  options: ChallengeOptions,
-): Promise<ScreenedSamples> {
-  options.onSampling?.();
-  const { scaledFrom } = options;
-  if (options.unoptimised) return screenedSamples(original, { atUs, pool, scaledFrom }, baselines.rounds);
-  const divisions: Record<SearchPass, FailureFamily[]> = { inNewCluster: [], afterHistory: [] };
-  for (const pass of passesAt(options)) divisions[pass] = await familiesToTry(families, baselines, pass);
-  return screenedSamples(original, { atUs, pool, scaledFrom }, baselines.rounds, divisions);
+interface PassContext {
+  readonly files: OpenedScenario;
+  readonly trials: FailureTrials;
+  readonly options: ChallengeOptions;
+  readonly pass: SearchPass;
+  readonly onSimulated?: (trial: PlacementTrial) => void;
 }
 
 async function runPass(
-  files: OpenedScenario,
-  search: FamilySearch,
+  searches: readonly FamilySearch[],
   placements: readonly SampledPlacement[],
-  trials: FailureTrials,
-  pass: SearchPass,
-): Promise<PassResults> {
-  search.offer(placements);
-  const simulated: PlacementTrial[] = [];
+  context: PassContext,
+): Promise<Pick<PassResults, "simulated" | "untried">> {
+  const { trials, options } = context;
+  const passes = searches.map((search) => ({ search, simulated: [] as PlacementTrial[] }));
+  await concurrently(passes, trials.pool, ({ search, simulated }) => {
+    search.offer(placements);
+    return tryWhile(
+      ({ suspects }) => !options.unoptimised && suspects.some(isFatal),
+      search,
+      simulated,
+      context,
+    );
+  });
+  await concurrently(passes, trials.pool, async ({ search, simulated }) => {
+    await tryWhile(() => true, search, simulated, context);
+    options.progress?.passEnded(simulated.length);
+  });
+  return {
+    // The first trial of each family comes before the second of any, because a search tries its worst placement first.
+    simulated: range(RUNS_MAX).flatMap((step) => passes.flatMap(({ simulated }) => simulated[step] ?? [])),
+    untried: searches.flatMap((search) => search.untried()),
+  };
+}
+
+/** Adds the family's next trials to `simulated`. */
+async function tryWhile(
+  isDue: (candidate: SuspectPlacement) => boolean,
+  search: FamilySearch,
+  simulated: PlacementTrial[],
+  { files, trials, pass, onSimulated }: PassContext,
+): Promise<void> {
   while (simulated.length < RUNS_MAX) {
     const candidate = search.next();
-    if (candidate === undefined) break;
+    if (candidate === undefined || !isDue(candidate)) return;
     const { failure, placement } = candidate;
     if (isWorthTrying(await trials.baselines.of(failure.turn), pass)) {
-      const result = await trials.run(files, failure, placement);
-      simulated.push(search.record(candidate, result, placementAtFailure(placement, result), trials.atUs));
+      const result = await trials.run(files, candidate);
+      const trial = search.record(candidate, result, placementAtFailure(placement, result), trials.atUs);
+      simulated.push(trial);
+      onSimulated?.(trial);
     } else search.drop(failure);
   }
-  return { simulated, untried: search.untried() };
 }
 
 /** Leaves out the families that the pass is known to skip, whatever the samples are. It simulates nothing to find that out. */
@@ -161,9 +206,4 @@ function placementAtFailure(
     };
   });
   return { ...requested, clusters };
-}
-
-/** Lists the first trial of each family, then the second, and so on, because a search tries its worst placement first. */
-function interleavedTrials(byFamily: readonly PassResults[]): PlacementTrial[] {
-  return range(RUNS_MAX).flatMap((step) => byFamily.flatMap(({ simulated }) => simulated[step] ?? []));
 }

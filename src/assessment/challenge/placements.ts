@@ -29,11 +29,13 @@ import { concurrently } from "../../experiments/runner/concurrency.js";
 import { REQUIREMENTS } from "../../outages/types.js";
 import { reaches } from "../depth.js";
 import type { ObjectiveOrRequirements } from "./baselines.js";
+import { type CertainFail, failingMiss } from "./certain-fail.js";
 import { unlessStopped } from "./errors.js";
 import { type FailureFamily, failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
 import { withFirstFixes } from "./first-fix.js";
-import { type PassResults, searchInPasses } from "./passes.js";
+import type { KeptSamples } from "./kept-samples.js";
+import { type FirstPass, looksForFailFirst, makeFirstPass, NO_PASS, type PassResults } from "./passes.js";
 import type { Challenge, PlacementFindings, Risk, Unrestored } from "./risks.js";
 import { stepFamilies } from "./step-families.js";
 import type { TrialUse } from "./trial-simulator.js";
@@ -41,7 +43,7 @@ import { FailureTrials, type TrialOptions, trialUseFor } from "./trials.js";
 import { distinctUnrestored, unrestoredIn } from "./unrestored.js";
 import { untriedPlacements } from "./untried-placements.js";
 import { mergedRisks, type RiskEvidence, witnessedRisks } from "./witnessed-risks.js";
-import { worseRuns } from "./worse-runs.js";
+import { chosenRunOf, worseRuns } from "./worse-runs.js";
 
 export interface ChallengeOptions extends TrialOptions {
   /** Without it, every failure is challenged. */
@@ -54,6 +56,19 @@ export interface ChallengeOptions extends TrialOptions {
   readonly scaledFrom?: readonly ScaleDown[] | undefined;
   /** Called before each sampling. There is none if the scenario's own runs have left nothing open. */
   readonly onSampling?: () => void;
+  /** Called as soon as a run of the challenge fails the scenario, and for each further one that does. */
+  readonly onFail?: ((found: CertainFail) => void) | undefined;
+  /** Set if a FAIL needs no further risks. The histories and the doubts, which could only add those, are then left out. */
+  readonly endsAtFail?: boolean | undefined;
+  readonly keptSamples?: KeptSamples | undefined;
+}
+
+/** A search that has tried the placements of new clusters, which are the ones that can fail the scenario. */
+export interface BegunSearch {
+  /** Whether one of those, or one of the first own runs, has failed it. Only a search that {@link looksForFailFirst} knows that. */
+  readonly hasFailed: boolean;
+  /** Tries the histories, unless `skipsHistories` is set, and confirms the risks. Call it once. */
+  finish(skipsHistories?: boolean): Promise<PlacementSearch>;
 }
 
 /** The findings of a search, and the trials from which later steps select the chosen runs and name the fixes. */
@@ -66,20 +81,23 @@ export interface PlacementSearch {
 
 /** The part of a search that covers the failures which begin at one time. */
 export interface StartTimeSearch extends PassResults {
-  readonly sampleCount: number;
   readonly trials: FailureTrials;
   readonly risks: readonly RiskEvidence[];
 }
 
-/** `version` is `files`, compiled with its failures and one policy. Returns undefined if the search was interrupted. */
+/**
+ * `version` is `files`, compiled with its failures and one policy. `finish` continues a search that has begun already. Returns
+ * undefined if the search was interrupted.
+ */
 export function challengePlacements(
   files: OpenedScenario,
   version: Version,
   options: ChallengeOptions,
+  finish = () => searchPlacements(files, version, options, trialUseFor(options.purpose)),
 ): Promise<Challenge | undefined> {
   const { depth, purpose } = options;
   return unlessStopped(async () => {
-    const search = await searchPlacements(files, version, options, trialUseFor(purpose));
+    const search = await finish();
     // The depth `placements` only screens the many candidates of a search, which need no advice.
     const findings = reaches(depth, "doubts") ? withFirstFixes(search) : search.findings;
     return { ...findings, chosenRuns: purpose === "plan" ? [] : await worseRuns(search) };
@@ -102,7 +120,16 @@ export async function searchPlacements(
   options: ChallengeOptions,
   use: TrialUse,
 ): Promise<PlacementSearch> {
-  const policy = present(version.compiled.policies[0], "a version has a policy").name;
+  return (await beginSearch(files, version, options, use)).finish();
+}
+
+/** The first half of {@link searchPlacements}. */
+export async function beginSearch(
+  files: OpenedScenario,
+  version: Version,
+  options: ChallengeOptions,
+  use: TrialUse,
+): Promise<BegunSearch> {
   const groups = failuresByStartTime(files, version, options).map((group) => ({
     ...group,
     trials: new FailureTrials(version, group.atUs, options, use),
@@ -110,13 +137,46 @@ export async function searchPlacements(
   // One miss decides the verdict on an objective. A comparison and a plan also need to know which other subjects miss it.
   const missed = options.purpose === "verdict" ? await objectivesMissedAlready(groups) : [];
 
+  let hasFailed = missed.length > 0;
+  const begun: BegunGroup[] = [];
+  for (const { failures, families, trials } of groups) {
+    trials.baselines.exclude([...missed, ...(options.excluded ?? [])]);
+    const firstPass = await makeFirstPass(files, families, trials, options, (trial) => {
+      const failing = looksForFailFirst(options) && failingMiss(trial.results, trial.misses);
+      if (!failing) return;
+      hasFailed = true;
+      options.onFail?.({ missed: failing, chosen: chosenRunOf(files, trial, trials), isOfPlacement: true });
+    });
+    begun.push({ failures, trials, firstPass });
+  }
+  return {
+    hasFailed,
+    finish: (skipsHistories = false) => finishSearch(files, version, begun, missed, skipsHistories),
+  };
+}
+
+interface BegunGroup extends Pick<SimultaneousFailures, "failures"> {
+  readonly trials: FailureTrials;
+  readonly firstPass: FirstPass;
+}
+
+async function finishSearch(
+  files: OpenedScenario,
+  { compiled }: Version,
+  groups: readonly BegunGroup[],
+  missed: readonly ObjectiveOrRequirements[],
+  skipsHistories: boolean,
+): Promise<PlacementSearch> {
+  const policy = present(compiled.policies[0], "a version has a policy").name;
   const witnessFiles = new Set<string>();
   const byStartTime: StartTimeSearch[] = [];
   const unrestored: Unrestored[] = [];
-  for (const { failures, families, trials } of groups) {
-    trials.baselines.exclude([...missed, ...(options.excluded ?? [])]);
-    const { repairs, ...passes } = await searchInPasses(files, families, trials, options);
-    unrestored.push(...unrestoredIn(repairs, [...failures], version.compiled.model, policy));
+  for (const { failures, trials, firstPass } of groups) {
+    const passes = joinedPasses(
+      firstPass.inNewCluster,
+      skipsHistories ? NO_PASS : await firstPass.afterHistory(),
+    );
+    unrestored.push(...unrestoredIn(passes.repairs, [...failures], compiled.model, policy));
     const risks = await witnessedRisks(files, passes.simulated, trials, witnessFiles);
     byStartTime.push({ ...passes, trials, risks });
   }
@@ -128,9 +188,19 @@ export async function searchPlacements(
     risks: mergedRisks(byStartTime.flatMap(({ risks }) => risks.map(({ risk }) => risk))),
     untried: byStartTime.flatMap((search) => untriedPlacements(files, search, witnessFiles)),
     ...distinctUnrestored(unrestored),
-    searches: [{ policy, ...leftOut }],
+    searches: [{ policy, ...leftOut, ...(skipsHistories && { hasEndedAtFail: true }) }],
   };
   return { files, findings, byStartTime };
+}
+
+/** The trials on new clusters precede those after a history. */
+function joinedPasses(first: PassResults, second: PassResults): PassResults {
+  return {
+    sampleCount: first.sampleCount + second.sampleCount,
+    repairs: second.repairs,
+    simulated: [...first.simulated, ...second.simulated],
+    untried: [...first.untried, ...second.untried],
+  };
 }
 
 interface SimultaneousFailures {

@@ -156,6 +156,8 @@ export interface RiskSearch {
   readonly policy: string;
   /** What was left out, because the scenario's own runs miss it. */
   readonly missed?: readonly (Objective | typeof REQUIREMENTS)[];
+  /** Set if the histories and the doubts were left out, because the scenario had failed already. */
+  readonly hasEndedAtFail?: true;
 }
 
 /** The findings with the chosen runs, which a `ChallengeRecord` keeps apart. */

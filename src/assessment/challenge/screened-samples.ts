@@ -16,29 +16,48 @@ import type { Version } from "../../experiments/input/derived-scenario.js";
 import { outcomesOf } from "../../experiments/runner/concurrency.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { workOfRuns } from "../../experiments/runner/work-estimate.js";
+import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
 import { actualPlacement, type SampledPlacement, simplestFirst } from "../../placement/sampling/samples.js";
 import type { SimulatedRepair } from "../../placement/sampling/simulated-repairs.js";
 import type { StartedCluster } from "../../placement/sampling/started-cluster.js";
 import type { LostNodes, SamplingResult, SamplingTask } from "../../placement/sampling/task.js";
 import { ChallengeStopped, FailedTrial } from "./errors.js";
-import type { SearchPass } from "./passes.js";
+import type { KeptSamples } from "./kept-samples.js";
 import { type Division, placeOfLoss } from "./places.js";
 import { Screening } from "./screening.js";
 
+/** The placements of a new cluster, or those after a history, such as an upgrade. */
+export type SearchPass = "inNewCluster" | "afterHistory";
+
+/**
+ * The passes for which samples are wanted, each with the divisions for which it will screen them. A shortage takes a copy of
+ * the cluster, so only those after the losses of their places are worked out.
+ */
+export type WantedSamples = Readonly<Partial<Record<SearchPass, readonly Division[]>>>;
+
 export interface ScreenedSamples {
-  /** The placements of the scenario's own runs, one for each round. */
-  readonly ownPlacements: readonly SampledPlacement[];
   /** Those with the simplest history come first. */
   readonly samples: readonly SampledPlacement[];
-  readonly screening: Screening;
   readonly repairs: readonly SimulatedRepair[];
 }
 
-interface SamplingOptions {
+export interface PlacementSampler {
+  /** The placements of the scenario's own runs, one for each round. */
+  readonly ownPlacements: readonly SampledPlacement[];
+  readonly screening: Screening;
+  /** A history begins with a new cluster, so one call for both passes is cheaper than two. The samples are the same. */
+  take(wanted: WantedSamples): Promise<ScreenedSamples>;
+}
+
+export interface SamplingOptions {
   readonly atUs: Micros;
   readonly pool: PoolOptions;
   /** The replicas that the autoscaled workloads have had before. */
   readonly scaledFrom?: readonly ScaleDown[] | undefined;
+  /** Set if the same scenario will be searched under other losses too. */
+  readonly keptSamples?: KeptSamples | undefined;
+  /** Works out the shortage after every loss, even if no pass reads it. */
+  readonly unoptimised?: boolean | undefined;
 }
 
 /** All samples together take about as long as this many runs. */
@@ -47,47 +66,55 @@ const RUNS_PER_SAMPLING = 10;
 /** The samples are divided into at most this many jobs, because each job builds the cluster again. */
 const PARTS_MAX = 20;
 
-/**
- * `divisions` are those for which each pass will screen the samples. A shortage takes a copy of the cluster, so only those after
- * the losses of their places are worked out. Without `divisions`, the samples serve any.
- */
-export async function screenedSamples(
+export async function startSampler(
   { compiled, objectives }: Version,
-  { atUs, pool, scaledFrom = [] }: SamplingOptions,
+  { atUs, pool, scaledFrom = [], keptSamples, unoptimised }: SamplingOptions,
   rounds: number,
-  divisions?: Readonly<Record<SearchPass, readonly Division[]>>,
-): Promise<ScreenedSamples> {
+): Promise<PlacementSampler> {
   const { model, policies } = compiled;
   const policy = present(policies[0], "a version has a policy");
-  // A run after a history is never shown, so it can only put at risk what is required.
-  const hasHistory = objectives.length > 0 || model.requirements !== undefined;
-  const task: SamplingTask = { kind: "sampling", model, policy, atUs, simulatesRepairs: hasHistory };
-  const starts = await runSampling(task, rounds, workOfRuns(compiled, rounds), pool);
-  const startedByRound = starts.map(({ started }) => present(started, "a job starts its round"));
-  const started = withScaleDowns(present(startedByRound[0], "there is a first round"), scaledFrom, model);
-  const screening = new Screening(model, objectives, started);
-
-  // A policy file can keep state between samples, which must not depend on the number of workers.
+  const task: SamplingTask = { kind: "sampling", model, policy, atUs };
+  // A policy file can keep state between samples, which must depend neither on the number of workers nor on an earlier search.
+  const kept = policy.file === undefined && !unoptimised ? keptSamples : undefined;
   const parts = policy.file === undefined ? Math.max(1, Math.min(PARTS_MAX, pool.workers)) : 1;
-  const from: SamplingTask["from"] = {
-    started,
-    parts,
-    hasHistory,
-    countsPods: screening.countsPods,
-    ...(divisions && {
-      shortages: {
-        inNewCluster: lostNodesOf(divisions.inNewCluster, model),
-        afterHistory: lostNodesOf(divisions.afterHistory, model),
-      },
-    }),
+  const sample = (asked: SamplingTask, jobCount: number, runCount: number): Promise<SamplingResult[]> => {
+    const run = () => runSampling(asked, jobCount, workOfRuns(compiled, runCount), pool);
+    return kept?.resultsOf(asked, jobCount, run) ?? run();
   };
-  const results = await runSampling({ ...task, from }, parts, workOfRuns(compiled, RUNS_PER_SAMPLING), pool);
-  return {
-    ownPlacements: startedByRound.map(actualPlacement),
-    samples: simplestFirst(inOrderOfSteps(results)),
-    screening,
-    repairs: started.flatMap(({ repairs = [] }) => repairs),
+  const startedIn = ({ started }: SamplingResult) => present(started, "a job starts its round");
+  const startedByRound = (await sample(task, rounds, rounds)).map(startedIn);
+  const firstRound = present(startedByRound[0], "there is a first round");
+  const screening = new Screening(model, objectives, withScaleDowns(firstRound, scaledFrom, model));
+  // A run after a history is never shown, so it can only put at risk what is required.
+  const canBeAtRisk = objectives.length > 0 || model.requirements !== undefined;
+
+  const take: PlacementSampler["take"] = async ({ inNewCluster, afterHistory }) => {
+    const hasHistory = canBeAtRisk && afterHistory !== undefined;
+    if (inNewCluster === undefined && !hasHistory) return { samples: [], repairs: [] };
+    const needsRepairs = hasHistory && firstRound.some((cluster) => cluster.model.siteRepairs);
+    const [repaired = firstRound] = needsRepairs
+      ? (await sample({ ...task, simulatesRepairs: true }, 1, 1)).map(startedIn)
+      : [];
+    const started = withScaleDowns(repaired, scaledFrom, model);
+    const lostNodes = (divisions: readonly Division[] = []) =>
+      lostNodesOf(divisions, model, kept !== undefined);
+    const from: SamplingTask["from"] = {
+      started,
+      parts,
+      hasHistory,
+      omitsNewClusters: inNewCluster === undefined,
+      countsPods: screening.countsPods,
+      ...(!unoptimised && {
+        shortages: { inNewCluster: lostNodes(inNewCluster), afterHistory: lostNodes(afterHistory) },
+      }),
+    };
+    const results = await sample({ ...task, from }, parts, RUNS_PER_SAMPLING);
+    return {
+      samples: simplestFirst(inOrderOfSteps(results)),
+      repairs: started.flatMap(({ repairs = [] }) => repairs),
+    };
   };
+  return { ownPlacements: startedByRound.map(actualPlacement), screening, take };
 }
 
 /** Returns the result of each job. It throws an error of a policy file again in this thread. */
@@ -135,11 +162,17 @@ function inOrderOfSteps(results: readonly SamplingResult[]): SampledPlacement[] 
   return steps.sort(([a], [b]) => a - b).flatMap(([, samplesOfStep]) => samplesOfStep);
 }
 
-function lostNodesOf(divisions: readonly Division[], { topology }: Model): LostNodes {
+/** With `servesOtherLosses`, it has every centre, site or rack if it has one. For single nodes, that would cost more than it saves. */
+function lostNodesOf(
+  divisions: readonly Division[],
+  { topology }: Model,
+  servesOtherLosses: boolean,
+): LostNodes {
   const nodes = topology.nodes.map(({ name }) => name);
   const lostNodes = new Map<string, Set<string>>();
   for (const [topologyKey, divisionsOfLabel] of groupedBy(divisions, (division) => division.topologyKey)) {
     const canBeLost = (node: string): boolean =>
+      (servesOtherLosses && topologyKey !== LABEL_HOSTNAME) ||
       divisionsOfLabel.some((division) => placeOfLoss({ topologyKey, node }, division) !== undefined);
     lostNodes.set(topologyKey, new Set(nodes.filter(canBeLost)));
   }

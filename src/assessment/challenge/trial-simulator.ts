@@ -24,7 +24,9 @@ const NEEDED = {
   misses: { controlRun: false, runbookCredit: false, responseTimes: false },
   /** Also whether a manual action was needed, and which steps helped. */
   recovery: { controlRun: false, runbookCredit: true, responseTimes: false },
-  /** Also whether the failure caused its bad states, and its response times. Only such a run can be shown. */
+  /** Also whether the failure caused its bad states. That is all by which it is compared with the own runs. */
+  comparison: { controlRun: true, runbookCredit: true, responseTimes: false },
+  /** Also its response times. Only such a run can be shown. */
   everything: { controlRun: true, runbookCredit: true, responseTimes: true },
 } as const satisfies Record<string, RunOptions>;
 
@@ -40,7 +42,6 @@ export class TrialSimulator {
   readonly #original: Version;
   readonly #atUs: Micros;
   readonly #options: TrialOptions;
-  readonly #progress = { finished: 0, total: 0, resumed: 0 };
 
   constructor(original: Version, atUs: Micros, options: TrialOptions) {
     this.#original = original;
@@ -50,12 +51,8 @@ export class TrialSimulator {
 
   /** Throws `ChallengeStopped` if it is interrupted, and `FailedTrial` if the run ends in an error. */
   async simulate(scenario: ScenarioModel, use: TrialUse, replication = 0): Promise<SimulatedTrial> {
-    const { known: _known, ...runner } = this.#options;
-    this.#progress.total++;
-    const onProgress = (): void => {
-      this.#progress.finished++;
-      runner.onProgress?.({ ...this.#progress });
-    };
+    const { known: _known, progress, ...runner } = this.#options;
+    progress?.runsBegan(1);
     const isRunningAtFailure = ({ scheduledUs, endedUs }: PodRow): boolean =>
       (scheduledUs ?? Infinity) < this.#atUs && (endedUs ?? Infinity) >= this.#atUs;
     const [outcome] = await runPlan<"cluster", SimulatedTrial>(
@@ -69,7 +66,7 @@ export class TrialSimulator {
         }),
         endsWorkers: this.#original.compiled.policies.some(({ file }) => file !== undefined),
       },
-      { ...runner, onProgress },
+      { ...runner, onProgress: () => progress?.runEnded() },
     );
     return resultOfTrial(present(outcome, "a run has an outcome"));
   }

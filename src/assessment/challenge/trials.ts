@@ -3,6 +3,9 @@
  *
  * A trial is an ordinary scenario. It has the user's files with the placement as `spec.workload.placement` (witness.ts), and
  * one run of one of their failures. Its misses are compared with those of the own runs (baselines.ts).
+ *
+ * Most trials show nothing new, so each is first made as briefly as its objectives allow (trial-length.ts), and without the
+ * response times. Only one that misses, or that may be shown as the worst run, is then made in full.
  */
 
 import type { CompactRun } from "../../base/metrics/replication.js";
@@ -11,15 +14,20 @@ import type { FailureModel } from "../../cluster/model/failures.js";
 import { compileWith, type Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
-import type { RunnerOptions, RunProgress } from "../../experiments/runner/runner.js";
+import type { RunnerOptions } from "../../experiments/runner/runner.js";
 import type { SampledPlacement } from "../../placement/sampling/samples.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { ChallengeDepth, Purpose } from "../depth.js";
 import type { VersionResults } from "../version-results.js";
 import { OwnRunBaselines } from "./baselines.js";
+import { isFatal } from "./exposures.js";
 import type { AimedFailure } from "./failure-families.js";
 import { missesIn } from "./misses.js";
+import { PlacedVersions } from "./placed-versions.js";
 import type { SubjectMiss } from "./risks.js";
+import type { SuspectPlacement } from "./search.js";
+import type { SearchProgress } from "./search-progress.js";
+import { restTimesOf } from "./trial-length.js";
 import {
   resultsOfRun,
   type SimulatedTrial,
@@ -27,14 +35,14 @@ import {
   type TrialUse,
   withOnlyTurn,
 } from "./trial-simulator.js";
-import { placementFields } from "./witness.js";
+import { isWorseThanOwnRuns } from "./worse-runs.js";
 
 export interface TrialOptions extends RunnerOptions {
   readonly depth: ChallengeDepth;
   readonly purpose: Purpose;
   /** Returns a run of the scenario itself, if it has been simulated. That saves time, and changes no result. */
   readonly known?: (replication: number) => CompactRun | undefined;
-  /** Makes every paired run and finds every shortage, even if nothing reads it. Tests compare the two. */
+  /** Takes no shortcut: it makes every run in full and finds every shortage, even if nothing reads it. Tests compare the two. */
   readonly unoptimised?: boolean;
   /** What is read of the own runs, if that is more than a search for placements reads. */
   readonly ownRunUse?: TrialUse;
@@ -44,8 +52,7 @@ export interface TrialOptions extends RunnerOptions {
   readonly onOwnRun?: (replication: number, run: CompactRun) => void;
   /** Called for each run on a chosen placement. */
   readonly onTrial?: (turn: FailureModel, results: VersionResults) => void;
-  /** The total grows as the search goes on. */
-  readonly onProgress?: (progress: RunProgress) => void;
+  readonly progress?: SearchProgress | undefined;
 }
 
 export interface TrialResult extends SimulatedTrial {
@@ -65,6 +72,7 @@ export class FailureTrials {
   readonly #simulator: TrialSimulator;
   readonly #options: TrialOptions;
   readonly #use: TrialUse;
+  readonly #placedVersions: PlacedVersions;
 
   /** `original` has one policy. `use` says what the caller reads of the trials on a new cluster. */
   constructor(original: Version, atUs: Micros, options: TrialOptions, use = trialUseFor(options.purpose)) {
@@ -74,6 +82,10 @@ export class FailureTrials {
     this.#simulator = new TrialSimulator(original, atUs, options);
     this.#options = options;
     this.#use = use;
+    this.#placedVersions = new PlacedVersions(
+      original.compiled.model.horizonUs,
+      options.unoptimised === true,
+    );
     // A trial that can be shown is compared with the own runs, also in whether its recovery took a manual action.
     this.baselines = new OwnRunBaselines(
       original,
@@ -83,15 +95,17 @@ export class FailureTrials {
     );
   }
 
-  async run(files: OpenedScenario, failure: AimedFailure, placement: SampledPlacement): Promise<TrialResult> {
+  async run(files: OpenedScenario, { failure, placement, suspects }: SuspectPlacement): Promise<TrialResult> {
     const version = this.#versionWith(files, failure, placement);
     // A run after a history is never shown, so only its misses are read.
     const use = placement.history === "new" ? this.#use : "misses";
     this.simulations++;
-    const { run, pods } = await this.#simulator.simulate(version.compiled, use);
-    const results = resultsOfRun(version, run);
-    this.#options.onTrial?.(failure.turn, results);
-    return { run, pods, results, misses: await this.baselines.newMisses(failure.turn, results) };
+    // A fatal placement of a new cluster usually misses, and would be made twice.
+    const isMadeInFull = this.#options.unoptimised || (use === "everything" && suspects.some(isFatal));
+    const brief = isMadeInFull ? undefined : await this.#briefTrial(version, failure.turn, use);
+    const trial = brief ?? (await this.#trial(version, failure.turn, use));
+    this.#options.onTrial?.(failure.turn, trial.results);
+    return trial;
   }
 
   /** Whether `seatrial run` misses an objective with these fields. */
@@ -117,10 +131,31 @@ export class FailureTrials {
     return resultsOfRun(version, run);
   }
 
+  /** Returns undefined if the trial has to be made again, because what it has left out may be read. */
+  async #briefTrial(version: Version, turn: FailureModel, use: TrialUse): Promise<TrialResult | undefined> {
+    const { compiled } = version;
+    const options = { ...compiled.options, endsAtRest: restTimesOf(version) };
+    const canBeShown = use === "everything";
+    const brief = { ...version, compiled: { ...compiled, options } };
+    const trial = await this.#trial(brief, turn, canBeShown ? "comparison" : use);
+    const isWhole = !trial.run.facts?.hasEndedAtRest && !(canBeShown && compiled.model.load !== undefined);
+    if (isWhole) return trial;
+    const isRead = canBeShown
+      ? await isWorseThanOwnRuns(trial, turn, this.baselines)
+      : trial.misses.length > 0;
+    return isRead ? undefined : trial;
+  }
+
+  async #trial(version: Version, turn: FailureModel, use: TrialUse): Promise<TrialResult> {
+    const { run, pods } = await this.#simulator.simulate(version.compiled, use);
+    const results = resultsOfRun(version, run);
+    return { run, pods, results, misses: await this.baselines.newMisses(turn, results) };
+  }
+
   /** The trial keeps the original's objectives, horizon and early end, so that its results are comparable. */
   #versionWith(files: OpenedScenario, { turn, targets }: AimedFailure, placement: SampledPlacement): Version {
     const { model } = this.original.compiled;
-    const { compiled } = compileWith(files, placementFields(files, placement), model.horizonUs);
+    const { compiled } = this.#placedVersions.with(files, placement);
     const placed = {
       objectives: this.original.objectives,
       compiled: { ...compiled, model: { ...compiled.model, earlyEnd: model.earlyEnd } },

@@ -10,12 +10,15 @@
  */
 
 import { groupedBy } from "../../base/units/lists.js";
+import type { FailureModel } from "../../cluster/model/failures.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { effectsBetween } from "../fixes/effects.js";
 import type { VersionResults } from "../version-results.js";
+import type { OwnRunBaselines } from "./baselines.js";
 import type { ChosenRun } from "./chosen-runs.js";
 import type { PlacementSearch } from "./placements.js";
 import type { PlacementTrial } from "./search.js";
-import type { FailureTrials } from "./trials.js";
+import type { FailureTrials, TrialResult } from "./trials.js";
 import { witnessFields } from "./witness.js";
 
 /** The search must have been made for the use `everything`. This step simulates nothing. */
@@ -23,18 +26,28 @@ export async function worseRuns({ files, byStartTime }: PlacementSearch): Promis
   const chosen: ChosenRun[] = [];
   for (const { simulated, trials } of byStartTime)
     for (const trial of simulated) {
-      if (trial.placement.history !== "new" || !(await isWorseThanOwnRuns(trial, trials))) continue;
-      const tested = trial.results.verdicts.filter(({ untested }) => !untested);
-      const fields = witnessFields(files, trial, trials, tested);
-      chosen.push({ failure: trial.failure.turn.name, run: trial.run, fields });
+      const { placement, failure } = trial;
+      if (placement.history === "new" && (await isWorseThanOwnRuns(trial, failure.turn, trials.baselines)))
+        chosen.push(chosenRunOf(files, trial, trials));
     }
   return chosen;
 }
 
-async function isWorseThanOwnRuns(trial: PlacementTrial, trials: FailureTrials): Promise<boolean> {
-  if (trial.misses.length > 0) return true;
-  const { results: ownRuns } = await trials.baselines.of(trial.failure.turn);
-  return isWorseThanEach(ownRuns, trial.results);
+export function chosenRunOf(files: OpenedScenario, trial: PlacementTrial, trials: FailureTrials): ChosenRun {
+  const tested = trial.results.verdicts.filter(({ untested }) => !untested);
+  return {
+    failure: trial.failure.turn.name,
+    run: trial.run,
+    fields: witnessFields(files, trial, trials, tested),
+  };
+}
+
+export async function isWorseThanOwnRuns(
+  { misses, results }: TrialResult,
+  turn: FailureModel,
+  baselines: OwnRunBaselines,
+): Promise<boolean> {
+  return misses.length > 0 || isWorseThanEach((await baselines.of(turn)).results, results);
 }
 
 /** Whether one measure of a run is clearly worse than in each of `ownRuns`. */

@@ -5,10 +5,8 @@
 
 import type { FailureModel } from "../../cluster/model/failures.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
-import { ChallengeStopped } from "../challenge/errors.js";
 import { turnsOf } from "../challenge/failure-runs.js";
 import { isOnEveryRun, missesIn } from "../challenge/misses.js";
-import { challengePlacements } from "../challenge/placements.js";
 import { type Challenge, decidingMisses, type SubjectMiss } from "../challenge/risks.js";
 import type { Reliance } from "../simplifications/table.js";
 import type { VersionResults } from "../version-results.js";
@@ -41,7 +39,7 @@ const NO_FAILURE: FailureModel = {
 
 /** Throws `ChallengeStopped` if it is interrupted. */
 export async function challengeAsWritten(written: ScenarioReading): Promise<ChallengeAsWritten> {
-  const { challenge, onPlacements } = await challengeAndRecordReliances(written);
+  const challenge = await written.challengeOnPlacements(false);
   const missesOfRisks = challenge.risks.flatMap(({ misses }) => misses);
   const byFailure = await concurrently(challengedFailures(written), written.options, async (failure) => {
     const ownResults = await written.ownResults(failure);
@@ -51,9 +49,10 @@ export async function challengeAsWritten(written: ScenarioReading): Promise<Chal
       misses: [...ownMisses, ...missesOfRisks.filter((miss) => isNamedBy(failure, miss.failure))],
       reliances: [
         ...ownResults.flatMap((results) => written.reliancesIn(results)),
-        ...onPlacements
-          .filter((trial) => isNamedBy(failure, trial.failure))
-          .flatMap(({ reliances }) => reliances),
+        // A run on another placement can rely on a simplification that no own run needs, as when it waits for a new node.
+        ...written.trials
+          .filter((trial) => isNamedBy(failure, trial.failure.name))
+          .flatMap(({ results }) => written.reliancesIn(results)),
       ],
       wasDown: ownResults.some(wasDownBeforeFailure),
     };
@@ -79,27 +78,6 @@ export function isNamedBy(failure: FailureModel, name: string | undefined): bool
 
 export function wasDownBeforeFailure({ table }: VersionResults): boolean {
   return table.failures.some(({ wasDown }) => wasDown);
-}
-
-/** What one run on a chosen placement has relied on. */
-interface PlacementReliances {
-  readonly failure: string;
-  readonly reliances: readonly Reliance[];
-}
-
-/** A run on another placement can rely on a simplification that no own run needs, for example if it waits for a new node. */
-async function challengeAndRecordReliances(
-  written: ScenarioReading,
-): Promise<{ challenge: Challenge; onPlacements: PlacementReliances[] }> {
-  const onPlacements: PlacementReliances[] = [];
-  const challenge = await challengePlacements(written.files, written.version, {
-    ...written.options,
-    onTrial(failure, results) {
-      onPlacements.push({ failure: failure.name, reliances: written.reliancesIn(results) });
-    },
-  });
-  if (challenge === undefined) throw new ChallengeStopped();
-  return { challenge, onPlacements };
 }
 
 export function challengedFailures({ version, options }: ScenarioReading): FailureModel[] {

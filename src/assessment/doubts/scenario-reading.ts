@@ -19,11 +19,18 @@ import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { durationUs } from "../../scenario/scalars.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
 import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
+import { ChallengeStopped } from "../challenge/errors.js";
 import { standardScope } from "../challenge/failure-families.js";
 import { firstFailureUs, turnCountOf } from "../challenge/failure-runs.js";
-import { type ChallengeOptions, findRisks } from "../challenge/placements.js";
-import type { Risk, SubjectMiss } from "../challenge/risks.js";
-import { FailureTrials } from "../challenge/trials.js";
+import {
+  type BegunSearch,
+  beginSearch,
+  type ChallengeOptions,
+  challengePlacements,
+  findRisks,
+} from "../challenge/placements.js";
+import type { Challenge, Risk, SubjectMiss } from "../challenge/risks.js";
+import { FailureTrials, trialUseFor } from "../challenge/trials.js";
 import { writtenObjectives } from "../challenge/witness.js";
 import { isAbout } from "../judgement/judge.js";
 import { type Reliance, reliancesIn } from "../simplifications/table.js";
@@ -39,6 +46,9 @@ export class ScenarioReading {
   readonly version: Version;
   /** The options of every search on this reading. They remember its own runs, so that each is simulated once. */
   readonly options: ChallengeOptions;
+  /** The runs that its search has made on chosen placements. */
+  readonly trials: { readonly failure: FailureModel; readonly results: VersionResults }[] = [];
+  #search: Promise<BegunSearch> | undefined;
   readonly #trialsByTiming = new Map<"fixed" | "random", FailureTrials>();
   #facts: TrialFacts | undefined;
 
@@ -50,6 +60,7 @@ export class ScenarioReading {
       ...options,
       known: (replication) => options.known?.(replication) ?? ownRuns.get(replication),
       onOwnRun: (replication, run) => ownRuns.set(replication, run),
+      onTrial: (failure, results) => this.trials.push({ failure, results }),
     };
   }
 
@@ -78,8 +89,14 @@ export class ScenarioReading {
       objectives,
       compiled: { ...compiled, model: { ...model, failures, onlyFailure, earlyEnd } },
     };
-    // The runs that are known here are not those of the new reading.
-    const { known: _known, onTrial: _onTrial, ...options } = this.options;
+    // The runs that are known here are not those of the new reading, whose misses need not fail the scenario either.
+    const {
+      known: _known,
+      onFail: _onFail,
+      endsAtFail: _ends,
+      keptSamples: _kept,
+      ...options
+    } = this.options;
     return new ScenarioReading(files, version, { ...options, ...changed });
   }
 
@@ -115,6 +132,19 @@ export class ScenarioReading {
       applying.some((objective) => isAbout(objective, metrics, subjects));
     const reliances = reliancesIn(runs.map(withoutStepRows), table.failures[0], this.#facts);
     return reliances.filter((reliance) => !reliance.isMinor && isRequired(reliance));
+  }
+
+  /** Begins its search for placements, and says whether that has failed the scenario. */
+  async failsInNewCluster(): Promise<boolean> {
+    return (await this.#begunSearch()).hasFailed;
+  }
+
+  /** Finishes that search. Call it once. Throws `ChallengeStopped` if it is interrupted. */
+  async challengeOnPlacements(skipsHistories: boolean): Promise<Challenge> {
+    const finish = async () => (await this.#begunSearch()).finish(skipsHistories);
+    const challenge = await challengePlacements(this.files, this.version, this.options, finish);
+    if (challenge === undefined) throw new ChallengeStopped();
+    return challenge;
   }
 
   /** Searches the placements for misses under these failures. A scenario without failures is searched under all its steps. */
@@ -163,6 +193,11 @@ export class ScenarioReading {
         objectives: writtenObjectives(this.files, objectives, objective ? [{ objective }] : []),
       },
     };
+  }
+
+  #begunSearch(): Promise<BegunSearch> {
+    this.#search ??= beginSearch(this.files, this.version, this.options, trialUseFor(this.options.purpose));
+    return this.#search;
   }
 
   #hasFixedTime(failure: FailureModel): boolean {

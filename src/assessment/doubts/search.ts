@@ -26,8 +26,6 @@ import type { SimplificationName } from "../../base/simplification-names.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
-import { unlessStopped } from "../challenge/errors.js";
-import { challengePlacements } from "../challenge/placements.js";
 import type { Challenge, Risk } from "../challenge/risks.js";
 import { reaches } from "../depth.js";
 import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../simplifications/table.js";
@@ -47,22 +45,22 @@ import type { ScenarioReading } from "./scenario-reading.js";
 import { type Doubt, doubtRowOf } from "./table.js";
 
 /**
- * Challenges the scenario on other placements, and then under the worse readings of its doubts. Returns undefined if it was
- * interrupted.
+ * Challenges the scenario on other placements, and then under the worse readings of its doubts. With `hasEndedAtFail`, it tries
+ * neither the histories nor the doubts. Throws `ChallengeStopped` if it is interrupted.
  */
-export async function challengeWithDoubts(written: ScenarioReading): Promise<Challenge | undefined> {
-  const { files, version, options } = written;
-  const doubts = written.doubts().filter((doubt) => canAffectLabel(doubt, version));
-  if (doubts.length === 0 || !reaches(options.depth, "doubts"))
-    return challengePlacements(files, version, options);
+export async function challengeWithDoubts(
+  written: ScenarioReading,
+  hasEndedAtFail: boolean,
+): Promise<Challenge> {
+  const doubts = written.doubts().filter((doubt) => canAffectLabel(doubt, written.version));
+  if (hasEndedAtFail || doubts.length === 0 || !reaches(written.options.depth, "doubts"))
+    return written.challengeOnPlacements(hasEndedAtFail);
 
-  return unlessStopped(async () => {
-    const { challenge, baselines, hasFailed } = await challengeAsWritten(written);
-    // No doubt can change a FAIL.
-    if (hasFailed) return challenge;
-    const findings = await new DoubtSearch(written, challenge.risks).run(doubts, baselines);
-    return { ...challenge, ...findings };
-  });
+  const { challenge, baselines, hasFailed } = await challengeAsWritten(written);
+  // No doubt can change a FAIL.
+  if (hasFailed) return challenge;
+  const findings = await new DoubtSearch(written, challenge.risks).run(doubts, baselines);
+  return { ...challenge, ...findings };
 }
 
 /** A doubt needs an objective on one of its metrics. `spec.requirements` names no metrics, so any doubt can affect it. */

@@ -106,6 +106,8 @@ function judgeByObjectives(subject: FailureToJudge): FailureOutcome {
     ...result,
     ...(downtimePerYear && { downtimePerYear }),
     ...undecidedMark,
+    ...(result.result !== "missed" &&
+      rows.some(({ isUnsearched }) => isUnsearched) && { isUnsearched: true }),
     course,
     ...(settlingHorizon !== undefined && { settlingHorizon }),
     quorums,
@@ -235,6 +237,7 @@ function judgeRow({ row, workloads }: RowWithBackends, subject: FailureToJudge):
     ...result,
     ...(!isCovered && { isUncovered: true }),
     ...(isSearched && { isSearched }),
+    ...(didOccur && search && !isSearched && result.result !== "missed" && { isUnsearched: true }),
   };
 }
 

@@ -49,10 +49,12 @@ export function judgeResults(
   const whole = combined(parts);
 
   const hasAllRuns = results.failure === undefined && failedRuns.length === 0;
-  const hasUnsearchedObjective = placements?.searches?.some(({ missed }) => missed);
+  const hasUnsearchedObjective = placements?.searches?.some(
+    ({ missed, hasEndedAtFail }) => missed ?? hasEndedAtFail,
+  );
   assert(
     fails(whole) || !hasAllRuns || !hasUnsearchedObjective,
-    "the challenge leaves out only objectives that are missed",
+    "the challenge leaves something out only after a FAIL",
   );
   return withReasons(whole, [
     ...(failedRuns.length > 0 ? [RUN_ERROR] : interruptionReasons(omission)),

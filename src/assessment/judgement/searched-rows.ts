@@ -3,7 +3,7 @@
  *
  * The absence of a risk means something only where other placements were tried. The challenge leaves out the objectives that
  * the scenario's own runs miss anyway, and the runs that can have a failure with random times. For example, if `web` misses its
- * RTO objective and `api` meets another, only the row of `api` is searched.
+ * RTO objective and `api` meets another, only the row of `api` is searched. If the challenge has ended at a FAIL, no row is.
  */
 
 import { isDeepEqual } from "../../base/units/plain-data.js";
@@ -45,7 +45,7 @@ export function wasSearched(
   verdicts: readonly ObjectiveMeasurement[],
   hasRequirements: boolean,
 ): boolean {
-  if (search === undefined) return false;
+  if (search === undefined || search.hasEndedAtFail) return false;
   const { missed: leftOut = [], foundMisses } = search;
   // `spec.requirements` applies to every row.
   if (hasRequirements && !leftOut.includes(REQUIREMENTS)) return true;

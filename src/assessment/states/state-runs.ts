@@ -38,11 +38,15 @@ interface MissInRun {
   readonly results: VersionResults;
 }
 
-/** `comparable` is the written scenario too, but makes its runs as a state does, whichever runs this process has. */
+/**
+ * `comparable` is the written scenario too, but makes its runs as a state does, whichever runs this process has. `onEnded` gets
+ * the runs of each failure as they end.
+ */
 export function ownRunsIn(
   reading: ScenarioReading,
   written: ScenarioReading,
   comparable: ScenarioReading,
+  onEnded: (ofFailure: StateRuns) => void,
 ): Promise<StateRuns[]> {
   const { excluded = [] } = reading.options;
   return concurrently(challengedFailures(reading), reading.options, async (failure) => {
@@ -55,7 +59,9 @@ export function ownRunsIn(
     const missed = missesOfRounds(results, failure);
     const misses = (missed.length > 0 ? missed : await newHarms(results, failure, comparable)).filter(isNew);
     const isWorse = misses.length > 0 || results.every((round) => isWorseThanEach(writtenResults, round));
-    return { failure, results, misses, isWorse };
+    const ofFailure = { failure, results, misses, isWorse };
+    onEnded(ofFailure);
+    return ofFailure;
   });
 }
 

@@ -11,13 +11,15 @@ import { makeFolder, ResultsFolder } from "../results/results-folder.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
 import { checkJournalFolder, journalHead, RUNS_FILE } from "../runner/journal-folder.js";
 import { type Journal, type RunProgress, runPlan } from "../runner/runner.js";
-import type { RunOutcome, Shard } from "../runner/runs.js";
+import type { EndedRun, RunOutcome, Shard } from "../runner/runs.js";
+import { EarlyResults } from "./early-results.js";
 import { headDifferences, withShard } from "./head.js";
 import type {
   Experiment,
   ExperimentHead,
   ExperimentKind,
   FollowUpOptions,
+  MainRunListener,
   ResultSoFar,
   RunError,
   VariantVerdict,
@@ -26,7 +28,7 @@ import { discardJournal, openJournal } from "./resume.js";
 import { chooseShardFolder, leaveShardFolder, shardFolderName } from "./shard-folders.js";
 import { finishedHead, readFinishedRuns, writeShard } from "./shards.js";
 
-export interface ExecuteOptions extends Omit<FollowUpOptions, "folder" | "onPending"> {
+export interface ExecuteOptions extends Omit<FollowUpOptions, "folder" | "onPending" | "onCertainFail"> {
   /**
    * The results folder. The default is `results/NAME`, or `results/NAME/shard-I-of-N` for a shard. A shard
    * writes to the sub-folder `shard-I-of-N` if other results are already there.
@@ -39,8 +41,13 @@ export interface ExecuteOptions extends Omit<FollowUpOptions, "folder" | "onPend
   readonly onSetAside?: (line: string) => void;
   /** Called as each run ends, and from time to time during a long run. */
   readonly onProgress?: (progress: RunProgress) => void;
-  /** Called after the main runs, and again once the verdict is known, if more simulations follow. A shard has no result. */
+  /**
+   * Called as soon as a FAIL is certain, after the main runs, and once the verdict is known, if more simulations follow. A shard
+   * has no result.
+   */
   readonly onResultSoFar?: (result: ResultSoFar) => void;
+  /** With `onResultSoFar`, it gets the row of each failure as its main runs end. */
+  readonly onRowSoFar?: MainRunListener["onRow"];
 }
 
 /** The outcome of an experiment: its results, its failed runs and the files that were written. */
@@ -127,11 +134,11 @@ export function resultFiles<Setup>({
 async function executeIn<Details, Setup, Result>(
   folder: ResultsFolder,
   experiment: Experiment<Details, Setup, Result>,
-  { resume = false, onSetAside, onResultSoFar, ...options }: Omit<ExecuteOptions, "out">,
+  { resume = false, onSetAside, onResultSoFar, onRowSoFar, ...options }: Omit<ExecuteOptions, "out">,
 ): Promise<Execution<Details>> {
   const { kind, head } = experiment;
-  const announce = head.shard === undefined ? onResultSoFar : undefined;
-  const plan = (announce && experiment.earlyPlan) ?? experiment.plan;
+  const early = head.shard === undefined && onResultSoFar ? new EarlyResults(onResultSoFar) : undefined;
+  const plan = (early && experiment.earlyPlan) ?? experiment.plan;
   const { onWarning, onProgress } = options;
   const finished = resume ? finishedRuns(folder.path, head, kind) : undefined;
   const needsJournal = finished === undefined && (resume || experiment.isSingleReplication !== true);
@@ -140,12 +147,25 @@ async function executeIn<Details, Setup, Result>(
   const journalling = { resume, keepOnDisk: kind.tables !== undefined, onWarning, onSetAside };
   const file = needsJournal ? openJournal<Result>(folder.path, head, journalling) : undefined;
   const journal = finished ?? file;
+  let pendingRuns: readonly string[] = [];
+  const watch =
+    early &&
+    experiment.watchRuns?.({
+      onRow: (row) => onRowSoFar?.(row),
+      onCertainFail: (headline) => early.fail(headline, pendingRuns),
+    });
+  const onEnded = (progress: RunProgress, run: EndedRun<Result>): void => {
+    pendingRuns = progress.finished < progress.total ? ["the other runs"] : [];
+    if (run.status === "done") watch?.runEnded(run.read());
+    onProgress?.(progress);
+  };
   let outcomes: RunOutcome<Result>[];
   let isJournalled: boolean;
   try {
     const run = () =>
       runPlan(plan, {
         ...options,
+        onProgress: onEnded,
         ...(onProgress !== undefined && { onRunning: onProgress }),
         ...(journal !== undefined && { journal }),
       });
@@ -167,13 +187,12 @@ async function executeIn<Details, Setup, Result>(
   let missing: readonly string[] = [];
   const onPending: FollowUpOptions["onPending"] = (pending, result) => {
     missing = pending;
-    if (result && pending.length > 0 && options.signal?.aborted !== true)
-      announce?.({ ...result(), pending });
+    if (result && pending.length > 0 && options.signal?.aborted !== true) early?.result(result, pending);
   };
+  const onCertainFail = early && ((headline: string) => early.fail(headline, missing));
+  const followUp = { ...followUpOptions, folder: folder.path, onPending, onCertainFail };
   const setup =
-    (isComplete
-      ? await experiment.followUp?.(outcomes, { ...followUpOptions, folder: folder.path, onPending }, shard)
-      : undefined) ?? experiment.setup;
+    (isComplete ? await experiment.followUp?.(outcomes, followUp, shard) : undefined) ?? experiment.setup;
   const isFollowUpStopped =
     isComplete && experiment.followUp !== undefined && options.signal?.aborted === true;
   const execution = finishExperiment({ kind, head, setup }, outcomes, folder, isFollowUpStopped);

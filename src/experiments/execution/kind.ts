@@ -38,6 +38,8 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
   readonly plan: RunPlan<SimulationKind, Result>;
   /** The same runs without their side questions, which the follow-up then adds. It serves the result so far. */
   readonly earlyPlan?: RunPlan<SimulationKind, Result> | undefined;
+  /** Returns what gets each main run as it ends, and tells `listener` what is known by then. */
+  watchRuns?(listener: MainRunListener): { runEnded(run: Result): void };
   readonly source: ExperimentSource;
   /** Warnings about the input files, formatted for the user. */
   readonly warnings: readonly string[];
@@ -59,6 +61,12 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
   followUp?(outcomes: readonly RunOutcome<Result>[], options: FollowUpOptions, shard?: Shard): Promise<Setup>;
 }
 
+export interface MainRunListener {
+  /** Gets the row of a failure whose runs have ended. It is a function, because it takes time. */
+  onRow(row: () => string | undefined): void;
+  onCertainFail(headline: string): void;
+}
+
 export interface FollowUpOptions extends RunnerOptions {
   /** A long search waits for it between its steps, so that the caller can receive a signal. */
   readonly onSearching?: () => Promise<void>;
@@ -71,6 +79,8 @@ export interface FollowUpOptions extends RunnerOptions {
    * and once the verdict is known. It is a function, because it takes time.
    */
   readonly onPending?: (pending: readonly string[], result?: () => Omit<ResultSoFar, "pending">) => void;
+  /** A follow-up calls it as soon as it has found that the verdict is a FAIL. */
+  readonly onCertainFail?: ((headline: string) => void) | undefined;
 }
 
 export interface ResultSoFar {

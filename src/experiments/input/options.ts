@@ -29,7 +29,7 @@ export interface ScenarioOptions {
   readonly failure?: string;
   /** If false, only the scenario's own runs are judged, and the answer is no PASS. Default: true. */
   readonly challenge?: boolean;
-  /** It affects only the exit code. */
+  /** A risk then gives exit code 1, and the challenge searches for risks even after a FAIL. */
   readonly failOnRisk?: boolean;
   /** With `eachFailure`: gives the published rates to the failures for which the scenario has none. */
   readonly publishedRates?: boolean;

@@ -49,6 +49,8 @@ export interface SampleOptions {
   readonly registry: ReadonlyMap<string, PluginFactory>;
   readonly atUs: Micros;
   readonly hasHistory: boolean;
+  /** Set if the samples of new clusters have been taken already. Each history still begins with one. */
+  readonly omitsNewClusters?: boolean;
   readonly countsPods: boolean;
   /**
    * Whether a sample needs its shortage after this loss, which takes a copy of the cluster. Without it, every loss is
@@ -106,7 +108,7 @@ export function samplingSteps(
   started: readonly StartedCluster[],
   options: SampleOptions,
 ): (() => SampledPlacement[])[] {
-  const { model, policy, registry, hasHistory, countsPods, needsShortage } = options;
+  const { model, policy, registry, hasHistory, omitsNewClusters, countsPods, needsShortage } = options;
   const workloads = started.flatMap((one) => one.workloads);
   const size = workloads.reduce((sum, { replicas }) => sum + replicas.length, 0);
   if (size === 0) return [];
@@ -165,11 +167,11 @@ export function samplingSteps(
     return [{ ...actualPlacement(startedIn(options, 0, seed)), seed }];
   });
   const rehearsed = range(countOf("new")).map((index) => () => {
+    const due = histories.filter((history) => index < countOf(history));
+    if (omitsNewClusters && due.length === 0) return [];
     const built = isRehearsed ? after("new", index, empty) : undefined;
-    const later = histories.flatMap((history) =>
-      index < countOf(history) ? (after(history, index, built?.rehearsals ?? actual)?.sample ?? []) : [],
-    );
-    return built ? [built.sample, ...later] : later;
+    const later = due.flatMap((history) => after(history, index, built?.rehearsals ?? actual)?.sample ?? []);
+    return built && !omitsNewClusters ? [built.sample, ...later] : later;
   });
   // A plan rejects the node counts on which these orders fail, so the challenge must be able to show that.
   const orders = isRehearsed && countsPods && proofs.some((one) => one.dependsOnOrder) ? HARD_ORDERS : [];
@@ -177,7 +179,7 @@ export function samplingSteps(
     const built = after("new", countOf("new") + index, empty, (one) => buildInOrder(one, order));
     return built ? [built.sample] : [];
   });
-  return [...starts, ...rehearsed, ...hard];
+  return omitsNewClusters ? rehearsed : [...starts, ...rehearsed, ...hard];
 }
 
 export function simplestFirst(samples: readonly SampledPlacement[]): SampledPlacement[] {

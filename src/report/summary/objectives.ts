@@ -176,6 +176,8 @@ function resultOf(
       ...(untested && !isFailed && worst.missedRuns === 0 && hasResult && { untested: "some" }),
       ...((firstKind === "simplification" || firstKind === "doubt") && { isSimplified: true }),
       ...(!isFailed && judgement.reasons.some(({ kind }) => kind === "atRisk") && { atRisk: true }),
+      ...(!isFailed &&
+        input.placements?.searches?.some((search) => search.hasEndedAtFail) && { isUnsearched: true }),
       title,
       ...objectiveCells(words),
       measured,

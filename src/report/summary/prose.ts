@@ -6,6 +6,7 @@ import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
 import type { RankedCause } from "../causes.js";
+import { soFar } from "../recovery-text.js";
 import { affectedRunsText } from "../run-counts.js";
 import type { RankedFact } from "./facts/table.js";
 import type { Headline, ObjectiveResult, Summary } from "./types.js";
@@ -24,12 +25,13 @@ export function objectiveResultCell({
   isSimplified,
   untested,
   atRisk,
+  isUnsearched,
 }: ObjectiveResult): string {
   if (isUndecided) return "not decided";
   if (untested === "all") return "not tested";
   if (atRisk) return "at risk";
   if (isSimplified) return "met, in doubt";
-  return { pass: "met", warn: "warning", fail: "missed", none: "met (assumed)" }[status];
+  return { pass: soFar("met", isUnsearched), warn: "warning", fail: "missed", none: "met (assumed)" }[status];
 }
 
 /** The first of the sentences becomes the headline. */

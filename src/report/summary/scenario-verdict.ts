@@ -20,6 +20,7 @@ import {
 } from "../../outages/types.js";
 import { consequenceClause } from "../doubt-text.js";
 import { failureCount } from "../failure-groups.js";
+import { isMetSoFar, soFar } from "../recovery-text.js";
 import { uncoveredSentence } from "../uncovered-text.js";
 import { OWN_CLUSTER } from "./challenge-text.js";
 import type { ComparisonAnswer } from "./comparison.js";
@@ -358,7 +359,7 @@ function countStatements(failures: readonly FailureOutcome[], noun: string): Sta
   const [total, met, missed] = [failureCount(failures), countOf("met"), countOf("missed") - undecided];
   if (failures.length < 2 || missed + undecided === 0) return [];
   if (missed === 0) return [{ text: `The runs are too short to decide ${undecided} of ${total} ${noun}s.` }];
-  const meet = met === 1 ? "meets its objectives" : "meet their objectives";
+  const meet = soFar(met === 1 ? "meets its objectives" : "meet their objectives", failures.some(isMetSoFar));
   const all = total === 2 ? "Both" : `All ${total}`;
   const what = failures.some((one) => one.missed.includes(REQUIREMENTS)) ? "a requirement" : "an objective";
   if (missed === total) return [{ text: `${all} ${noun}s miss ${what}.` }];

@@ -233,6 +233,8 @@ export interface ObjectiveResult extends MetricRef {
   readonly isSimplified?: true;
   /** Set if it is met, but missed on another placement. */
   readonly atRisk?: true;
+  /** Set if it is met, but the challenge has ended at a FAIL before it had tried every placement. */
+  readonly isUnsearched?: true;
   /** Set if `sentence` opens the verdict. */
   readonly isStated?: true;
   /** The objective and its result, as a sentence. */

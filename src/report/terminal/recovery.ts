@@ -20,6 +20,7 @@ import {
   hasNoValues,
   hiddenText,
   horizonText,
+  isMetSoFar,
   lostWritesCell,
   manualActionCell,
   NOT_MEASURED,
@@ -33,6 +34,7 @@ import {
   storeCell,
   storeNames,
   UNDAMAGED,
+  UNSEARCHED_NOTE,
   yearlyCell,
   yearlySentences,
 } from "../recovery-text.js";
@@ -104,7 +106,9 @@ export function recoverySection(
   const hasRequirements = failures.some(({ bounded }) => bounded.includes(REQUIREMENTS));
   const result = hasObjectives || hasRequirements || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
   const runs = failures.map(({ runs: all, sampledRuns = 0 }) => all - sampledRuns);
+  const isUnsearched = (failures.length > 1 ? failures : first.rows).some(isMetSoFar);
   const scope = [
+    isUnsearched && result.length > 0 ? UNSEARCHED_NOTE : "",
     explanation.decides === undefined ? horizonText(failures) : "",
     failures.length > 1 ? "" : incident || `This is${whenText(first)}.`,
     stepsText(failures),

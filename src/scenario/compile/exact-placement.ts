@@ -18,7 +18,7 @@ type Entry = NonNullable<WorkloadInput["placement"]>[number] & { readonly at: Pl
 export function withExactPlacement(
   model: Model,
   spec: ScenarioSpec,
-  { place, problems }: ObjectContext,
+  { place, problems }: Pick<ObjectContext, "place" | "problems">,
 ): Model {
   const entries = [spec, ...(spec.clusters ?? [])].flatMap(({ workload }, index) => {
     const owner = index === 0 ? place : placeBelow(place, "clusters", index - 1);

@@ -82,8 +82,15 @@ export class Workspace {
    * the names of the workspace's files become absolute paths.
    */
   inProcess(...args: string[]): Promise<CommandResult> {
+    return this.watched(args);
+  }
+
+  /** Like `inProcess`, and calls `onErrorLine` as each line goes to standard error. */
+  watched(args: readonly string[], onErrorLine?: (line: string) => void): Promise<CommandResult> {
     return runMain(
       args.map((arg, index) => (args[index - 1] === "--out" || this.has(arg) ? join(this.folder, arg) : arg)),
+      {},
+      onErrorLine,
     );
   }
 
@@ -154,9 +161,9 @@ export class Workspace {
   }
 }
 
-/** Whether a log gets lines of progress depends on the speed of the machine. */
+/** Whether a log gets lines of progress, and the rows so far, depends on the speed of the machine. */
 function withoutProgress(stderr: string): string {
-  return stderr.replace(/^.*, [\dms ]+ elapsed\n/gm, "");
+  return stderr.replace(/^.*, [\dms ]+ elapsed\n|^So far, .*\n/gm, "");
 }
 
 /** Puts `seatrial` on the PATH, as `npm link` does. */
@@ -180,12 +187,19 @@ async function runMainIn(
   }
 }
 
-async function runMain(args: readonly string[], observers: Observers = {}): Promise<CommandResult> {
+async function runMain(
+  args: readonly string[],
+  observers: Observers = {},
+  onErrorLine?: (line: string) => void,
+): Promise<CommandResult> {
   const [stdout, stderr]: [string[], string[]] = [[], []];
   const terminal = {
     out: (text: string) => stdout.push(`${text}\n`),
     styled: (lines: readonly Line[]) => stdout.push(...lines.map((line) => `${plainText(line)}\n`)),
-    err: (text: string) => stderr.push(`${text}\n`),
+    err: (text: string) => {
+      stderr.push(`${text}\n`);
+      onErrorLine?.(text);
+    },
     status: () => {},
     width: 80,
     quietMs: Infinity,

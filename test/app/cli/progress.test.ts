@@ -12,6 +12,7 @@ afterAll(() => workspace.remove());
 afterEach(() => vi.useRealTimers());
 
 it("shows the oldest of several steps, and counts the runs of all its batches", () => {
+  vi.useFakeTimers();
   const shown: string[] = [];
   const display = new ProgressDisplay((text) => shown.push(text));
   display.begin("shop");
@@ -40,6 +41,18 @@ it("estimates the remaining time from the runs that were not resumed", () => {
   vi.advanceTimersByTime(10_000);
   onProgress({ finished: 6, total: 10, resumed: 4 });
   expect(show).toHaveBeenLastCalledWith("shop: 60%, 6 of 10 runs, about 20s left");
+});
+
+it("estimates the end of a search from its own start", () => {
+  vi.useFakeTimers();
+  const show = vi.fn();
+  const display = new ProgressDisplay(show);
+  display.begin("shop");
+  vi.advanceTimersByTime(60_000);
+  const onProgress = display.progressOf("search");
+  vi.advanceTimersByTime(6_000);
+  onProgress({ finished: 3, total: 10 });
+  expect(show).toHaveBeenLastCalledWith("shop: search, 3 of 10 runs, about 14s left");
 });
 
 it("keeps the time of the whole command running on a terminal, until it ends", () => {

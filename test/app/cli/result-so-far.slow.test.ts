@@ -1,10 +1,12 @@
 /** Tests the order in which a command with redirected output says what it knows, and what Ctrl-C leaves of it. */
 import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { parse } from "csv-parse/sync";
+import { afterAll, describe, expect, it } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
 import { limitSamples } from "../../assessment/challenge/few-samples.js";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
 import { app } from "../../outages/company.js";
+import { LUCKY } from "../../work/jobs.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();
@@ -51,6 +53,7 @@ async function eventsOf(args: readonly string[], out: string, stopsAt?: RegExp):
   const terminal = { out: record("out"), err: record("err"), status: record("progress"), width: 80 };
   await main([...args, "--workers=0", "--out", join(workspace.folder, out)], {
     ...terminal,
+    quietMs: 0,
     styled: () => record("out")("the result"),
   });
   return events.join("\n");
@@ -84,6 +87,42 @@ it.each([["--no-challenge"], ["--shard=1/1"], ["--quiet"]])("does not give it wi
 it("does not give it if the runs have missed the only objective, which leaves nothing to try", async () => {
   const file = write("missed", SPREAD, { objectives: [rto(WEB, { atMost: "1s" })] });
   expect(await eventsOf(["run", file], "missed")).not.toContain("err: ");
+});
+
+describe("a FAIL on another placement", () => {
+  const lucky = join(workspace.folder, workspace.write("lucky.yaml", textOf(LUCKY)));
+  const args = ["run", lucky, "--each-failure", "--replications=1"];
+  const atRiskCells = (out: string): string[] => {
+    const rows = parse(workspace.read(`${out}/recovery.csv`), { columns: true }) as Record<string, string>[];
+    return [...new Set(rows.map(({ atRisk = "absent" }) => atRisk))];
+  };
+
+  it("is stated after the rows of the failures, and before the challenge ends", async () => {
+    const events = await eventsOf(args, "stated");
+    const rows = events.match(/^err: So far, .*: RTO of web .*/gm);
+    expect(rows?.filter((row) => /centre . lost.*; met/.test(row))).toHaveLength(3);
+    expect(rows?.find((row) => row.includes("site city"))).toContain("until repair; not covered");
+    const order = events.match(/^err: (So far:|Verdict \(FAIL\))|other placements, \d+ runs done|^out/gm);
+    expect(order).toEqual([
+      "err: So far:",
+      "err: Verdict (FAIL)",
+      expect.stringContaining("runs done"),
+      "out",
+    ]);
+    expect(atRiskCells("stated")).toEqual([""]);
+  });
+
+  it("stands if Ctrl-C follows it", async () => {
+    expect(await eventsOf(args, "interrupted", /Verdict \(FAIL\)/)).toContain(
+      "before finishing other placements;",
+    );
+    expect(workspace.read("interrupted/recovery.csv")).toContain(",missed,");
+  });
+
+  it("is followed by the histories with --fail-on-risk", async () => {
+    await eventsOf([...args, "--fail-on-risk"], "searched");
+    expect(atRiskCells("searched")).toContain("false");
+  });
 });
 
 it("keeps the risks if the search for their fixes is stopped", async () => {

@@ -3,13 +3,12 @@
 import { describe, expect, it } from "vitest";
 import { failureFamilies } from "../../../src/assessment/challenge/failure-families.js";
 import { turnsOf } from "../../../src/assessment/challenge/failure-runs.js";
-import { screenedSamples } from "../../../src/assessment/challenge/screened-samples.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { withFields } from "../../../src/experiments/input/derived-scenario.js";
 import { riskClause, riskGroups } from "../../../src/report/risk-text.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";
 import { sampleNoHistory } from "./no-history.js";
-import { challengeOf, HOST, openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
+import { challengeOf, HOST, openedOf, resultOf, rto, samplesOf, specOf, spread, ZONE } from "./support.js";
 
 sampleNoHistory();
 
@@ -123,11 +122,11 @@ describe("two pods that can share a node", () => {
 });
 
 describe("the samples", () => {
-  const samplesOf = async (spec: object, atUs = 3 * MINUTE) =>
-    (await screenedSamples((await openedOf(spec, false)).version, { atUs, pool: { workers: 0 } }, 1)).samples;
+  const samplesIn = async (spec: object, atUs = 3 * MINUTE) =>
+    (await samplesOf((await openedOf(spec, false)).version, atUs)).samples;
 
   it("give a node to a pod that is Pending in the scenario's own run, and leave another Pending", async () => {
-    const samples = await samplesOf(
+    const samples = await samplesIn(
       specOf([sizedWorkload("one", 1, 6), sizedWorkload("two", 1, 6)], {}, {}, { a: 1 }),
     );
     const running = samples.map(({ clusters }) => clusters[0]?.layout.map(({ workload }) => workload).join());
@@ -140,7 +139,7 @@ describe("the samples", () => {
   ])("with an autoscaler of up to %i nodes give the only node to %i of the pods", async (max, count) => {
     const objects = [sizedWorkload("one", 1, 6), sizedWorkload("two", 1, 6)];
     const autoscaling = { nodes: { groups: [{ name: "w", max }] } };
-    const samples = await samplesOf(specOf(objects, { autoscaling }, {}, { a: 1 }), MINUTE / 4);
+    const samples = await samplesIn(specOf(objects, { autoscaling }, {}, { a: 1 }), MINUTE / 4);
     expect(new Set(samples.map(({ clusters }) => clusters[0]?.layout[0]?.workload)).size).toBe(count);
   });
 
@@ -149,7 +148,7 @@ describe("the samples", () => {
       { name: "drain", at: "2m", do: [{ drain: { node: "b-w-0" } }], onlyWith: [{ centre: "a" }] },
     ];
     const more = { actors, failures: [power({ eachCentre: true }, alone)], requirements: {} };
-    const samples = await samplesOf(specOf([sizedWorkload("web", 3, 3)], more, {}, { a: 1, b: 1, c: 1 }));
+    const samples = await samplesIn(specOf([sizedWorkload("web", 3, 3)], more, {}, { a: 1, b: 1, c: 1 }));
     const lost = samples.flatMap(({ clusters }) => clusters[0]?.shortages ?? []).map(({ node }) => node);
     expect(new Set(lost)).toEqual(new Set(["a-w-0"]));
   });

@@ -3,9 +3,12 @@
 import { resolve } from "node:path";
 import { openScenarioExperiment } from "../../../src/app/experiments/scenario-experiment.js";
 import { type ChallengeOptions, challengePlacements } from "../../../src/assessment/challenge/placements.js";
+import { startSampler } from "../../../src/assessment/challenge/screened-samples.js";
 import { present } from "../../../src/base/assert.js";
+import type { Micros } from "../../../src/base/units/time.js";
 import type { FailureModel } from "../../../src/cluster/model/failures.js";
 import { evaluateInMemory } from "../../../src/experiments/execution/in-memory.js";
+import type { Version } from "../../../src/experiments/input/derived-scenario.js";
 import { withUnwritten } from "../../../src/experiments/input/files.js";
 import { openScenario } from "../../../src/experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../../src/experiments/input/options.js";
@@ -81,6 +84,16 @@ export async function challengeOf(spec: object, options: Partial<ChallengeOption
     await challengePlacements(opened, version, { ...defaults, ...options }),
     "nothing interrupts it",
   );
+}
+
+/** Returns the samples of both passes, with the shortages after every loss. */
+export async function samplesOf(version: Version, atUs: Micros, workers = 0, rounds = 1) {
+  const { ownPlacements, take } = await startSampler(
+    version,
+    { atUs, pool: { workers }, unoptimised: true },
+    rounds,
+  );
+  return { ownPlacements, samples: (await take({ inNewCluster: [], afterHistory: [] })).samples };
 }
 
 /** Does what `seatrial run` does, without writing files. */

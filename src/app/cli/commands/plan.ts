@@ -33,6 +33,7 @@ import {
 } from "../options.js";
 import type { Run } from "../program.js";
 import { type ProgressDisplay, withProgress } from "../progress.js";
+import { quietPeriod } from "../quiet-period.js";
 import { drainedOption, surviveOption } from "../survive-option.js";
 import type { Terminal } from "../terminal.js";
 
@@ -326,14 +327,8 @@ function simulationProgress(display: ProgressDisplay): Partial<PlanHooks> {
 /** A search that takes longer than this prints each improvement. A quicker one prints only its result. */
 const QUIET_MS = 3_000;
 
-/** Returns a function that says whether the search has been quiet for long enough. */
-function quietPeriod({ quietMs = QUIET_MS }: Terminal): () => boolean {
-  const startedMs = Date.now();
-  return () => Date.now() - startedMs >= quietMs;
-}
-
 function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<PlanHooks["onSearching"]> {
-  const isDue = quietPeriod(terminal);
+  const isDue = quietPeriod(terminal, QUIET_MS);
   let printed = "";
   return async (best) => {
     const line = best === undefined ? printed : bestSoFarLine(best);
@@ -347,7 +342,7 @@ function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<Plan
 }
 
 function searchOutput(terminal: Terminal, isSimulated: boolean): Partial<PlanHooks> {
-  const isDue = quietPeriod(terminal);
+  const isDue = quietPeriod(terminal, QUIET_MS);
   return {
     onPlaced: (totals, prices) => {
       if (isSimulated || isDue()) terminal.err(placedLine(totals, prices, isSimulated));

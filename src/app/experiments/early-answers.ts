@@ -1,0 +1,32 @@
+/** Words what the assessment of one policy knows before its end, for the command that waits for it. */
+
+import type { AssessOptions } from "../../assessment/assessed-scenario.js";
+import { watchOwnRuns } from "../../assessment/run-watch.js";
+import type { CompactRun } from "../../base/metrics/replication.js";
+import type { FollowUpOptions, MainRunListener } from "../../experiments/execution/kind.js";
+import type { Version } from "../../experiments/input/derived-scenario.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.js";
+import { certainFailSentence, failureRowText } from "../../report/early-text.js";
+
+export function watchRuns(version: Version, listener: MainRunListener): { runEnded(run: CompactRun): void } {
+  const runEnded = watchOwnRuns(version, {
+    onFailureEnded: (outcomeOf) =>
+      listener.onRow(() => {
+        const outcome = outcomeOf();
+        return outcome && failureRowText(outcome);
+      }),
+    onFail: (found) => listener.onCertainFail(certainFailSentence(found)),
+  });
+  return { runEnded };
+}
+
+/** `--fail-on-risk` asks about the risks, and a patch has to remove them too. Otherwise a FAIL is the answer. */
+export function failFirstOptions(
+  { failOnRisk, tryFixes }: ExperimentInputOptions,
+  { onCertainFail }: FollowUpOptions,
+): Pick<AssessOptions, "onFail" | "endsAtFail"> {
+  return {
+    endsAtFail: !failOnRisk && !tryFixes,
+    onFail: onCertainFail && ((found) => onCertainFail(certainFailSentence(found))),
+  };
+}
