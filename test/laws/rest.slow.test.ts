@@ -18,7 +18,16 @@ import { testLaw } from "./law.js";
 const TIMED_FEATURES = [
   ...["arrivals", "cronJob", "gang", "job", "kueue", "volcanoJob"],
   ...["horizontalAutoscaler", "nodeAutoscaler", "karpenterNodePool", "nodePoolAlone", "joiningNodes"],
-  ...["rollout", "brokenRollout", "scaling", "descheduler", "memoryGrowth", "diskGrowth", "trafficShape"],
+  ...[
+    "rollout",
+    "brokenRollout",
+    "scaling",
+    "descheduler",
+    "memoryGrowth",
+    "diskGrowth",
+    "trafficShape",
+    "etcdFillsUp",
+  ],
 ];
 
 testLaw("a cluster at rest needs no control run", {

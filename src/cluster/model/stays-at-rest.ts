@@ -14,6 +14,8 @@ const ACTS_BY_ITSELF: { readonly [Key in keyof Model]-?: ActsByItself<Key> } = {
   rollouts: (changes) => changes.length > 0,
   actors: (actors) => actors.some(({ trigger }) => trigger.kind === "at"),
   autoscaling: ({ horizontal, nodes }) => (horizontal ?? nodes?.autoscaler) !== undefined,
+  // A database with a size can fill up.
+  controlPlane: ({ etcd }) => etcd.database !== undefined,
   discovery: ({ later, denied }) =>
     later.length > 0 || denied.some(({ fromUs, untilUs }) => fromUs > 0 || untilUs < Infinity),
   load: changesOverTime,
@@ -36,7 +38,6 @@ const ACTS_BY_ITSELF: { readonly [Key in keyof Model]-?: ActsByItself<Key> } = {
 
   acceptedSimplifications: false,
   applications: false,
-  controlPlane: false,
   data: false,
   earlyEnd: false,
   exactPlacement: false,

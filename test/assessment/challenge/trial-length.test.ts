@@ -25,6 +25,11 @@ it.each([
   ["requirements", { requirements: { recoverFrom: ["anyCentre"] } }, {}],
   ["a horizon that is hardly longer", { horizon: "20m" }, {}],
   ["a random time to repair", { failures: [{ ...LOSS, for: { exponential: { mean: "5m" } } }] }, {}],
+  [
+    "an etcd that fills up",
+    { controlPlane: { etcd: { members: { a: 1 }, liveData: "1Gi", growth: "20Mi/m" } } },
+    {},
+  ],
   ["a later rollout", {}, { rollouts: [{ at: "1h", deployment: "default/web", change: { replicas: 3 } }] }],
   [
     "a manual action at a fixed time",
