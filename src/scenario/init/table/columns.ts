@@ -22,6 +22,17 @@ const BYTES = [..."kmgt"].flatMap((prefix, index) => [
   [new RegExp(`^${prefix}(?:ib?|b)$`), 2 ** (10 * (index + 1))] as const,
   [new RegExp(`^${prefix}$`), Number(`1e${3 * (index + 1)}`)] as const,
 ]);
+const OF_OBJECTIVE =
+  "recovery|time|point|objective|target|required|max(?:imum)?|for|of|in|an?|any|or|and|loss";
+const OF_DISASTER = new RegExp(`^(?:${OF_OBJECTIVE}|disaster|dr|site|region|city)$`);
+const OF_NODE_OR_CENTRE = new RegExp(`^(?:${OF_OBJECTIVE}|local|ha|node|cent(?:re|er)|zone|az)$`);
+/** In seconds. */
+const OBJECTIVE_UNITS = [
+  [/^(?:s|secs?|seconds?)$/, 1],
+  [/^(?:m|mins?|minutes?)$/, 60],
+  [/^(?:h|hrs?|hours?)$/, 3600],
+  [/^(?:d|days?)$/, 86_400],
+] as const;
 
 export const COLUMNS = {
   name: {
@@ -80,6 +91,14 @@ export const COLUMNS = {
       [/^(?:year|yearly|yr|y|yoy|annual|annually|annum|pa)$/, 12],
     ],
   },
+  /** The objectives for a disaster. They come first, so that "RTO" alone is one of them. */
+  rto: { names: /^rto$/, fillers: OF_DISASTER, units: OBJECTIVE_UNITS },
+  rpo: { names: /^rpo$/, fillers: OF_DISASTER, units: OBJECTIVE_UNITS },
+  /** The objectives for the loss of a node or a centre, as in "Local RTO" or "RTO (node or centre)". */
+  localRto: { names: /^rto$/, fillers: OF_NODE_OR_CENTRE, units: OBJECTIVE_UNITS },
+  localRpo: { names: /^rpo$/, fillers: OF_NODE_OR_CENTRE, units: OBJECTIVE_UNITS },
+  /** What the output calls a service whose name column holds its Kubernetes name. */
+  displayName: { names: /^display(?:name)?$/, fillers: /^(?:name|service)$/ },
 } satisfies Record<string, Column>;
 
 export type ColumnName = keyof typeof COLUMNS;
