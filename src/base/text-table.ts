@@ -1,4 +1,5 @@
-/** Aligned text tables. Widths are counted in characters, because every character that we print is one column wide. */
+/** Aligned text tables. */
+import { alignedLeft, alignedRight, widestOf } from "./text-width.js";
 
 type Row = readonly string[];
 
@@ -76,13 +77,13 @@ function alignedLines(
   gap = GAP,
 ): string[] {
   const widths = Array.from({ length: columns }, (_, column) =>
-    Math.max(...rows.map((row) => (row[column] ?? "").length)),
+    widestOf(rows.map((row) => row[column] ?? "")),
   );
   return rows.map((row) =>
     widths
       .map((width, column) => {
         const cell = row[column] ?? "";
-        return isLeft(column) ? cell.padEnd(width) : cell.padStart(width);
+        return isLeft(column) ? alignedLeft(cell, width) : alignedRight(cell, width);
       })
       .join(" ".repeat(gap))
       .trimEnd(),
@@ -90,7 +91,7 @@ function alignedLines(
 }
 
 function widest(table: TextTable, first: number, last: number): number {
-  return Math.max(...tableLines(columnsOf(table, first, last)).map((line) => line.length));
+  return widestOf(tableLines(columnsOf(table, first, last)));
 }
 
 function columnsOf(table: TextTable, first: number, last: number): TextTable {

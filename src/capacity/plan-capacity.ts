@@ -1,12 +1,14 @@
 /** The entry point of capacity planning. It chooses between the single-pool and the multi-pool search. */
 
 import { omissionOfPlan } from "../assessment/challenge/left-out.js";
+import type { DisplayNames } from "../base/display-names.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
 import { deliverSignals } from "../experiments/runner/pool.js";
 import type { Renderings } from "../kube/read/file-source.js";
+import { displayNamesOf } from "../scenario/compile/display-names.js";
 import { versionOf } from "../scenario/compile/version.js";
 import { hasSeveralClusters } from "../scenario/schema/clusters.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
@@ -28,6 +30,7 @@ import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
 
 export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
   readonly kubernetesVersion: string;
+  readonly displayNames?: DisplayNames;
   /** It is absent if the plan has no cost by namespace, or if the user has a file of that name. */
   readonly hasTenantsFile?: true;
   /** For an interrupted plan: says where its results are, and how to continue. */
@@ -108,6 +111,7 @@ async function planIn(
     ...plan,
     omission: omissionOfPlan(options) ?? plan.omission,
     kubernetesVersion: versionOf(opened.parsed.scenario.spec, options),
+    ...displayNamesOf(opened.parsed.scenario),
   });
   const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() =>
     isMultiPool

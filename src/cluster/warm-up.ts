@@ -21,6 +21,7 @@ type Feature = { [Key in keyof Model]-?: undefined extends Model[Key] ? Key : ne
 /** Whether the components of each optional feature can take over. The others keep a history of the pods. */
 const IS_CARRIED_OVER: Readonly<Record<Feature, boolean>> = {
   terms: true,
+  displayNames: true,
   requirements: true,
   inputDoubts: true,
   onlyFailure: true,

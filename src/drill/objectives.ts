@@ -8,7 +8,7 @@ import { judgeOutcomes } from "../assessment/judgement/outcomes.js";
 import type { Reason } from "../assessment/judgement/reasons.js";
 import type { Requirements } from "../assessment/judgement/requirements.js";
 import { measurement } from "../base/metrics/metric-table.js";
-import { namePattern } from "../base/name-pattern.js";
+import { boundsAny } from "../base/objective-subjects.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { storeRulesOf } from "../cluster/applications/rules/places.js";
@@ -61,9 +61,7 @@ export function objectivesOf(
   const subjects = [stage.of, ...(backends[stage.of] ?? [])];
   return objectives
     .filter(({ metric, atMost }) => metric === METRICS[stage.kind] && atMost !== undefined)
-    .filter(({ of }) =>
-      isExempt ? of === stage.of : subjects.some((subject) => namePattern(of).test(subject)),
-    )
+    .filter((objective) => (isExempt ? objective.of === stage.of : boundsAny(objective, subjects)))
     .sort((a, b) => (a.atMost ?? 0) - (b.atMost ?? 0));
 }
 

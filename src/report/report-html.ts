@@ -2,6 +2,8 @@
  * Renders a report as one self-contained HTML file. The file holds the verdict and the summary as static text,
  * and a script that replaces this text with the interactive page. All text from the user's files is escaped.
  */
+
+import { type DisplayNames, displayed, withDisplayNames } from "../base/display-names.js";
 import type { LargeNumber, ReportBase, ReportData } from "./data/report.js";
 import { STATUS_LABELS } from "./summary/prose.js";
 
@@ -11,11 +13,13 @@ const SECURITY_POLICY =
 
 /** Yields the file in chunks. `script` is the bundle of src/report/ui. */
 export function* reportHtml(data: ReportData, version: string, script: string): Iterable<string> {
-  yield `${pageHead(data.name)}<body data-version="${escaped(version)}">
+  const text = `${pageHead(data.name)}<body data-version="${escaped(version)}">
 <main>
 ${staticText(data)}<p>Made by Seatrial ${escaped(version)}. The charts of this report need JavaScript.</p>
 </main>
-<script type="application/json" id="report">`;
+`;
+  yield htmlWithDisplayNames(text, data.displayNames);
+  yield '<script type="application/json" id="report">';
   yield JSON.stringify(data).replaceAll("<", "\\u003c");
   yield "</script>\n<script>";
   yield script.replaceAll("</script", "<\\/script");
@@ -54,6 +58,24 @@ function staticText({ name, verdict, text }: ReportBase): string {
 
 function numberText({ label, subject, value, notes }: LargeNumber): string {
   return [`${label}${subject === undefined ? "" : `, ${subject}`}: ${value}`, ...notes].join("; ");
+}
+
+/** Replaces the names in the text of a page, except in code. All text in `html` must have come through {@link escaped}. */
+export function htmlWithDisplayNames(html: string, names: DisplayNames | undefined): string {
+  if (names === undefined) return html;
+  return withDisplayNames(names, () =>
+    html.replace(/<(code|pre|style|script)\b.*?<\/\1>|<[^>]*>|[^<]+/gs, (part) =>
+      part.startsWith("<") ? part : escaped(displayed(unescaped(part))),
+    ),
+  );
+}
+
+function unescaped(text: string): string {
+  return text
+    .replaceAll("&quot;", '"')
+    .replaceAll("&gt;", ">")
+    .replaceAll("&lt;", "<")
+    .replaceAll("&amp;", "&");
 }
 
 /** Escapes text for use in element content or in a double-quoted attribute. */

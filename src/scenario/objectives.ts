@@ -8,6 +8,7 @@ import type { MetricUnit, OptionalMeasurement, SubjectKind } from "../base/metri
 import { METRICS, type Metric, type MetricName, type MetricTable } from "../base/metrics/metric-table.js";
 import type { LatencyBound } from "../base/metrics/state-facts.js";
 import { PLACED_KINDS, parseSubject } from "../base/metrics/subject.js";
+import { namePattern } from "../base/name-pattern.js";
 import { closestOf } from "../base/spelling.js";
 import { milliValue, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../base/units/time.js";
@@ -22,6 +23,8 @@ export interface Objective {
   readonly metric: string;
   /** What the metric is measured for, such as `cluster`, `service/shop/frontend` or `deployment/shop/*`. */
   readonly of: string;
+  /** The subjects that `of` matches but that are not bounded. */
+  readonly except?: readonly string[];
   readonly atLeast?: number;
   readonly atMost?: number;
   /**
@@ -49,7 +52,7 @@ export function compileObjectives(
   metrics: MetricTable = METRICS.Scenario,
 ): Objective[] {
   return input.flatMap((objective) => {
-    const { of = "cluster", atLeast, atMost, over = "mean" } = objective;
+    const { of = "cluster", except = [], atLeast, atMost, over = "mean" } = objective;
     const metric = boundedMetric(objective);
     const unit = metrics.find(metric)?.unit;
     const bound = atLeast ?? atMost;
@@ -58,7 +61,7 @@ export function compileObjectives(
     const runs = over === "mean" ? {} : { runsFraction: over === "worst" ? 1 : fractionOf(over) };
     const limit = atLeast === undefined ? { atMost: value } : { atLeast: value };
     const under = selectorsOf(objective);
-    return [{ metric, of, ...limit, ...runs, ...(under && { under }) }];
+    return [{ metric, of, ...(except.length > 0 && { except }), ...limit, ...runs, ...(under && { under }) }];
   });
 }
 
@@ -95,6 +98,15 @@ export function checkObjectiveFields(
         "expected latencyP50 or latencyP99 with under, because this metric is measured before the failure",
         { value: metric.name },
       );
+    for (const [nth, value] of (objective.except ?? []).entries())
+      if (
+        value.includes("*") ||
+        value === objective.of ||
+        !namePattern(objective.of ?? "cluster").test(value)
+      )
+        report([...path, "except", nth], "expected one of several subjects that `of` matches, without *", {
+          value,
+        });
     const bound = objective.atLeast ?? objective.atMost;
     const format = BOUND_FORMATS[metric.unit];
     if (bound !== undefined && format.parse(bound) === undefined) {
@@ -278,6 +290,14 @@ function quantityFormat(example: string, inUnit: (quantity: Quantity) => number)
 }
 
 /** The same for equal objectives, also if they were compiled apart. */
-export function objectiveKey({ metric, of, atLeast, atMost, runsFraction, under }: Objective): string {
-  return JSON.stringify([metric, of, atLeast, atMost, runsFraction, under]);
+export function objectiveKey({
+  metric,
+  of,
+  except,
+  atLeast,
+  atMost,
+  runsFraction,
+  under,
+}: Objective): string {
+  return JSON.stringify([metric, of, atLeast, atMost, runsFraction, under, ...(except ?? [])]);
 }

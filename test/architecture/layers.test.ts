@@ -172,7 +172,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "report/data/plan-months.ts",
   ],
   "csv-stringify": ["experiments/results/csv.ts"],
-  "csv-stringify/sync": ["experiments/results/csv.ts"],
+  "csv-stringify/sync": ["experiments/results/csv.ts", "experiments/results/display-column.ts"],
   "node:events": ["experiments/runner/pool.ts"],
   "node:worker_threads": [
     "experiments/runner/pool.ts",
@@ -260,6 +260,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "kube/read/lazy-dependencies.ts",
     "app/web/shims/lazy-dependencies.ts",
   ],
+  "get-east-asian-width": ["base/text-width.ts"],
   highs: ["capacity/search/solver.ts"],
   commander: ["app/cli"],
   diff: ["check/fixes/diff.ts", "remedies/patch/unified-diff.ts"],

@@ -3,6 +3,7 @@
 import { rankLayouts } from "../../assessment/choice/layouts/layout-ranking.js";
 import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
 import { commandLine, withProgram } from "../../base/command-line.js";
+import { displayNamesIn, withDisplayNames } from "../../base/display-names.js";
 import { counted } from "../../base/text-table.js";
 import { withFormerNames } from "../../base/translation.js";
 import { SECOND } from "../../base/units/time.js";
@@ -22,7 +23,11 @@ import { tornadoExtras } from "../../report/terminal/tornado.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 import type { Terminal } from "./terminal.js";
 
-export function resultLines(
+export function resultLines(...input: Parameters<typeof linesOfKind>): Line[] {
+  return withDisplayNames(input[0].head.displayNames, () => linesOfKind(...input));
+}
+
+function linesOfKind(
   execution: Execution<ExperimentDetails>,
   showDetails: boolean,
   { width, program }: Pick<Terminal, "width" | "program">,
@@ -78,6 +83,7 @@ export function jsonDocument({
       return {
         seatrial: VERSION,
         ...header,
+        ...displayNamesIn(head),
         ...times,
         complete,
         answer: withFormerNames(details.answer, SCENARIO_ANSWER),
@@ -146,6 +152,7 @@ export function jsonDocument({
       });
       return {
         ...releasedLayoutsTable(details.view),
+        ...displayNamesIn(head),
         answer: withFormerNames(details.answer, WITH_JUDGEMENT),
         ...variantVerdicts,
         ...(yearly.length > 0 && { yearly }),

@@ -5,6 +5,7 @@
 
 import { join } from "node:path";
 import { type ExperimentEnd, experimentFails } from "../../assessment/exit-code.js";
+import { displayed, withDisplayNames } from "../../base/display-names.js";
 import { listText } from "../../base/words.js";
 import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
 import type { Experiment, MainRunListener, ResultSoFar } from "../../experiments/execution/kind.js";
@@ -44,6 +45,8 @@ async function runOpened(
   const first = experiment.plan.simulation(0);
   if ("policies" in first && first.policies.some(({ file }) => file !== undefined))
     await (await import("../../experiments/input/policy-trial.js")).stopOnPolicyError(first);
+  const printEarly = (line: string): void =>
+    terminal.err(withDisplayNames(experiment.head.displayNames, () => displayed(line)));
   return interruptible(async ({ signal }) => {
     const execution = await executeExperiment(experiment, {
       ...poolOf(options),
@@ -57,8 +60,8 @@ async function runOpened(
         onWarning: terminal.err,
         onProgress: display.countdown(experiment.head.name),
         progressOf: (step: string) => display.progressOf(step),
-        onResultSoFar: (result: ResultSoFar) => terminal.err(soFarLine(result)),
-        onRowSoFar: rowPrinter(terminal),
+        onResultSoFar: (result: ResultSoFar) => printEarly(soFarLine(result)),
+        onRowSoFar: rowPrinter(terminal, printEarly),
       }),
     });
     display.end();
@@ -104,14 +107,13 @@ function endOf({ details, verdicts }: Execution<ExperimentDetails>): ExperimentE
 /** The rows of runs that take longer than this are printed as they end. */
 const ROWS_AFTER_MS = 1_000;
 
-function rowPrinter(terminal: Terminal): MainRunListener["onRow"] {
+function rowPrinter(terminal: Terminal, print: (line: string) => void): MainRunListener["onRow"] {
   const isDue = quietPeriod(terminal, ROWS_AFTER_MS);
   const waiting: Parameters<MainRunListener["onRow"]>[0][] = [];
   return (row) => {
     waiting.push(row);
     if (!isDue()) return;
-    for (const text of waiting.splice(0).flatMap((textOf) => textOf() ?? []))
-      terminal.err(`So far, ${text}.`);
+    for (const text of waiting.splice(0).flatMap((textOf) => textOf() ?? [])) print(`So far, ${text}.`);
   };
 }
 

@@ -1,4 +1,6 @@
 /** Prepares text for a terminal. */
+
+import { widthOf } from "../../base/text-width.js";
 import { wrapped } from "../../report/terminal/wrap.js";
 
 /** Control characters other than tab and line endings, and the characters that reorder or break displayed text. */
@@ -20,7 +22,7 @@ export function fittedMessage(text: string, width: number): string {
   return text
     .split("\n")
     .flatMap((line) => {
-      if (line.length <= width || line.startsWith(REPEAT_LABEL)) return line;
+      if (widthOf(line) <= width || line.startsWith(REPEAT_LABEL)) return line;
       const indent = /^ */.exec(line)?.[0] ?? "";
       return wrapped(line, width - indent.length, "  ").map((part) => indent + part);
     })

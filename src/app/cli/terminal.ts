@@ -3,6 +3,7 @@
  */
 
 import { commandLine, withProgram } from "../../base/command-line.js";
+import { cutToWidth } from "../../base/text-width.js";
 import type { Warn } from "../../experiments/input/bad-input.js";
 import type { Line } from "../../report/terminal/styles.js";
 import { logActivity, statusActivity } from "./activity.js";
@@ -81,7 +82,7 @@ export function processTerminal(
     if (!stderr.isTTY) return;
     clearStatus();
     if (text === "") return;
-    stderr.write(oneLine(text).slice(0, (stderr.columns || WIDTH_MIN) - 1));
+    stderr.write(cutToWidth(oneLine(text), (stderr.columns || WIDTH_MIN) - 1));
     shown = true;
   };
   const log = typeof stderr.fd === "number" ? logActivity(stderr.fd) : undefined;

@@ -3,6 +3,7 @@
 import { join, relative, resolve } from "node:path";
 import { statusOf } from "../../assessment/label.js";
 import { commandLine } from "../../base/command-line.js";
+import { type DisplayNames, displayNamesIn } from "../../base/display-names.js";
 import { quoted } from "../../base/shell-word.js";
 import { VERSION } from "../../base/version.js";
 import type { Calibration } from "../../drill/calibrate.js";
@@ -39,6 +40,7 @@ import {
 import { RECORD_PAGE, recordHtml } from "../../report/drill/record-html.js";
 import { SHEET_FILE, type Sheet, sheetOf, sheetTable } from "../../report/drill/sheet.js";
 import { SHEET_PAGE, sheetHtml } from "../../report/drill/sheet-html.js";
+import { htmlWithDisplayNames } from "../../report/report-html.js";
 import { verdictOf } from "../../report/summary/prose.js";
 import type { Headline } from "../../report/summary/types.js";
 
@@ -54,7 +56,7 @@ export const [DRILL_RUNS, DRILL_RUNS_MAX] = [5, 100];
 export async function writeSheet(
   file: string,
   options: DrillOptions,
-): Promise<{ sheet: Sheet; folder: string; command: string }> {
+): Promise<{ sheet: Sheet; folder: string; command: string; displayNames?: DisplayNames }> {
   const { opened, valid, folder } = await open(file, options);
   const exercise = chooseExercise(valid.compiled.model, options.failure);
   for (const { name, failure, later = [] } of exercise.later ? [] : sequenceOf(valid.compiled.model))
@@ -74,9 +76,12 @@ export async function writeSheet(
   const command = commandLine(["drill", file, "--measured", path, ...sameRunsFlags(options)]);
   write(folder, claim, [
     csvFile(sheetTable(sheet)),
-    { path: SHEET_PAGE, text: sheetHtml(sheet, command, VERSION) },
+    {
+      path: SHEET_PAGE,
+      text: htmlWithDisplayNames(sheetHtml(sheet, command, VERSION), valid.compiled.model.displayNames),
+    },
   ]);
-  return { sheet, folder, command };
+  return { sheet, folder, command, ...displayNamesIn(valid.compiled.model) };
 }
 
 /** The flags with which the comparison repeats the runs of the sheet. */
@@ -93,7 +98,7 @@ const UNEXPLAINED_LISTED_MAX = 10;
 export async function compareDrill(
   file: string,
   options: DrillOptions,
-): Promise<{ verdict: Headline; comparison: DrillComparison; folder: string }> {
+): Promise<{ verdict: Headline; comparison: DrillComparison; folder: string; displayNames?: DisplayNames }> {
   const { opened, valid, folder } = await open(file, options);
   const { scenario, file: own } = opened.parsed;
   const { model } = valid.compiled;
@@ -134,9 +139,9 @@ export async function compareDrill(
   write(folder, claim, [
     csvFile(stagesTable(comparison)),
     { path: CALIBRATED_FILE, text },
-    { path: RECORD_PAGE, text: page },
+    { path: RECORD_PAGE, text: htmlWithDisplayNames(page, model.displayNames) },
   ]);
-  return { verdict, comparison, folder };
+  return { verdict, comparison, folder, ...displayNamesIn(model) };
 }
 
 async function open(file: string, options: DrillOptions) {

@@ -7,11 +7,13 @@ import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import { missedIn } from "../../assessment/choice/layouts/layout-judgement.js";
 import { outcomeOf, shortfallOf } from "../../assessment/choice/layouts/layout-outcomes.js";
 import type { LayoutCell, LayoutsView } from "../../assessment/choice/layouts/layouts-view.js";
+import { type DisplayNames, displayNamesIn } from "../../base/display-names.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import type { Table, TableCell } from "../../experiments/results/columns.js";
 import { writeTables } from "../../experiments/results/csv.js";
+import { withDisplayColumn } from "../../experiments/results/display-column.js";
 import { OBJECTIVES_FILE, objectiveTables } from "../../experiments/results/objective-table.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../outages/recovery-csv.js";
@@ -23,15 +25,17 @@ export const LAYOUT_TABLES = ["layouts.csv", RECOVERY_FILE, "waterfalls.csv", "l
 /** Writes the tables, the other files and manifest.json. Returns the file names, with the manifest first. */
 export function writeLayoutResults(
   folder: ResultsFolder,
-  view: LayoutsView,
+  view: LayoutsView & { readonly displayNames?: DisplayNames | undefined },
   complete: boolean,
   verdicts: readonly VariantVerdict[],
   others: readonly ResultFile[],
 ): string[] {
   return writeTables(
     folder,
-    [...tablesOf(view), ...objectiveTables(verdicts)],
-    (files) => manifestOf(view, complete, files),
+    [...tablesOf(view), ...objectiveTables(verdicts)].map((table) =>
+      withDisplayColumn(table, view.displayNames),
+    ),
+    (files) => ({ ...manifestOf(view, complete, files), ...displayNamesIn(view) }),
     others,
     [OBJECTIVES_FILE],
   );

@@ -25,6 +25,7 @@ import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
+import { displayNamesIn } from "../../base/display-names.js";
 import type { Problem } from "../../base/problem.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
@@ -88,7 +89,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     write: (setup) => withFormerNames(setup, SHARD_SETUP),
     read: (stored: Former<Setup, typeof SHARD_SETUP>) => withCurrentNames(stored, SHARD_SETUP),
   },
-  evaluate(setup, outcomes, { inputs }) {
+  evaluate(setup, outcomes, { inputs, displayNames }) {
     const evaluateWith = layoutsEvaluator(setup, outcomes, inputs);
     const stored = new Map(setup.assessed);
     const { assessed, isComplete } = chooseFrom<string, ChallengeRecord>(
@@ -118,8 +119,8 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       verdicts,
       warnings: [],
       write: (folder, isStopped) =>
-        writeLayoutResults(folder, all, complete && !isStopped, verdicts, [
-          reportFile(layoutsReport(details, verdicts)),
+        writeLayoutResults(folder, { ...all, displayNames }, complete && !isStopped, verdicts, [
+          reportFile(layoutsReport(details, verdicts), displayNames),
           ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
         ]),
     };
@@ -206,6 +207,7 @@ export async function openLayoutsExperiment(
       seatrial: VERSION,
       kind: "Layouts",
       ...identity,
+      ...displayNamesIn(...scenarios.map(({ model }) => model)),
       inputs: {
         command: commandLine([
           "compare",

@@ -2,6 +2,7 @@
 
 import { join, resolve } from "node:path";
 import { WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
+import { displayNamesIn } from "../../base/display-names.js";
 import { selects } from "../../base/failures/failure-selectors.js";
 import { withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
@@ -41,7 +42,8 @@ async function prepareFiles(
   plan: DesignPlan,
   execution: PlanHooks,
 ): Promise<(folder: ResultsFolder) => void> {
-  const page = (data: ReportData): string => [...reportFile(data).chunks].join("");
+  const page = (data: ReportData): string =>
+    [...reportFile(data, plan.basis.model.displayNames).chunks].join("");
   const planned = plan.planned && plannedComment(plan) + plan.planned.text;
   const replay = planned === undefined ? undefined : await replayOf(plan, planned, execution);
   const link = replay && { file: PLAN_FILES.replay, label: `Replay: ${replay.failure}` };
@@ -108,6 +110,7 @@ export function designJson(plan: DesignPlan): string {
       seatrial: VERSION,
       kind: "layouts",
       name: basis.model.name,
+      ...displayNamesIn(basis.model),
       ...answer,
       capacity,
       objectives,

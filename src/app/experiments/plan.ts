@@ -1,6 +1,7 @@
 /** Plans a cluster's capacity, and writes `plan.json`, `planned.yaml`, the report and its CSV files. */
 
 import { PLAN_REPORT, WITH_JUDGEMENT } from "../../assessment/released-reasons.js";
+import { displayNamesIn } from "../../base/display-names.js";
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
@@ -40,7 +41,7 @@ function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
   const isOfPools = plan.kind === "multiPool";
   const texts = {
     [PLAN_FILES.json]: `${planJson(plan)}\n`,
-    [PLAN_FILES.report]: [...reportFile(planReport(plan)).chunks].join(""),
+    [PLAN_FILES.report]: [...reportFile(planReport(plan), plan.displayNames).chunks].join(""),
     [PLAN_FILES.months]: isOfPools && plan.report.byMonth && monthsCsv(plan, plan.report.byMonth),
     [PLAN_FILES.orders]: isOfPools && plan.report.byMonth && ordersCsv(plan, plan.report.byMonth),
     [PLAN_FILES.usage]: isOfPools && plan.report.usage && usageCsv(plan.report.usage),
@@ -90,7 +91,14 @@ export function planJson(plan: CapacityPlan): string {
   const { report, kubernetesVersion, isFeasible, placements } = plan;
   const { verdict, judgement } = planAnswer(plan);
   const { status, challenged } = verdict;
-  const head = { seatrial: VERSION, kubernetesVersion, isFeasible, status, challenged };
+  const head = {
+    seatrial: VERSION,
+    kubernetesVersion,
+    isFeasible,
+    status,
+    challenged,
+    ...displayNamesIn(plan),
+  };
   return JSON.stringify(
     {
       ...head,

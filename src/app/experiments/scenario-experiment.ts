@@ -16,6 +16,7 @@ import {
 import type { Purpose } from "../../assessment/depth.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
 import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
+import { displayNamesIn } from "../../base/display-names.js";
 import { withRepairWaits } from "../../base/metrics/repair-waits.js";
 import type { Problem } from "../../base/problem.js";
 import { VERSION } from "../../base/version.js";
@@ -130,7 +131,7 @@ export async function openScenarioExperiment(
   const isRendered = sourceEntries(opened.parsed.scenario.spec).length > 0;
   const experiment: Experiment<ScenarioDetails, Setup, RenderedRun> = {
     kind: SCENARIO,
-    head: { seatrial: VERSION, kind: "Scenario", ...identity, inputs },
+    head: { seatrial: VERSION, kind: "Scenario", ...identity, ...displayNamesIn(scenario.model), inputs },
     setup: {
       scenario,
       question: opened.question,

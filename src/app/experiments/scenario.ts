@@ -162,6 +162,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
           isStopped ? { ...result, complete: false } : result,
           {
             version: VERSION,
+            displayNames: model.displayNames,
             events: eventsOf !== undefined,
             inputs,
             recovery: report.recovery,
@@ -174,7 +175,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
             margins,
           },
           [
-            reportFile(scenarioReport(details)),
+            reportFile(scenarioReport(details), model.displayNames),
             ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
             ...fixResultFiles(setup.fixFiles, solutionNotes(answer), folder),
           ],

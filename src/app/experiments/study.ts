@@ -22,6 +22,7 @@ import {
 import { summariseStudy } from "../../assessment/choice/variants/summarise-study.js";
 import { unconditional } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
+import { displayNamesIn } from "../../base/display-names.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
@@ -145,7 +146,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       head.shard === undefined
         ? [
             ...tuningFiles(tuning),
-            reportFile(studyReport(details)),
+            reportFile(studyReport(details), head.displayNames),
             ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
           ]
         : challengeFiles(setup.challenged ?? []);
@@ -247,6 +248,7 @@ export async function openStudyExperiment(
     ...plan,
     ...variantRequirements(opened),
     ...caveatsOf(opened),
+    ...displayNamesIn(opened.compiledVariant(0).model),
     inputs,
   };
   const isAssessed =

@@ -1,5 +1,6 @@
 /** Opens and runs an experiment with the code of the command line, and keeps the latest results. */
 
+import { type DisplayNames, displayNamesIn } from "../../base/display-names.js";
 import { counted } from "../../base/text-table.js";
 import { parseDuration } from "../../base/units/time.js";
 import { evaluateInMemory } from "../../experiments/execution/in-memory.js";
@@ -18,6 +19,7 @@ import { setUserFiles } from "./shims/user-files.js";
 export interface Evaluated extends Omit<ExperimentEvaluation<ExperimentDetails>, "write"> {
   /** The files that were read or changed, with the changes applied. */
   readonly folder: Folder;
+  readonly displayNames?: DisplayNames;
 }
 
 /** Enough for Undo and Back to be immediate. More would take much memory, because each result has all its runs. */
@@ -95,7 +97,7 @@ async function run(
   const read = new Set(experiment.source.files.map((path) => normalize(path)));
   const before = new Map(original.files.map(({ path, text }) => [path, text]));
   const files = folder.files.filter(({ path, text }) => read.has(path) || text !== before.get(path));
-  return { ...evaluation, folder: { ...folder, files } };
+  return { ...evaluation, ...displayNamesIn(experiment.head), folder: { ...folder, files } };
 }
 
 /** A search does not know its length, so it counts the runs that have ended. */

@@ -1,7 +1,7 @@
 /** What the page does with manifests or a snapshot: it checks them, or generates a scenario from them. */
 
 import { commandLine } from "../../base/command-line.js";
-import { projectName } from "../../experiments/import/names.js";
+import { projectDisplayName, projectName } from "../../experiments/import/names.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { checkReport } from "../../report/data/check.js";
@@ -72,7 +72,7 @@ export function generateFromManifests(
       : [],
   );
   const generated = generateScenario(
-    { paths, name: projectName(paths, "."), out: "", sites },
+    { paths, name: projectName(paths, "."), displayName: projectDisplayName(paths, "."), out: "", sites },
     withTexts(NO_FILES, "", files),
     {
       warn: (line) => warnings.push(line),

@@ -1,5 +1,6 @@
 /** Runs an experiment, and converts its results to the data that the page shows. */
 
+import { displayNamesIn } from "../../base/display-names.js";
 import { labelsOf } from "../../experiments/execution/study-plan.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { kindOfFile } from "../../experiments/input/file-kind.js";
@@ -31,7 +32,7 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
   const { details, folder, warnings } = evaluated;
   const isShipped = folder.id === "" && changes.length === 0;
   const files = (folder.layouts ?? [folder.path]).map((path) => fileArgument(path, isShipped));
-  const report = reportOf(evaluated);
+  const report = { ...reportOf(evaluated), ...displayNamesIn(evaluated) };
   const scenario = details.kind === "Scenario" ? details : undefined;
   const isReplayed = scenario !== undefined && report.kind === "run";
   const before = isReplayed ? (await evaluateBefore({ ...request, choice }, options))?.details : undefined;

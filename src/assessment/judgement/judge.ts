@@ -19,7 +19,7 @@
  */
 
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { namePattern } from "../../base/name-pattern.js";
+import { boundsAny } from "../../base/objective-subjects.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.js";
@@ -185,13 +185,12 @@ export function isTested({ runs, unharmed, met }: ObjectiveMeasurement): boolean
 
 /** Whether the objective bounds one of `metrics`, for the cluster or one of `subjects`. Without those, any subject will do. */
 export function isAbout(
-  { metric, of }: Objective,
+  objective: Objective,
   metrics: readonly string[],
   subjects?: readonly string[],
 ): boolean {
-  if (!metrics.includes(metric)) return false;
-  const pattern = namePattern(of);
-  return subjects === undefined || ["cluster", ...subjects].some((subject) => pattern.test(subject));
+  if (!metrics.includes(objective.metric)) return false;
+  return subjects === undefined || boundsAny(objective, ["cluster", ...subjects]);
 }
 
 /** A repair ends an outage, but brings back no store whose every copy is lost, so such a loss comes before all others. */

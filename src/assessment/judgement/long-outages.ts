@@ -15,7 +15,7 @@ import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { isOfStep } from "../../base/metrics/replication.js";
-import { namePattern } from "../../base/name-pattern.js";
+import { boundsAny } from "../../base/objective-subjects.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { type OutageRun, rowsOf, wasDownBefore } from "../../outages/recovery-time.js";
@@ -65,9 +65,7 @@ export function longOutageReasons(
     const applying = objectivesFor(failure, occurred, objectives);
     const allowedSeconds = longestRtoSeconds(applying);
     const hasObjective = applying.some(
-      (objective) =>
-        REQUEST_METRICS.includes(objective.metric) &&
-        [of, ...workloads].some((subject) => namePattern(objective.of).test(subject)),
+      (objective) => REQUEST_METRICS.includes(objective.metric) && boundsAny(objective, [of, ...workloads]),
     );
     if (hasObjective || allowedSeconds === undefined || seconds <= allowedSeconds) return [];
     return [{ kind: "longOutage", of, seconds, allowedSeconds }];

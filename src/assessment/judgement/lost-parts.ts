@@ -11,7 +11,7 @@
 
 import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
 import type { MetricValue, PartOfFailure } from "../../base/metrics/replication.js";
-import { namePattern } from "../../base/name-pattern.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
@@ -118,8 +118,7 @@ function inheritedBound(
   objectives: readonly Objective[],
 ): Pick<Reason<"missedForPart">, "place" | "bounded" | "atMost"> | undefined {
   const onSubject = objectives.filter(
-    (objective) =>
-      objective.metric === metric && (isCache ? objective.of === of : namePattern(objective.of).test(of)),
+    (objective) => objective.metric === metric && (isCache ? objective.of === of : boundedBy(objective)(of)),
   );
   const boundsUnder = (failure: ClassifiedFailure): number[] =>
     onSubject

@@ -1,6 +1,6 @@
 /** Discards a design without a simulation. A rule belongs here only if the design's trial would fail too. */
 
-import { namePattern } from "../../base/name-pattern.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import { SECOND } from "../../base/units/time.js";
 import { backupGapUs } from "../../cluster/applications/rules/clean-copies.js";
 import { keepsQuorum } from "../../cluster/applications/rules/quorum.js";
@@ -65,11 +65,13 @@ function lostData(
   // The best backup gives a lower bound, even if it is not the one that survives.
   const gapsUs = (application.recovery?.backups ?? []).map(backupGapUs);
   const value = backupIn.every(isLost) ? null : Math.min(...gapsUs) / SECOND;
-  return bounds.flatMap(({ metric, of: pattern, under, atMost = Infinity }, objective): DesignMiss | [] => {
-    const applies =
-      metric === "rpo" &&
-      isAmong(under, loss) &&
-      (application.isCache ? pattern === of : namePattern(pattern).test(of));
-    return applies && (value === null || value > atMost) ? { kind: "objective", objective, of, value } : [];
-  });
+  return bounds.flatMap(
+    ({ metric, of: pattern, except, under, atMost = Infinity }, objective): DesignMiss | [] => {
+      const applies =
+        metric === "rpo" &&
+        isAmong(under, loss) &&
+        (application.isCache ? pattern === of : boundedBy({ of: pattern, except })(of));
+      return applies && (value === null || value > atMost) ? { kind: "objective", objective, of, value } : [];
+    },
+  );
 }

@@ -3,7 +3,7 @@
  * stricter objective chooses among the same designs as a looser one.
  */
 
-import { namePattern } from "../../base/name-pattern.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { canPerform } from "../../cluster/applications/rules/recovery-steps.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -144,9 +144,7 @@ function storeChoices(layout: Layout, basis: DesignBasis, { objectives }: Goal):
   const objectivesOn = ({ of, application }: DesignStore): number[] =>
     objectives.flatMap((one, index) => {
       const isOnData = DATA_METRICS.includes(one.metric) && (!application.isCache || one.of === of);
-      return (isOnData || WRITE_TIME_METRICS.includes(one.metric)) && namePattern(one.of).test(of)
-        ? index
-        : [];
+      return (isOnData || WRITE_TIME_METRICS.includes(one.metric)) && boundedBy(one)(of) ? index : [];
     });
   const groups = groupedBy(basis.stores, (store) => (store.fixed ? store.of : objectivesOn(store).join()));
   let combinations: StoreChoice[][] = [[]];

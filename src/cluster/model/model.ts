@@ -5,6 +5,7 @@
  */
 
 import type { Assumption } from "../../base/assumption.js";
+import type { DisplayNames } from "../../base/display-names.js";
 import type { ProviderFault } from "../../base/failures/fault-injector.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { LatencyBound } from "../../base/metrics/state-facts.js";
@@ -50,6 +51,8 @@ export interface Model {
   /** They change what a run records, and never what happens in it. */
   readonly requirements?: RequirementsModel;
   readonly name: string;
+  /** The simulation does not read them. */
+  readonly displayNames?: DisplayNames;
   /** The release whose scheduling rules apply. The default is 1.34. */
   readonly kubernetesVersion?: KubernetesVersion;
   /** The base seed. The random streams of a replication derive from `<seed>/<replication>`. */

@@ -39,6 +39,7 @@ const ACTS_BY_ITSELF: { readonly [Key in keyof Model]-?: ActsByItself<Key> } = {
   acceptedSimplifications: false,
   applications: false,
   data: false,
+  displayNames: false,
   earlyEnd: false,
   exactPlacement: false,
   external: false,

@@ -4,6 +4,8 @@
  * threads, progress, cancellation, resuming, shards and merging are the same for all kinds; see execute.ts
  * and merge.ts.
  */
+
+import type { DisplayNames } from "../../base/display-names.js";
 import type { OpenedScenario } from "../input/open-scenario.js";
 import type { ExperimentInputs } from "../results/csv.js";
 import type { ResultsFolder } from "../results/results-folder.js";
@@ -21,6 +23,7 @@ export interface ExperimentHead {
   readonly seatrial: string;
   readonly kind: "Scenario" | "Study" | "EtcdStudy" | "Layouts";
   readonly name: string;
+  readonly displayNames?: DisplayNames;
   /** For example "2/8". Absent for the whole experiment. */
   readonly shard?: string;
   readonly inputs: Omit<ExperimentInputs, "policies">;

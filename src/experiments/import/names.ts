@@ -1,7 +1,7 @@
 /** Names for generated scenarios, derived from paths. */
 
 import { basename, resolve } from "node:path";
-import { scenarioName } from "../../scenario/init/name.js";
+import { named, scenarioName } from "../../scenario/init/name.js";
 
 /** A scenario name made of the last part of a path. */
 export function nameOfPath(path: string): string {
@@ -15,9 +15,19 @@ export function nameOfPath(path: string): string {
 const GENERIC = /^(?:\.|-|k8s|kubernetes|manifests?|deploy(?:ment)?s?|release|yaml|base|config)$/i;
 
 /** The name of the first input file or folder, or of its nearest parent if that name is generic. */
-export function projectName([first = "."]: readonly string[], out: string): string {
+export function projectName(paths: readonly string[], out: string): string {
+  return nameOfPath(projectSegment(paths, out));
+}
+
+/** That same name as it is written, if it has letters that {@link projectName} loses. */
+export function projectDisplayName(paths: readonly string[], out: string): string | undefined {
+  const text = basename(resolve(projectSegment(paths, out)));
+  return /(?![a-z])\p{L}/iu.test(text) ? named(text, "")?.label : undefined;
+}
+
+function projectSegment([first = "."]: readonly string[], out: string): string {
   const path =
     first === "-" ? resolve(out) : resolve(first.replace(/\.(?:ya?ml|json|[ct]sv|txt)(?:\.gz)?$/, ""));
   const segments = path.split(/[/\\]/).filter((segment) => segment !== "");
-  return nameOfPath(segments.findLast((segment) => !GENERIC.test(segment) && !/[*?]/.test(segment)) ?? out);
+  return segments.findLast((segment) => !GENERIC.test(segment) && !/[*?]/.test(segment)) ?? out;
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import { assert } from "../../base/assert.js";
 import { asTextCell } from "../../base/csv-text.js";
+import type { DisplayNames } from "../../base/display-names.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
@@ -14,6 +15,7 @@ import { parseErrorText } from "../runner/worker-messages.js";
 import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
 import { createFolder } from "./create-folder.js";
+import { withDisplayColumn } from "./display-column.js";
 import { ISOLATION_FILES } from "./isolation-tables.js";
 import { JOBS_FILE } from "./job-table.js";
 import { type ResultFile, type ResultsFolder, withResultsFolder } from "./results-folder.js";
@@ -29,6 +31,7 @@ export const MANIFEST_FILE = "manifest.json";
 export interface RunFilesOptions {
   /** The version of Seatrial, which is needed to reproduce the files. */
   readonly version: string;
+  readonly displayNames?: DisplayNames | undefined;
   /** Write events.csv (the replications must hold events). */
   readonly events?: boolean;
   /** How to repeat the experiment. It becomes `inputs` in the manifest. */
@@ -95,7 +98,9 @@ export function writeRunFiles(
   extra: readonly ResultFile[] = [],
 ): string[] {
   const { events = false, analyses = {}, ranked } = options;
-  const tables = [...tablesOf(result, events, ranked), ...Object.values(analyses).flat()];
+  const tables = [...tablesOf(result, events, ranked), ...Object.values(analyses).flat()].map((table) =>
+    withDisplayColumn(table, options.displayNames),
+  );
   const optional = [EVENTS_FILE, ...Object.keys(analyses), JOBS_FILE, QUEUES_FILE, ...ISOLATION_FILES];
   return writeTables(destination, tables, (files) => manifestOf(result, options, files), extra, optional);
 }
@@ -218,13 +223,14 @@ function rowText(row: readonly TableCell[], place: (column: number) => string): 
  */
 function manifestOf(
   result: CompactResult,
-  { version, inputs }: RunFilesOptions,
+  { version, inputs, displayNames }: RunFilesOptions,
   files: readonly string[],
 ): object {
   const { header, outcomes, failed, replications, complete } = result;
   return {
     seatrial: version,
     name: header.name,
+    displayNames,
     seed: header.seed,
     kubernetesVersion: header.kubernetesVersion,
     policies: header.policies,

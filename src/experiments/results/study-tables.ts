@@ -20,6 +20,7 @@ import {
   UNTIL_REPAIR,
 } from "./columns.js";
 import { type Destination, writeTables } from "./csv.js";
+import { withDisplayColumn } from "./display-column.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
 import type { ResultFile } from "./results-folder.js";
 import { type RunRow, readStudyRuns, runTables, type StudyNames, type StudyRun } from "./study-runs.js";
@@ -82,7 +83,7 @@ export function writeStudyResults(
     ...summaryTables(names, summary),
     ...objectiveTables(verdicts),
     ...Object.values(analyses).flat(),
-  ];
+  ].map((table) => withDisplayColumn(table, head.displayNames));
   const failed = ended.filter((run) => run.status === "failed");
   const manifest = (files: readonly string[]): object => ({
     ...head,

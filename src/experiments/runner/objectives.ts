@@ -17,7 +17,7 @@ import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js
 import type { PartOfFailure, RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { isWaitOfGroup } from "../../base/metrics/waits.js";
-import { namePattern } from "../../base/name-pattern.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import { isRtoOfService, type Objective } from "../../scenario/objectives.js";
@@ -100,13 +100,16 @@ export function evaluateObjectives(
   for (const { policy, n, censored } of summary)
     finished.set(policy, Math.max(finished.get(policy) ?? 0, n + censored));
   const verdicts = objectives.flatMap((objective) => {
-    const pattern = namePattern(objective.of);
+    const isBounded = boundedBy(objective);
+    const matches = boundedBy({ of: objective.of });
     // Only some groups are measured unless they are named, and placeholder pods are meant to wait.
-    const rows = summary
-      .filter((row) => row.metric === objective.metric && pattern.test(row.of))
+    const matching = summary
+      .filter((row) => row.metric === objective.metric && matches(row.of))
       .filter((row) => objective.of !== "*" || !isWaitOfGroup(row))
       // The RTO of a workload already covers its Services.
       .filter((row) => objective.of !== "*" || !isRtoOfService(row));
+    const rows = matching.filter(({ of }) => isBounded(of));
+    const absent = matching.length > 0 && rows.length === 0 ? harmedOnlyExceptions : missing;
     const isExempt = ({ of }: SummaryRow): boolean =>
       DATA_METRICS.includes(objective.metric) && objective.of !== of && context.caches.includes(of);
     return policies.flatMap((policy) => {
@@ -116,10 +119,11 @@ export function evaluateObjectives(
       const bounded = own.filter((row) => !isExempt(row));
       if (own.length > 0 && bounded.length === 0)
         return [notTested(objective, policy, "it matches only caches")];
-      if (objective.under !== undefined) return verdictsUnder(objective, policy, bounded, runs, context);
+      if (objective.under !== undefined)
+        return verdictsUnder(objective, policy, bounded, runs, context, absent);
       return own.length > 0
         ? bounded.flatMap((row) => verdictsOf(objective, row, runs, context.separateFailures))
-        : [missing(objective, policy)];
+        : [absent(objective, policy)];
     });
   });
   // A failure that found no target has harmed nothing either.
@@ -141,8 +145,8 @@ export const DATA_METRICS: readonly string[] = ["rpo", "writesLost"];
  */
 export function isUntested({ metric, of }: Objective, summary: readonly SummaryRow[]): boolean {
   if (METRICS.Scenario.find(metric)?.onlyAfterFailure !== true) return false;
-  const pattern = namePattern(of);
-  return !summary.some((row) => row.metric === metric && pattern.test(row.of));
+  const matches = boundedBy({ of });
+  return !summary.some((row) => row.metric === metric && matches(row.of));
 }
 
 const NO_VALUE = { value: null, mean: null, worst: null, runs: 0, missedRuns: 0 } as const;
@@ -154,6 +158,7 @@ function verdictsUnder(
   rows: readonly SummaryRow[],
   finishedRuns: number,
   context: ObjectiveContext,
+  absent: typeof missing,
 ): Verdict[] {
   const groups = coveredRuns(objective.under ?? [], context);
   const covered = coveredFailures(objective.under ?? [], context);
@@ -165,7 +170,7 @@ function verdictsUnder(
   const canTellApart = rows.some(({ runs = [] }) => runs.some(({ byFailure }) => byFailure));
   const certain = canTellApart ? verdictsFor((run) => atLeastUnder(covered, run, objective)) : [];
   const verdicts = groups.flatMap(({ failure, others }) => {
-    if (rows.length === 0) return [missing(objective, policy)];
+    if (rows.length === 0) return [absent(objective, policy)];
     return rows.map((row): Verdict => {
       const { of } = row;
       const isWanted = (verdict: Verdict): boolean =>
@@ -395,6 +400,13 @@ function notTested(objective: Objective, policy: string, reason: string): Verdic
   const { metric, of } = objective;
   const detail = `${metric}${of === "*" ? "" : ` of ${of}`}: not tested, ${reason}`;
   return { objective, policy, of, met: true, ...NO_VALUE, unit: "", detail };
+}
+
+/** The failures have tested the objective, and have harmed only subjects that it leaves out. */
+function harmedOnlyExceptions(objective: Objective, policy: string): Verdict {
+  const detail = `${objective.metric} of ${objective.of}: only its exceptions were affected`;
+  const unit = METRICS.Scenario.find(objective.metric)?.unit ?? "";
+  return { ...notTested(objective, policy, ""), unharmed: true, unit, detail };
 }
 
 function missing(objective: Objective, policy: string): Verdict {

@@ -6,7 +6,7 @@
 
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
-import { namePattern } from "../../base/name-pattern.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import type { MetricName, StudyPlan } from "../execution/study-plan.js";
 import { valueIndicesOf } from "../execution/study-plan.js";
 import { coveredRuns } from "../runner/objective-context.js";
@@ -176,9 +176,7 @@ function boundedUnder(
   { metric, of }: MetricName,
 ): ReadonlySet<string | undefined> | undefined {
   const context = contexts?.[variant];
-  const own = eachFailure?.[variant]?.objectives.filter(
-    (one) => one.metric === metric && namePattern(one.of).test(of),
-  );
+  const own = eachFailure?.[variant]?.objectives.filter((one) => one.metric === metric && boundedBy(one)(of));
   if (context === undefined || !own?.every(({ under }) => under !== undefined)) return undefined;
   const covered = coveredRuns(
     own.flatMap(({ under = [] }) => under),

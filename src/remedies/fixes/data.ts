@@ -1,6 +1,6 @@
 /** Fixes for what `spec.data` states: copies, standby clusters and backups. */
 
-import { namePattern } from "../../base/name-pattern.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { HOUR, MINUTE, type Micros } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
@@ -187,10 +187,10 @@ function newestBackup(
 
 function intervalsForLoss({ files, subject }: Situation, { pointInTime }: BackupModel): Micros[] | Obstacle {
   const limitsUs = (files.opened.parsed.scenario.spec.objectives ?? []).flatMap(
-    ({ metric, of = "*", atMost }) =>
+    ({ metric, of = "*", except, atMost }) =>
       metric === "rpo" &&
       typeof atMost === "string" &&
-      namePattern(of.includes("*") ? of : fullReference(of)).test(subject)
+      boundedBy({ of: of.includes("*") ? of : fullReference(of), except })(subject)
         ? durationUs(atMost)
         : [],
   );

@@ -3,6 +3,7 @@
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { MetricTable } from "../../base/metrics/metric-table.js";
 import { shortBoundText } from "../../base/metrics/metric-text.js";
+import { exceptionText } from "../../base/objective-subjects.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import { openingOf } from "../summary/choice-text.js";
@@ -21,10 +22,10 @@ export function requiredNotes(
   metrics: MetricTable,
 ): ComparisonNote[] {
   const all = verdicts.map(({ objective, unit }) => {
-    const { metric, of, under } = objective;
+    const { metric, of, except, under } = objective;
     const label = metrics.find(metric)?.label;
     const title = lowerCased(metricTitle({ metric, of: of === "*" ? "cluster" : of, label }));
-    return `${title} ${shortBoundText(objective, unit)}${under ? ` for ${selectorsText(under)}` : ""}`;
+    return `${title}${exceptionText(of, except)} ${shortBoundText(objective, unit)}${under ? ` for ${selectorsText(under)}` : ""}`;
   });
   const texts = [...new Set(all)];
   if (texts.length === 0) return [];

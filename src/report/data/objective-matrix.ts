@@ -5,6 +5,7 @@ import { isMissed } from "../../assessment/judgement/judge.js";
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
+import { exceptionText, type ObjectiveSubjects } from "../../base/objective-subjects.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { objectiveHealth, worstVerdict } from "../summary/objectives.js";
@@ -86,12 +87,12 @@ export function byObjective<Verdict extends ObjectiveMeasurement>(
 }
 
 /** For example `Success rate of web`. A wildcard is left out, because the cells name their subjects. */
-export function objectiveSubject({ metric, of }: MetricRef, metrics: MetricTable = METRICS.Scenario): string {
-  return metricTitle({
-    metric,
-    of: of === "*" ? "cluster" : of,
-    label: metrics.find(metric)?.label ?? metric,
-  });
+export function objectiveSubject(
+  { metric, of, except }: MetricRef & ObjectiveSubjects,
+  metrics: MetricTable = METRICS.Scenario,
+): string {
+  const label = metrics.find(metric)?.label ?? metric;
+  return metricTitle({ metric, of: of === "*" ? "cluster" : of, label }) + exceptionText(of, except);
 }
 
 /** The value that was compared with the bound, with enough digits to tell them apart. */

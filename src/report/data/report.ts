@@ -1,6 +1,7 @@
 /** The data that a report embeds. It is plain JSON, and `kind` selects the page that renders it. */
 
 import type { VerdictStatus } from "../../assessment/label.js";
+import type { DisplayNames } from "../../base/display-names.js";
 import type { TextTable } from "../../base/text-table.js";
 import type { CheckReport } from "./check.js";
 import type { CompareReport } from "./compare.js";
@@ -18,6 +19,8 @@ export type ReportData =
 export interface ReportBase {
   /** The name of the scenario, study or cluster. */
   readonly name: string;
+  /** The page shows them in place of the Kubernetes names in all other fields. */
+  readonly displayNames?: DisplayNames | undefined;
   readonly verdict: VerdictData;
   /** The rest of the summary as paragraphs. It follows the verdict for readers without JavaScript. */
   readonly text: readonly string[];

@@ -3,7 +3,7 @@
 import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { namePattern } from "../../base/name-pattern.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import { sortTexts } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { isAmong } from "../../capacity/designs/goal.js";
@@ -155,9 +155,7 @@ export function unsearchedTexts(plan: DesignPlan): string[] {
   const isAtHome = (centre: number): boolean => home.includes(model.topology.centres[centre]?.name ?? "");
   const kept = stores.filter(
     ({ of, application: { serves, primaryIn } }) =>
-      serves !== "quorum" &&
-      primaryIn.every(isAtHome) &&
-      unmet.some((objective) => namePattern(objective.of).test(of)),
+      serves !== "quorum" && primaryIn.every(isAtHome) && unmet.some((objective) => boundedBy(objective)(of)),
   );
   if (kept.length === 0 || remote.length === 0) return [];
   const names = listText(kept.map(({ of }) => nameText(of)));

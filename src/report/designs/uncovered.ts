@@ -9,7 +9,7 @@
 import { isOutage } from "../../assessment/judgement/harms.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { amountText } from "../../base/metrics/metric-text.js";
-import { namePattern } from "../../base/name-pattern.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import { nameText } from "../../base/words.js";
 import { type Goal, isAmong } from "../../capacity/designs/goal.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
@@ -52,7 +52,9 @@ function lostWriteClauses({ outcome, failure }: DesignTrial, goal: Goal): string
 
 function hasDataObjective(store: string, failure: ClassifiedFailure, { objectives }: Goal): boolean {
   return objectives.some(
-    ({ metric, of, under }) =>
-      DATA_METRICS.includes(metric) && namePattern(of).test(store) && isAmong(under, failure),
+    (objective) =>
+      DATA_METRICS.includes(objective.metric) &&
+      boundedBy(objective)(store) &&
+      isAmong(objective.under, failure),
   );
 }

@@ -6,6 +6,7 @@ import { amountText, shortBoundText } from "../../base/metrics/metric-text.js";
 import { pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { parseSubject } from "../../base/metrics/subject.js";
+import { exceptionText } from "../../base/objective-subjects.js";
 import { termFor } from "../../base/topology-terms.js";
 import { sumOf } from "../../base/units/lists.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
@@ -104,7 +105,7 @@ export function metricValue(value: number, { metric }: Objective): string {
 
 /** For example `RTO of gateway ≤ 5m under any node or any centre`. With `isShort`, several failures are only counted. */
 export function objectiveText(objective: Objective, { basis }: Context, isShort = false): string {
-  const { of, under = [] } = objective;
+  const { of, except, under = [] } = objective;
   const unit = METRICS.Scenario.find(objective.metric)?.unit ?? "";
   const subject =
     of === "*" || of === "cluster" ? "" : ` of ${isShort ? parseSubject(of).name : nameText(of)}`;
@@ -117,7 +118,7 @@ export function objectiveText(objective: Objective, { basis }: Context, isShort 
     METRICS.Scenario.find(objective.metric)?.onlyAfterFailure === true ||
     DATA_METRICS.includes(objective.metric) ||
     (isOnLatency(objective) && under.length > 0);
-  return `${metricName(objective)}${subject} ${shortBoundText(objective, unit)}${isAfterFailure ? `${isShort ? "," : " under"} ${failures}` : ""}`;
+  return `${metricName(objective)}${subject}${exceptionText(of, except)} ${shortBoundText(objective, unit)}${isAfterFailure ? `${isShort ? "," : " under"} ${failures}` : ""}`;
 }
 
 /** A design that failed keeps the nodes with which it failed, so the table can have another price under the same name. */

@@ -5,6 +5,7 @@ import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { partsOfName } from "../../base/failures/occurrence-names.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, percentText, preciseValueText, shortBoundText } from "../../base/metrics/metric-text.js";
+import { exceptionText } from "../../base/objective-subjects.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { sumOf } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
@@ -56,8 +57,8 @@ export function measuredText(verdicts: ObjectiveVerdicts): string {
 /** The cells of the table of objectives. */
 export function objectiveCells(verdicts: ObjectiveVerdicts): { label: string; reached: string } {
   const { worst, unit, terms, isUnharmed, awaitsRunbook } = verdicts;
-  const { metric, of, under } = worst.objective;
-  const title = metricTitle({ metric, of, label: SHORT_LABELS[metric] });
+  const { metric, of, except, under } = worst.objective;
+  const title = metricTitle({ metric, of, label: SHORT_LABELS[metric] }) + exceptionText(of, except);
   const value = awaitsRunbook ? "unknown" : valueText(worst, endlessText(verdicts));
   return {
     label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms, true)}` : ""}`,

@@ -4,7 +4,9 @@
  */
 
 import { withProgram } from "../../base/command-line.js";
+import { displayed } from "../../base/display-names.js";
 import { counted } from "../../base/text-table.js";
+import { widthOf } from "../../base/text-width.js";
 import type { ComparisonNote, ComparisonView } from "../comparison/types.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { comparisonTableSection } from "./comparison-table.js";
@@ -100,7 +102,9 @@ function noteLines({ text, command, table }: ComparisonNote, { width, program }:
   if (command === undefined) return lines;
   const typed = withProgram(command, program);
   const joined = `${text} ${typed}`;
-  return table === undefined && joined.length <= line ? [joined] : [...lines, ...commandLines(typed, width)];
+  return table === undefined && widthOf(joined) <= line
+    ? [displayed(joined)]
+    : [...lines, ...commandLines(typed, width)];
 }
 
 function assumptionSection(

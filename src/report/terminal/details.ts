@@ -2,6 +2,7 @@
 
 import { placeholderSentences } from "../../base/assumption.js";
 import { withProgram } from "../../base/command-line.js";
+import { displayed } from "../../base/display-names.js";
 import { unmodelledIn } from "../../base/released-problems.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
@@ -102,7 +103,7 @@ function worstRunLines(
     ...heading(
       `Stages of the ${runs === 1 ? "" : "slowest "}recovery of ${service}${underText(worstRun)}${run}:`,
     ),
-    ...stages.map(({ seconds, text }) => `${durationText(seconds * SECOND).padStart(9)}  ${text}`),
+    ...stages.map(({ seconds, text }) => `${durationText(seconds * SECOND).padStart(9)}  ${displayed(text)}`),
     ...wrapped(
       `${incident ? `In that run, ${incident}.` : ""} ${replay.length > 0 ? "Replay it:" : ""}`,
       proseWidth(width),

@@ -1,5 +1,6 @@
 /** Prints the changes that `--try-fixes` has simulated. */
 
+import { cutToWidth } from "../../base/text-width.js";
 import { capitalised } from "../../base/words.js";
 import type { Improvement, Improvements } from "../../remedies/improvements/types.js";
 import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.js";
@@ -90,5 +91,5 @@ function detailLines(improvement: Improvement, index: number, all: Improvements,
 
 function cut(lines: readonly string[], count: number, width: number): string[] {
   if (lines.length <= count) return [...lines];
-  return [...lines.slice(0, count - 1), `${lines[count - 1]?.slice(0, width - 2)} …`];
+  return [...lines.slice(0, count - 1), `${cutToWidth(lines[count - 1] ?? "", width - 2)} …`];
 }

@@ -1,4 +1,6 @@
 /** Prints how far each met objective holds. */
+
+import { alignedLeft, widestOf } from "../../base/text-width.js";
 import { type MarginRow, marginsNote } from "../margin-text.js";
 import type { Section } from "./screen.js";
 import { type Line, styledLines } from "./styles.js";
@@ -42,14 +44,13 @@ function tableLines(shown: readonly MarginRow[], width: number): Line[] {
       conditions: [...margins.map(({ condition }) => condition), ...notes],
     })),
   ];
-  const longest = (texts: readonly string[]): number => Math.max(...texts.map(({ length }) => length));
-  const reachedWidth = Math.min(longest(rows.map(({ reached }) => reached)), "not affected".length);
+  const reachedWidth = Math.min(widestOf(rows.map(({ reached }) => reached)), "not affected".length);
   const free = width - reachedWidth - 2 * GAP.length;
   const labelWidth = Math.min(
-    longest(rows.map(({ label }) => label)),
+    widestOf(rows.map(({ label }) => label)),
     Math.max(
       Math.min(LABEL_WIDTH_MIN, Math.floor(free / 2)),
-      free - longest(rows.flatMap(({ conditions }) => conditions)),
+      free - widestOf(rows.flatMap(({ conditions }) => conditions)),
     ),
   );
   return rows.flatMap((row, index) => {
@@ -59,8 +60,8 @@ function tableLines(shown: readonly MarginRow[], width: number): Line[] {
       { length: Math.max(labels.length, values.length, conditions.length) },
       (_, line) =>
         [
-          (labels[line] ?? "").padEnd(labelWidth),
-          (values[line] ?? "").padEnd(reachedWidth),
+          alignedLeft(labels[line] ?? "", labelWidth),
+          alignedLeft(values[line] ?? "", reachedWidth),
           conditions[line] ?? "",
         ]
           .join(GAP)

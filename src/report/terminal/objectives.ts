@@ -1,5 +1,6 @@
 /** Prints each objective with the value that was reached. */
 
+import { alignedLeft, widestOf } from "../../base/text-width.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { countText } from "../../base/words.js";
@@ -78,7 +79,7 @@ function tableLines(
     })),
   ];
   const longest = (column: "label" | "reached" | "result" | "fixed"): number =>
-    Math.max(...rows.map((row) => row[column].length));
+    widestOf(rows.map((row) => row[column]));
   const free =
     width - longest("result") - 2 * GAP.length - (fixed.length > 0 ? GAP.length + longest("fixed") : 0);
   const labelWidth = Math.min(longest("label"), Math.max(free - longest("reached"), Math.ceil(free / 2)));
@@ -87,7 +88,10 @@ function tableLines(
     const [labels, values] = [wrapped(row.label, labelWidth, "  "), wrapped(row.reached, reachedWidth)];
     return Array.from({ length: Math.max(labels.length, values.length) }, (_, line): Line => {
       const text =
-        (labels[line] ?? "").padEnd(labelWidth) + GAP + (values[line] ?? "").padEnd(reachedWidth) + GAP;
+        alignedLeft(labels[line] ?? "", labelWidth) +
+        GAP +
+        alignedLeft(values[line] ?? "", reachedWidth) +
+        GAP;
       if (line > 0) return text.trimEnd();
       return [
         { text, style: row === header ? row.style : undefined },

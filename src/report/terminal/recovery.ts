@@ -1,5 +1,6 @@
 /** Prints the recovery table. */
 
+import { widestOf } from "../../base/text-width.js";
 import { inClustersText, listText, nameText, rangeText } from "../../base/words.js";
 import { moreLossFirst } from "../../outages/failure-effects.js";
 import {
@@ -308,11 +309,11 @@ function fittedTable(
   let columns = all.filter(({ dispensable }) => dispensable !== Infinity);
   const linesOf = (nameWidth?: number): string[] =>
     headedLines(tableOf(title, columns, entries, nameWidth), width);
-  const excess = (): number => Math.max(...linesOf().map(({ length }) => length)) - width;
+  const excess = (): number => widestOf(linesOf()) - width;
   for (const column of columns.toSorted((a, b) => (b.dispensable ?? 0) - (a.dispensable ?? 0)))
     if (column.dispensable !== undefined && excess() > 0) columns = columns.filter((one) => one !== column);
   let nameWidth = width;
-  while (nameWidth > NAME_WIDTH_MIN && linesOf(nameWidth).some(({ length }) => length > width)) nameWidth--;
+  while (nameWidth > NAME_WIDTH_MIN && widestOf(linesOf(nameWidth)) > width) nameWidth--;
   const lines = linesOf(nameWidth);
   const rows = tableOf(title, columns, entries, nameWidth).rows.length;
   const [hidden = "", ...others] = notes;

@@ -2,6 +2,7 @@
 
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
+import { alignedRight, widthOf } from "../../base/text-width.js";
 import { listText } from "../../base/words.js";
 import { FIXED_FILE } from "../../experiments/results/fix-file-names.js";
 import type { Improvements, Solution, SolutionChange } from "../../remedies/improvements/types.js";
@@ -155,11 +156,13 @@ function hiddenText(hidden: readonly SolutionChange[]): string {
 function changeLines(change: SolutionChange, index: number, width: number, depth: NoteDepth): string[] {
   const lines = wrapped(`${index + 1}. ${change.text}`, width - 2, "   ").map((line) => `  ${line}`);
   const [last = "", place] = [lines.pop(), placeText(change)];
-  const fits = place === "" || last.length + 2 + place.length <= width;
+  const fits = place === "" || widthOf(last) + 2 + widthOf(place) <= width;
   const notes = changeNotes(change, depth).flatMap((text) => wrapped(text, width - 5, "  "));
   return [
     ...lines,
-    ...(fits ? [(last + place.padStart(width - last.length)).trimEnd()] : [last, place.padStart(width)]),
+    ...(fits
+      ? [(last + alignedRight(place, width - widthOf(last))).trimEnd()]
+      : [last, alignedRight(place, width)]),
     ...notes.map((line) => `     ${line}`),
   ];
 }

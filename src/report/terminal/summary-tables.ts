@@ -1,4 +1,5 @@
 import { counted, tableLines } from "../../base/text-table.js";
+import { cutToWidth, widthOf } from "../../base/text-width.js";
 import { isHarmed } from "../summary/services.js";
 import { runValueText } from "../summary/spread.js";
 import type { KeyNumber, ServiceRow, Spread, Summary } from "../summary/types.js";
@@ -89,9 +90,9 @@ export const NAME_WIDTH_MIN = 16;
 /** Cuts a name in the middle, because similar names differ at either end. */
 export function shortened(name: string, width: number): string {
   const half = Math.floor((Math.max(width, NAME_WIDTH_MIN) - 1) / 2);
-  return name.length <= Math.max(width, NAME_WIDTH_MIN)
+  return widthOf(name) <= Math.max(width, NAME_WIDTH_MIN)
     ? name
-    : `${name.slice(0, half)}…${name.slice(-half)}`;
+    : `${cutToWidth(name, half)}…${cutToWidth(name, half, "end")}`;
 }
 
 export function keyNumberLines(numbers: readonly KeyNumber[], runs: number): Line[] {

@@ -1,5 +1,8 @@
 /** Fits sentences, commands and table headers into the width of the terminal. */
+
+import { displayed } from "../../base/display-names.js";
 import { type TextTable, tableLines } from "../../base/text-table.js";
+import { widestOf, widthOf } from "../../base/text-width.js";
 
 /** Sentences are wrapped at this many columns even in a wider terminal, because longer lines are hard to read. */
 const PROSE_WIDTH_MAX = 100;
@@ -13,7 +16,7 @@ const WORD_BREAK = /(?<![0-9][dhm](?= [0-9.]+[hms]\b)|[0-9](?= %)|>(?= [0-9]))\s
 
 /** Wraps text at `width` columns and indents all lines but the first. A longer word gets a line of its own. */
 export function wrapped(text: string, width: number, indent = ""): string[] {
-  const lines = filledLines(text.split(WORD_BREAK), width, width - indent.length);
+  const lines = filledLines(displayed(text).split(WORD_BREAK), width, width - indent.length);
   return lines.map((line, index) => (index === 0 ? line : indent + line));
 }
 
@@ -35,8 +38,8 @@ export function commandLines(command: string, width: number): string[] {
 /** Formats a table. If it is too wide, its headers are wrapped over several lines, the widest first. */
 export function headedLines(table: TextTable, width: number, headerWidthMin = HEADER_WIDTH_MIN): string[] {
   const { header, rows } = table;
-  const cellWidths = header.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  for (let limit = Math.max(...header.map(({ length }) => length)); ; limit--) {
+  const cellWidths = header.map((_, column) => widestOf(rows.map((row) => row[column] ?? "")));
+  for (let limit = widestOf(header); ; limit--) {
     const stacks = header.map((title, column) =>
       headerLines(title, Math.max(limit, cellWidths[column] ?? 0)),
     );
@@ -45,7 +48,7 @@ export function headedLines(table: TextTable, width: number, headerWidthMin = HE
       stacks.map((stack) => stack[line - height + stack.length] ?? ""),
     );
     const lines = tableLines({ ...table, header: top, rows: [...below, ...rows] });
-    if (limit <= headerWidthMin || lines.every((line) => line.length <= width)) return lines;
+    if (limit <= headerWidthMin || widestOf(lines) <= width) return lines;
   }
 }
 
@@ -54,7 +57,7 @@ const HEADER_WIDTH_MIN = 12;
 /** A field name that is too long for one line breaks before a capital letter. */
 function headerLines(title: string, width: number): string[] {
   return wrapped(title, width).flatMap((line) =>
-    line.length <= width ? [line] : filledLines(line.split(/(?<=[a-z])(?=[A-Z])/), width, width, ""),
+    widthOf(line) <= width ? [line] : filledLines(line.split(/(?<=[a-z])(?=[A-Z])/), width, width, ""),
   );
 }
 
@@ -77,7 +80,7 @@ export function columnBlocks(table: TextTable, width: number, headerWidthMin?: n
       width,
       headerWidthMin,
     );
-    if (end > labelColumns + 1 && lines.some((line) => line.length > width)) continue;
+    if (end > labelColumns + 1 && widestOf(lines) > width) continue;
     return end >= header.length
       ? [lines]
       : [
@@ -96,7 +99,7 @@ function filledLines(words: readonly string[], firstWidth: number, otherWidth: n
   for (const word of words.filter((part) => part !== "")) {
     const last = lines.at(-1);
     const width = lines.length === 1 ? firstWidth : otherWidth;
-    if (last === undefined || last.length + gap.length + word.length > width) lines.push(word);
+    if (last === undefined || widthOf(last + gap + word) > width) lines.push(word);
     else lines[lines.length - 1] = last + gap + word;
   }
   return lines;

@@ -2,9 +2,11 @@
 import "./theme.css";
 import { render } from "preact";
 import type { ReportData } from "../data/report.js";
+import { showDisplayNames } from "./common/display-names.js";
 import { ReportPage } from "./pages/pages.js";
 
 const data = JSON.parse(document.getElementById("report")?.textContent ?? "") as ReportData;
+showDisplayNames(data.displayNames);
 const root = document.createElement("div");
 document.querySelector("main")?.replaceWith(root);
 render(<ReportPage data={data} />, root);

@@ -62,6 +62,12 @@ export function isNamedAfterDataStore(image: string): boolean {
   return KINDS.some((kind) => kind.image.test(imageName(image)));
 }
 
+/** Whether the name ends in a product whose data its clients need, or in a cache. */
+export function isDataStoreName(name: string): boolean {
+  const last = name.split("-").at(-1) ?? "";
+  return KINDS.some(({ kind, image }) => kind !== "other" && image.test(last));
+}
+
 export function isDataStorePort(port: number): boolean {
   return KINDS.some(({ ports }) => ports.includes(port));
 }

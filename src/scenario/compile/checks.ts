@@ -158,15 +158,21 @@ export function checkObjectives(
   problems: Problems,
 ): void {
   if (model === undefined) return;
-  for (const [index, { metric, of = "cluster" }] of (scenario.spec.objectives ?? []).entries()) {
+  for (const [index, { metric, of = "cluster", except = [] }] of (scenario.spec.objectives ?? []).entries()) {
     if (metric === "cost" && !poolsIn(model).some(({ price }) => price > 0)) {
       const message = "expected a node pool with a price, because the cost is otherwise always 0";
       addProblem(place, ["objectives", index, "metric"], { message }, problems);
     }
-    const unknown = unknownSubject(withStoreName({ metric, of }, model), scenario, model, policies);
-    // If a manifest could not be read, no subjects are known, and that error has already been reported.
-    if (unknown === undefined || (unknown.known.length === 0 && problems.hasErrors)) continue;
-    addUnknown(place, ["objectives", index, "of"], unknown, problems);
+    const subjects = [
+      { path: ["of"], subject: withStoreName({ metric, of }, model) },
+      ...except.map((one, nth) => ({ path: ["except", nth], subject: { metric, of: one } })),
+    ];
+    for (const { path, subject } of subjects) {
+      const unknown = unknownSubject(subject, scenario, model, policies);
+      // If a manifest could not be read, no subjects are known, and that error has already been reported.
+      if (unknown === undefined || (unknown.known.length === 0 && problems.hasErrors)) continue;
+      addUnknown(place, ["objectives", index, ...path], unknown, problems);
+    }
   }
 }
 

@@ -47,6 +47,7 @@ import {
 import { compileCluster, namedMetrics } from "./cluster.js";
 import { compileClusterSet } from "./cluster-set.js";
 import { damagedStores } from "./data-damage.js";
+import { checkDisplayNames, displayNamesOf } from "./display-names.js";
 import { withExactPlacement } from "./exact-placement.js";
 import { replicationsFor } from "./failures.js";
 import { compileInputDoubts } from "./input-doubts.js";
@@ -258,6 +259,7 @@ function compileOnce(
   if (model !== undefined) checkRequirements(model, place, problems);
   if (model !== undefined) checkAllowedPending(spec, model, place, problems);
   checkWithout(parsed, model, place, problems);
+  checkDisplayNames(scenario, place, problems);
   for (const cluster of model ? clustersOf(model) : []) checkFeatureGates(cluster.model, place, problems);
   if (model !== undefined) checkProvider(model, place, problems);
   if (model !== undefined) checkSizeLimits(model, place, problems);
@@ -275,6 +277,7 @@ function compileOnce(
     model: {
       ...withWaitSubjects(model, policies, namedMetrics(spec)),
       ...compileProviderOutage(spec),
+      ...displayNamesOf(scenario),
       ...compileInputDoubts(problems.list(), model),
       ...(spec.linksAfterPower !== undefined && { linksAfterPowerUs: durationUs(spec.linksAfterPower) }),
       ...(accepted.length > 0 && { acceptedSimplifications: accepted }),

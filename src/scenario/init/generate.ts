@@ -1,6 +1,7 @@
 /** Generates a starter scenario and its files from manifests or a snapshot, for `seatrial init` and the web page. */
 
 import { join } from "node:path";
+import { displayed, withDisplayNames } from "../../base/display-names.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { formatProblem } from "../../kube/read/problems.js";
@@ -34,10 +35,9 @@ export function generateScenario(
   const source = readSource(request, from, warn);
   if ("errors" in source) return source;
   onSource(source);
-  const starter = request.sites
-    ? studyScenario(source, request.sites)
-    : starterScenario(source.objects, source);
-  if ("errors" in starter) return starter;
+  const made = request.sites ? studyScenario(source, request.sites) : starterScenario(source.objects, source);
+  if ("errors" in made) return made;
+  const starter = { ...made, displayName: request.displayName };
   const { compiled, problems } = compileStarter(starter, {}, join(request.out, SCENARIO_FILE));
   // The scenario's file does not exist yet, so a message cannot point into it.
   const input = (request.referenced?.inputs ?? request.paths).join(" ") || ".";
@@ -47,7 +47,14 @@ export function generateScenario(
     path: path === "spec.workload" ? "" : path,
   }));
   if (compiled === undefined) return { errors: ofInput };
-  for (const line of [...ofInput.map(formatProblem), ...starter.warnings]) warn(line);
+  for (const line of ofInput.map(formatProblem)) warn(line);
+  withDisplayNames(compiled.model.displayNames, () => {
+    for (const line of starter.warnings) warn(displayed(line));
+  });
+  if (!request.sites && source.table?.some(({ objectives }) => Object.keys(objectives).length > 0))
+    warn(
+      "warning: the table's RTOs and RPOs are not used, because only a study with --sites has objectives for each service",
+    );
   const files = [
     { path: SCENARIO_FILE, text: scenarioText(starter) },
     ...source.files,

@@ -63,6 +63,7 @@ export interface InitRequest {
   readonly advise?: AdviseOnSource;
   /** The name of the scenario. */
   readonly name: string;
+  readonly displayName?: string | undefined;
   /** The folder that the scenario will be written to. */
   readonly out: string;
   /** Fails instead of warning if a file is left out, or has something that is not simulated. */

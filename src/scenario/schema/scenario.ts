@@ -4,6 +4,7 @@
  */
 
 import { z } from "zod";
+import { DISPLAY_NAME_LENGTH_MAX } from "../../base/display-names.js";
 import { FAILURE_CLASSES } from "../../base/failures/failure-selectors.js";
 import { SIMPLIFICATION_NAMES } from "../../base/simplification-names.js";
 import {
@@ -175,6 +176,11 @@ export const objective = withExactlyOneOf(
       "What the metric is measured for, such as `cluster`, `service/<namespace>/<name>`, `deployment/<namespace>/<name>` (or another workload kind) or `resource/<name>`. `*` matches any characters.",
       "cluster",
     ),
+    except: optional(
+      z.array(z.string().min(1)),
+      "The subjects that `of` matches but that this objective leaves out, such as `deployment/shop/reports` if that has a looser one of its own.",
+      [],
+    ),
     atLeast: optional(bound, "The objective is missed if the metric is below this value."),
     atMost: optional(bound, "The objective is missed if the metric is above this value."),
     over: objectiveOver,
@@ -291,6 +297,17 @@ const plan = z
   )
   .meta({ dependentRequired: { pool: ["min", "max"], min: ["pool"], max: ["pool"] } });
 const DATE = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2})?Z$/;
+
+const DISPLAY_NAME_EXPECTED = `expected one line of up to ${DISPLAY_NAME_LENGTH_MAX} characters`;
+const displayName = z
+  .string({ error: DISPLAY_NAME_EXPECTED })
+  .refine(
+    (text) =>
+      text.trim() !== "" &&
+      [...text].length <= DISPLAY_NAME_LENGTH_MAX &&
+      !/[\p{Cc}\u2028-\u202e\u2066-\u2069]/u.test(text),
+    { error: DISPLAY_NAME_EXPECTED },
+  );
 
 const spec = z.strictObject({
   extends: optional(
@@ -434,6 +451,11 @@ const spec = z.strictObject({
     "Values in this file that are guesses. The summary lists them. `seatrial init` records its own here; delete an entry once you have checked the value.",
     [],
   ),
+  displayNames: optional(
+    z.record(z.string().min(1), displayName),
+    "The names that the terminal and the reports show in place of Kubernetes names. A key is `service/<namespace>/<name>`, which also stands for the workload of that name, `site/<name>`, `centre/<name>`, `namespace/<name>` or `pool/<name>`.",
+    {},
+  ),
   metrics: optional(metrics, "The settings for measuring results."),
   plan: optional(plan, "The settings of the capacity search, `seatrial plan`."),
 });
@@ -447,6 +469,10 @@ export const scenarioSchema = z
     metadata: z
       .strictObject({
         name: name.describe("The name of the scenario, which is also the name of its results folder."),
+        displayName: optional(
+          displayName,
+          "What the terminal and the reports call the scenario. Default: `name`.",
+        ),
       })
       .describe("The metadata of the scenario."),
     spec: spec.describe("The cluster, workload and failures to simulate."),

@@ -1,4 +1,5 @@
 /** What must hold for the `--details` of every scenario: it has all of the first screen, cuts nothing, and repeats nothing. */
+import { type DisplayNames, displayed, withDisplayNames } from "../../../src/base/display-names.js";
 import { valuesAt } from "./json-path.js";
 
 interface Outputs {
@@ -24,8 +25,10 @@ export function detailsProblems({ stdout, details, json }: Outputs): string[] {
   // A study has no single first screen to continue, and bad input has none at all.
   if (valuesAt(json, "answer.opening").length === 0) return [];
   const text = oneLine(details);
+  const [names] = valuesAt(json, "displayNames") as DisplayNames[];
+  const texts = REQUIRED_TEXTS.flatMap((path) => valuesAt(json, path)).map(String);
   const required = [
-    ...REQUIRED_TEXTS.flatMap((path) => valuesAt(json, path)).map(String),
+    ...withDisplayNames(names, () => texts.map(displayed)),
     ...(oneLine(stdout).match(FIGURE) ?? []),
   ];
   const sentences = sentencesOf(details);

@@ -97,6 +97,18 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 1_200_000 }, (
     );
   });
 
+  it("shows the names of the table and the sites as text, and keeps them out of the command", async () => {
+    workspace.write("named/t.csv", "name,replicas,cpu,memory,Local RTO\n<i>网站</i>,2,500m,1Gi,3m\n");
+    await dropFile(page, join(workspace.folder, "named/t.csv"));
+    await keepOneSite(page, "亦庄");
+    await press(page, "Run the study");
+    const text = await page.innerText(".view");
+    expect(text).toContain("Deployment <i>网站</i>");
+    expect(text).toContain("亦庄");
+    expect(text).not.toMatch(/\b(?:dc|i-i)-[\da-f]{8}/);
+    expect(await page.innerText("#reproduce pre")).toBe("seatrial run ./scenario.yaml");
+  });
+
   it("runs another scenario of the study with the user's values", async () => {
     workspace.write("two/services.csv", "name,replicas,cpu,memory\nweb,4,500m,1Gi\n");
     await dropFile(page, join(workspace.folder, "two/services.csv"));

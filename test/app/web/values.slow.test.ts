@@ -42,6 +42,16 @@ describe("the form of a study", { timeout: 60_000 }, () => {
   const studyFields = fieldsOfFolder(study);
   const enteredInStudy = (values: Record<string, string>) => entered(study, values, studyFields);
 
+  it("gives the study a display name and a currency, which stay text", () => {
+    const name = '医院: "DR" # 1';
+    const { folder } = enteredInStudy({ "Labels: Name": name, "Labels: Currency": "CNY" });
+    expect(parse(textOf(folder))).toMatchObject({
+      metadata: { name: "test", displayName: name },
+      spec: { topology: { currency: "CNY" } },
+    });
+    expect(Object.keys(enteredInStudy({ "Labels: Currency": "yuan" }).errors)).toEqual(["Labels: Currency"]);
+  });
+
   it.each([
     [THREE_CENTRES, ["patroni", "galera", "rabbitmq"]],
     ["home=a away=b", ["mysql-replication"]],

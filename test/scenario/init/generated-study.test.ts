@@ -107,11 +107,12 @@ describe("A generated study", () => {
       [cluster, workload("StatefulSet", "redis", 2), service("redis", "redis")],
     );
     expect(spec.applications?.rules).toMatchObject([
+      { profile: "mysql-replication" },
       { profile: "redis-sentinel" },
       { replication: { mode: "async" } },
     ]);
     expect(spec.workload?.traffic).toMatchObject([{ service: expect.stringMatching(/web$/) }]);
-    expect(warnings.join("\n")).toMatch(/treats mysql as stateless.*\n.*redis has 2 replicas/);
+    expect(warnings.join("\n")).toMatch(/redis has 2 replicas/);
   });
 
   it("needs a Service, and no Nodes", () => {

@@ -10,7 +10,7 @@ import { studyRunbooks } from "../../../src/scenario/init/study/recovery.js";
 import type { Site } from "../../../src/scenario/init/study/sites.js";
 import {
   type Store,
-  statelessRowWarnings,
+  statelessRows,
   storeData,
   storeRules,
   studyStores,
@@ -273,11 +273,13 @@ describe("The stores of a study", () => {
 
   it("are missed with a warning if their row has no profile", () => {
     const table = [
-      { name: "web", profile: "" },
-      { name: "kafka", profile: "" },
-      { name: "mysql", profile: "galera" },
+      { name: "web", label: "web", profile: "" },
+      { name: "kafka", label: "kafka", profile: "" },
+      { name: "kafka-exporter", label: "kafka-exporter", profile: "" },
+      { name: "redis", label: "redis", profile: "", isDeclaredStateless: true },
+      { name: "mysql", label: "mysql", profile: "galera" },
     ];
-    expect(statelessRowWarnings(partly<ClusterFacts>({ table }))).toEqual([
+    expect(statelessRows(partly<ClusterFacts>({ table }))).toEqual([
       expect.stringContaining("treats kafka as stateless"),
     ]);
   });

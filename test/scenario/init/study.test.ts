@@ -13,8 +13,16 @@ describe("The sites of a study", () => {
 
   it("are converted like the names in a table", () => {
     expect(parseSites(["City=DC1,Data Centre 2,eu.west", "Москва=Южный"])).toEqual([
-      { name: "city", centres: ["dc1", "data-centre-2", "eu.west"] },
-      { name: "moskva", centres: ["iuzhnyi"] },
+      {
+        name: "city",
+        centres: ["dc1", "data-centre-2", "eu.west"],
+        displayNames: { "site/city": "City", "centre/dc1": "DC1", "centre/data-centre-2": "Data Centre 2" },
+      },
+      {
+        name: "moskva",
+        centres: ["iuzhnyi"],
+        displayNames: { "site/moskva": "Москва", "centre/iuzhnyi": "Южный" },
+      },
     ]);
   });
 
@@ -22,12 +30,12 @@ describe("The sites of a study", () => {
     const errors = [
       "such as city=a,b",
       "such as city=a,b",
-      'in place of "a!"',
+      'in place of "!"',
       '"b" occurs twice',
       '"z" occurs twice',
       "at most 9",
     ];
-    expect(parseSites(["a,b", "v=a,w=b", "x=A!,b", "y=b", "z=z,c", "n=1,2,3,4,5"])).toEqual({
+    expect(parseSites(["a,b", "v=a,w=b", "x=!,b", "y=b", "z=z,c", "n=1,2,3,4,5"])).toEqual({
       errors: errors.map((text) => expect.stringContaining(text)),
     });
   });

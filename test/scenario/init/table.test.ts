@@ -10,7 +10,11 @@ function read(texts: Readonly<Record<string, string>>, strict = false) {
   const request = { paths: Object.keys(texts), name: "test", out: "", strict };
   const source = readSource(request, withTexts(NO_FILES, "", files), (line) => warnings.push(line));
   if ("errors" in source) return { errors: new BadInput(source.errors).lines, warnings };
-  return { rows: source.table?.map(({ cells: _, ...row }) => row), files: source.files, warnings };
+  return {
+    rows: source.table?.map(({ cells: _, label: __, displayNames: ___, ...row }) => row),
+    files: source.files,
+    warnings,
+  };
 }
 
 const PLAIN = `name,replicas,cpu,memory,startup,calls,growth
@@ -101,7 +105,7 @@ describe("A table of services", () => {
     const text = `name,replicas,cpu,memory,startup,calls,profile,growth
 a,1,500,4,30,,,0.04
 a,2.5,1,4 XB,1:30,b c,kafak,3% per week
-b!,1,1,1Gi,,a:170%,,-100%
+#N/A,1,1,1Gi,,a:170%,,-100%
 `;
     const { errors } = read({ "t.csv": text });
     expect(errors?.map((error) => error.split(": ", 2).join(": "))).toEqual([

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { fails } from "../../../assessment/label.js";
 import { withProgram } from "../../../base/command-line.js";
+import { withDisplayNames } from "../../../base/display-names.js";
 import { CALIBRATED_FILE } from "../../../drill/calibrated-file.js";
 import type { DrillComparison } from "../../../drill/types.js";
 import { BadInput } from "../../../experiments/input/bad-input.js";
@@ -89,21 +90,21 @@ async function showSheet(file: string, options: Options, terminal: Terminal): Pr
   const { began, json, details = false } = options;
   if (began !== undefined)
     throw new BadInput(["--began: expected --measured, --cluster-events or --after as well"]);
-  const { sheet, folder, command } = await writeSheet(file, options);
+  const { sheet, folder, command, displayNames } = await writeSheet(file, options);
   const { width, program } = terminal;
   const footer = [
     `To print, with when to abort and how to undo it: ${join(folder, SHEET_PAGE)}`,
     `Fill in the column "measured" of ${SHEET_FILE}, and compare it:`,
     ...commandLines(withProgram(command, program), width),
   ];
-  terminal.onJson?.(JSON.stringify(sheet));
-  if (json) terminal.out(JSON.stringify(sheet, null, 2));
-  else terminal.styled(sheetLines(sheet, { width, details, footer }));
+  terminal.onJson?.(JSON.stringify({ ...sheet, displayNames }));
+  if (json) terminal.out(JSON.stringify({ ...sheet, displayNames }, null, 2));
+  else terminal.styled(withDisplayNames(displayNames, () => sheetLines(sheet, { width, details, footer })));
   return EXIT.success;
 }
 
 async function showComparison(file: string, options: Options, terminal: Terminal): Promise<number> {
-  const { verdict, comparison, folder } = await compareDrill(file, options);
+  const { verdict, comparison, folder, displayNames } = await compareDrill(file, options);
   const { judgement, prediction } = comparison;
   const json = comparisonJson(comparison, verdict);
   terminal.onJson?.(json);
@@ -117,7 +118,9 @@ async function showComparison(file: string, options: Options, terminal: Terminal
       ...commandLines(commandFor(terminal, ["run", join(folder, CALIBRATED_FILE), ...flags]), terminal.width),
     ];
     terminal.styled(
-      comparisonLines(comparison, { width: terminal.width, details: options.details === true, footer }),
+      withDisplayNames(displayNames, () =>
+        comparisonLines(comparison, { width: terminal.width, details: options.details === true, footer }),
+      ),
     );
   }
   return fails(judgement) ? EXIT.missed : EXIT.success;

@@ -2,6 +2,7 @@
 
 import { basename } from "node:path";
 import type { Command } from "commander";
+import { displayed, withDisplayNames } from "../../../base/display-names.js";
 import { counted } from "../../../base/text-table.js";
 import { DAMAGED_DATA } from "../../../scenario/init/study/damaged-data.js";
 import { type InitOptions, initScenario } from "../../experiments/init/init.js";
@@ -42,6 +43,7 @@ A table of services has a row for each service, like this:
   db,3,4,16Gi,,,patroni,data,
 The first four columns are required. A range of replicas becomes an autoscaler.
 Other columns: namespace, min replicas, max replicas, CPU target and busy.
+With --sites, RTO, RPO, local RTO and local RPO set objectives for a service.
 A database or broker needs a profile, such as patroni, cloudnativepg, galera,
 mysql-replication, mongodb, redis-sentinel, kafka, rabbitmq or elasticsearch.`;
 
@@ -80,7 +82,7 @@ export function addInitCommand(program: Command, run: Run): void {
 }
 
 async function init(files: readonly string[], options: Options, terminal: Terminal): Promise<number> {
-  const { paths, nodes, zones, objects, services, assumptions } = await initScenario(files, {
+  const { paths, nodes, zones, objects, services, assumptions, displayNames } = await initScenario(files, {
     out: options.out,
     sites: options.sites,
     values: options.values,
@@ -94,7 +96,9 @@ async function init(files: readonly string[], options: Options, terminal: Termin
   const list = (title: string, some: typeof assumptions): void => {
     if (some.length > 0) terminal.out(title);
     for (const { text, line } of some)
-      terminal.out(`  ${text}${line === undefined ? "" : ` (line ${line})`}`);
+      terminal.out(
+        `  ${withDisplayNames(displayNames, () => displayed(text))}${line === undefined ? "" : ` (line ${line})`}`,
+      );
   };
   list(
     "Assumed:",

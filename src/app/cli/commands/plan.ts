@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { planFails } from "../../../assessment/exit-code.js";
+import { withDisplayNames } from "../../../base/display-names.js";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanHooks, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
@@ -273,13 +274,15 @@ async function planNodes(
   const found = await planCapacity(file, options, {
     ...execution,
     onMainPlan: (main) => {
-      if (printsText(options)) terminal.styled(mainPlanLines(main, terminal.program));
+      if (printsText(options))
+        terminal.styled(withDisplayNames(main.displayNames, () => mainPlanLines(main, terminal.program)));
       remainingLines = rangeLines;
     },
   });
   terminal.onJson?.(planJson(found));
   if (options.json === true) terminal.out(planJson(found));
-  if (printsText(options)) terminal.styled(remainingLines(found, terminal.program));
+  if (printsText(options))
+    terminal.styled(withDisplayNames(found.displayNames, () => remainingLines(found, terminal.program)));
   if (options.failOnRisk === true && found.planned && !found.placements)
     terminal.err(
       "warning: --fail-on-risk has no effect, because no placements were challenged; that needs simulated losses at fixed times",
@@ -303,14 +306,15 @@ async function planLayouts(
   const found = await planDesign(file, options, {
     ...execution,
     onChosen: (chosen) => {
-      const lines = chosenLines(chosen);
+      const lines = withDisplayNames(chosen.basis.model.displayNames, () => chosenLines(chosen));
       if (printsText(options)) terminal.styled(lines);
       printedCount = lines.length;
     },
   });
   terminal.onJson?.(designJson(found));
   if (options.json === true) terminal.out(designJson(found));
-  if (printsText(options)) terminal.styled(designLines(found, terminal.program).slice(printedCount));
+  const lines = () => designLines(found, terminal.program).slice(printedCount);
+  if (printsText(options)) terminal.styled(withDisplayNames(found.basis.model.displayNames, lines));
   await openReport(options, join(found.folder, REPORT_FILE), terminal);
   const end = { isFeasible: found.best !== undefined, placements: found.placements };
   return planFails(end, options.failOnRisk === true) ? EXIT.missed : EXIT.success;

@@ -2,7 +2,8 @@
 
 import { join } from "node:path";
 import { type Assumption, unconditional } from "../../../base/assumption.js";
-import { projectName } from "../../../experiments/import/names.js";
+import { type DisplayNames, displayNamesIn } from "../../../base/display-names.js";
+import { projectDisplayName, projectName } from "../../../experiments/import/names.js";
 import type { ImportedScenario } from "../../../experiments/import/write-scenario.js";
 import { BadInput } from "../../../experiments/input/bad-input.js";
 import { refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.js";
@@ -38,6 +39,7 @@ export interface InitializedScenario extends ImportedScenario {
   readonly services: number;
   /** The guesses in the scenario, each with the line at which it can be corrected. */
   readonly assumptions: readonly Assumption[];
+  readonly displayNames?: DisplayNames;
 }
 
 /** A chart or a kustomization is left unrendered only beside plain manifests, or for lack of a program. */
@@ -62,6 +64,7 @@ export async function initScenario(
     );
   refuse([SCENARIO_FILE]);
   const name = projectName(paths, out);
+  const displayName = projectDisplayName(paths, out);
   const from = userFiles();
   // The help and the other commands do not need the modules of the check.
   const { withReferencedSources } = await import("./sources.js");
@@ -74,7 +77,7 @@ export async function initScenario(
     environment,
     warn,
   });
-  const generated = generateScenario({ ...input, advise, name, out, strict, sites }, from, {
+  const generated = generateScenario({ ...input, advise, name, displayName, out, strict, sites }, from, {
     warn,
     onSource: ({ files }) => {
       refuse(files.map(({ path }) => path));
@@ -95,5 +98,6 @@ export async function initScenario(
     objects: source.objects.length,
     services: compiled.model.traffic.length,
     assumptions: unconditional(compiled.assumptions),
+    ...displayNamesIn(compiled.model),
   };
 }

@@ -1,9 +1,11 @@
 /** The page's frame: the top bar, the view for the current address, the dialogs, and the examples below them. */
 import "./app.css";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { displayed } from "../../../base/display-names.js";
 import { listText } from "../../../base/words.js";
 import { CopyButton } from "../../../report/ui/common/code.js";
 import { Button } from "../../../report/ui/common/controls.js";
+import { showDisplayNames } from "../../../report/ui/common/display-names.js";
 import { Card, Page } from "../../../report/ui/common/page.js";
 import { CheckView as Findings } from "../../../report/ui/pages/check.js";
 import { AssumptionsControl } from "../../../report/ui/verdict/verdict.js";
@@ -49,6 +51,7 @@ export function App({ session }: { readonly session: Session }) {
     );
   };
   const view = shown?.view;
+  showDisplayNames(view?.kind === "experiment" ? view.result.report.displayNames : undefined);
   const onEdit = (position?: FilePosition): void => view && setDialog({ kind: "files", of: view, position });
   const assumptionsControl = view && view.kind !== "failed" && (
     <button
@@ -76,7 +79,7 @@ export function App({ session }: { readonly session: Session }) {
     if (queuedReplay !== undefined && view?.kind === "check") navigation?.open({ finding: queuedReplay });
   }, [shown]);
   useEffect(() => {
-    document.title = title ? `${title} – Seatrial` : "Seatrial";
+    document.title = title ? `${displayed(title)} – Seatrial` : "Seatrial";
     if (shown === undefined || shown.key === 1) return;
     // The control that the user pressed was removed with the previous view.
     if (document.activeElement === document.body) content.current?.focus({ preventScroll: true });

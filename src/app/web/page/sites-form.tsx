@@ -22,9 +22,12 @@ export function SitesForm({ initial, onSubmit }: SitesProps) {
   const [errors, setErrors] = useState<readonly string[]>([]);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    const sites = parseSites(rows.map(({ name, centres }) => `${name}=${centres}`));
+    const texts = rows.map(
+      ({ name, centres }) => `${name.trim()}=${centres.trim().replace(/\s*,\s*/g, ",")}`,
+    );
+    const sites = parseSites(texts);
     if ("errors" in sites) setErrors(sites.errors);
-    else onSubmit(sites.map(({ name, centres }) => `${name}=${centres.join(",")}`));
+    else onSubmit(texts);
   };
   const update = (next: Row[]): void => {
     setRows(next);

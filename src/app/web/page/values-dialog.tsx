@@ -126,7 +126,10 @@ function Field({ field, entry, error, onEntry }: FieldProps) {
           </select>
         )}
         <span id={`${id}-unit`}>
-          {typeof unit === "string" && (text === "" || PLAIN_NUMBER.test(text.trim())) && unit}
+          {typeof unit === "string" &&
+            unit !== "text" &&
+            (text === "" || PLAIN_NUMBER.test(text.trim())) &&
+            unit}
         </span>
         {isPlaceholder && text === field.text && (
           <label class="values-confirm">

@@ -20,6 +20,7 @@ import {
   withTimeToRecover,
 } from "./consequences.js";
 import { isWithin, unchangedPaths, type ValueField, valueFields } from "./fields.js";
+import { labelFields, withLabels } from "./labels.js";
 import { ScenarioText } from "./scenario-text.js";
 import { writtenValue } from "./units.js";
 
@@ -30,14 +31,15 @@ export function fieldsOfFolder(folder: Folder): ValueField[] {
   // The form validates each entry at once, which leaves no time to render a source.
   if (sourceEntries(present(file.parsed().scenario, "the scenario is valid").scenario.spec).length > 0)
     return [];
-  return valueFields(spec, (spec.applications?.rules && file.compiled().model?.applications) ?? []);
+  const fields = valueFields(spec, (spec.applications?.rules && file.compiled().model?.applications) ?? []);
+  return fields.length === 0 ? [] : [...fields, ...labelFields(file.data)];
 }
 
 /** `entries` has the fields that the user has changed or confirmed. */
 export function enterValues(folder: Folder, entries: ValueEntries): Entered {
   const file = new ScenarioText(folder);
   const fields = fieldsOfFolder(folder).filter(({ id }) => Object.hasOwn(entries, id));
-  const edited = file.withSpec(specWith(file, fields, entries));
+  const edited = withEntries(file, fields, entries);
   const { model, errors } = edited.compiled();
   if (model !== undefined) {
     const before = present(file.compiled().model, "the scenario has run");
@@ -54,7 +56,7 @@ export function enterValues(folder: Folder, entries: ValueEntries): Entered {
   }
   // An error can be reported at another place than the value that causes it, so each value is tried alone.
   const own = fields.flatMap((field) => {
-    const [error] = file.withSpec(specWith(file, [field], entries)).compiled().errors;
+    const [error] = withEntries(file, [field], entries).compiled().errors;
     return error === undefined ? [] : [[field.id, error]];
   });
   return {
@@ -63,6 +65,13 @@ export function enterValues(folder: Folder, entries: ValueEntries): Entered {
     errors: Object.fromEntries(own),
     otherErrors: own.length > 0 ? [] : errors,
   };
+}
+
+function withEntries(file: ScenarioText, fields: readonly ValueField[], entries: ValueEntries): ScenarioText {
+  const own = Object.fromEntries(
+    Object.entries(entries).filter(([key]) => fields.some(({ id }) => id === key)),
+  );
+  return file.withData(withLabels(withValue(file.data, ["spec"], specWith(file, fields, entries)), own));
 }
 
 function specWith(file: ScenarioText, fields: readonly ValueField[], entries: ValueEntries): ScenarioSpec {

@@ -16,18 +16,19 @@ import type { Folder } from "../messages.js";
 export class ScenarioText {
   readonly folder: Folder;
   readonly text: string;
-  readonly #data: unknown;
+  /** The whole file. */
+  readonly data: unknown;
 
   constructor(folder: Folder) {
     const file = folder.files.find(({ path }) => path === folder.path);
     this.folder = folder;
     this.text = present(file, "a folder has its scenario").text;
-    this.#data = readOnlyDocument(folder.path, "scenario", this.#from(), new Problems())?.data;
+    this.data = readOnlyDocument(folder.path, "scenario", this.#from(), new Problems())?.data;
   }
 
   /** In the file's own spelling. */
   get written(): ScenarioSpec {
-    return valueAt(this.#data, ["spec"]) as ScenarioSpec;
+    return valueAt(this.data, ["spec"]) as ScenarioSpec;
   }
 
   /** The file must be valid. One that extends another is valid only after the merge, so it keeps its spelling. */
@@ -48,13 +49,16 @@ export class ScenarioText {
     return { model: result?.compiled?.model, errors: errors.map(errorText) };
   }
 
-  /** Comments, anchors and all unchanged lines stay as they are. */
   withSpec(spec: ScenarioSpec): ScenarioText {
+    return this.withData(withValue(this.data, ["spec"], spec));
+  }
+
+  /** Comments, anchors and all unchanged lines stay as they are. */
+  withData(after: unknown): ScenarioText {
     const { folder, text: old } = this;
     const newline = old.includes("\r\n") ? "\r\n" : "\n";
     const whole = old.endsWith("\n") ? old : old + newline;
-    const after = withValue(this.#data, ["spec"], spec);
-    const { text } = spliceYaml(whole, this.#data, after, newline, { expandsAliases: true });
+    const { text } = spliceYaml(whole, this.data, after, newline, { expandsAliases: true });
     const files = folder.files.map((file) => (file.path === folder.path ? { ...file, text } : file));
     return new ScenarioText({ ...folder, files });
   }

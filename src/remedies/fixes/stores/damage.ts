@@ -1,7 +1,7 @@
 /** Collects what the fixes for damaged data know: the damage of a run, the store's copies in the edited files, and the objectives. */
 import { selects } from "../../../base/failures/failure-selectors.js";
 import type { CleanCopy, DamageFacts } from "../../../base/metrics/damage-facts.js";
-import { namePattern } from "../../../base/name-pattern.js";
+import { boundsAny } from "../../../base/objective-subjects.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { newestFirst } from "../../../cluster/applications/rules/clean-copies.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
@@ -59,7 +59,7 @@ export function damageIn({ files, model, run, failures, subject }: Situation): D
   const boundUs = (metric: string, subjects: readonly string[]): Micros => {
     const bounds = (files.compiled?.objectives ?? [])
       .filter((objective) => objective.metric === metric)
-      .filter(({ of }) => [...subjects, "cluster"].some((bounded) => namePattern(of).test(bounded)))
+      .filter((objective) => boundsAny(objective, [...subjects, "cluster"]))
       .filter(
         ({ under }) =>
           under?.some((selector) => causing.some((failure) => selects(selector, failure))) ?? true,

@@ -1,4 +1,5 @@
 /** SVG neither wraps nor shortens text, so the charts measure it. */
+import { displayed } from "../../../base/display-names.js";
 
 /** The font size of the charts' labels, as in charts.css. */
 const LABEL_PX = 13;
@@ -11,7 +12,7 @@ export function textWidth(text: string, sizePx = LABEL_PX, weight = 400): number
   family ||= getComputedStyle(document.body).fontFamily;
   if (context === null) return 0.6 * sizePx * text.length;
   context.font = `${weight} ${sizePx}px ${family}`;
-  return context.measureText(text).width;
+  return context.measureText(displayed(text)).width;
 }
 
 export function widestText(texts: readonly string[], sizePx = LABEL_PX, weight = 400): number {
@@ -19,7 +20,8 @@ export function widestText(texts: readonly string[], sizePx = LABEL_PX, weight =
 }
 
 /** Cuts a text in the middle, because similar names differ at either end. */
-export function fittedText(text: string, width: number, sizePx = LABEL_PX, weight = 400): string {
+export function fittedText(label: string, width: number, sizePx = LABEL_PX, weight = 400): string {
+  const text = displayed(label);
   let fitted = text;
   for (
     let half = Math.min(100, text.length >> 1);
@@ -44,5 +46,5 @@ export function wrappedText(text: string, width: number, sizePx = LABEL_PX, weig
 
 /** Splits a text after spaces, hyphens, slashes and equals signs, but not inside a value such as `1m 07s`, `> 13s` or `34 %`. */
 export function wordsOf(text: string): string[] {
-  return text.split(/(?<=[ /=-])(?!(?<=(?:\d[dhm]|>) )\d|%)/);
+  return displayed(text).split(/(?<=[ /=-])(?!(?<=(?:\d[dhm]|>) )\d|%)/);
 }

@@ -124,7 +124,7 @@ export function ControlPlaneRow(props: {
                 class={`topology-process topology-${item.state}`}
               >
                 {item.state === "leader" && "★"}
-                {SHORT_NAMES[item.kind]}
+                <span translate={false}>{SHORT_NAMES[item.kind]}</span>
               </Chip>
             ),
         )}

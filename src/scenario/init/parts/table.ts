@@ -1,4 +1,6 @@
 /** What a table of services says that its manifests cannot: start-up times, calls, load and growth. */
+
+import { displayNamesIn } from "../../../base/display-names.js";
 import { formatDuration } from "../../../base/units/time.js";
 import { listText } from "../../../base/words.js";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
@@ -9,6 +11,7 @@ import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined, type Guess } from "../part.js";
 import { DEFAULT_TARGET_PERCENT } from "../table/replicas.js";
 import type { TableService } from "../table/table.js";
+import { displayNamesPart } from "./display-names.js";
 import { DEFAULT_RATE } from "./traffic.js";
 
 export function tablePart(facts: ClusterFacts): Contribution {
@@ -31,7 +34,28 @@ export function tablePart(facts: ClusterFacts): Contribution {
       "a taint keeps other pods out of the dedicated pools",
   ]);
   const spec = timings.length === 0 ? {} : { workload: { timings } };
-  return combined([{ spec, assumptions }, callsOf(facts, table), loadOf(table), growthOf(table)]);
+  return combined([
+    { spec, assumptions },
+    guessedProfiles(table),
+    callsOf(facts, table),
+    loadOf(table),
+    growthOf(table),
+    displayNamesPart(displayNamesIn(...table).displayNames),
+  ]);
+}
+
+function guessedProfiles(table: readonly TableService[]): Contribution {
+  const rows = table.filter(({ isProfileGuessed }) => isProfileGuessed);
+  if (rows.length === 0) return {};
+  return {
+    spec: { applications: { rules: rows.map((row) => ({ of: workloadOf(row), profile: row.profile })) } },
+    comments: { "applications.rules": "REPLACE: a profile that is guessed from the name of its row" },
+    assumptions: rows.map((row) => ({
+      text: `${row.name} is a store with the profile ${row.profile}, guessed from its name (if it holds no data, write stateless in a column "profile")`,
+      field: `applications.rules[${workloadOf(row)}].profile`,
+      placeholder: row.profile,
+    })),
+  };
 }
 
 function about(rows: readonly TableService[]): string {
@@ -132,6 +156,6 @@ function guesses(field: NonNullable<Guess["field"]>, texts: readonly (string | f
   return texts.flatMap((text) => (text === false ? [] : { text, field }));
 }
 
-function workloadOf({ key, profile }: TableService): string {
+export function workloadOf({ key, profile }: TableService): string {
   return `${profile === "" ? "deployment" : "statefulset"}/${key}`;
 }

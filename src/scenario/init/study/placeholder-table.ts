@@ -1,7 +1,9 @@
 /** The values of a study that only the user can know. `init` marks them in the file, and the web page asks for them. */
-import type { Guess } from "../part.js";
 
-export const PLACEHOLDER_GROUPS = ["Objectives", "Sites", "Data", "People"] as const;
+import type { Guess } from "../part.js";
+import { GUESSED_PROFILES } from "../table/databases.js";
+
+export const PLACEHOLDER_GROUPS = ["Objectives", "Sites", "Data", "People", "Study"] as const;
 
 /** The unit of a plain number, and the suffix that it then gets in the file. Without one, it stays a number. */
 export const UNITS = {
@@ -17,6 +19,7 @@ export const UNITS = {
   nodes: undefined,
   times: undefined,
   "per hour": undefined,
+  text: undefined,
 } as const;
 
 export interface Placeholder {
@@ -181,6 +184,14 @@ export const PLACEHOLDERS = {
     help: "the part of their CPU requests that the pods use",
     fields: ["workload.load[].busy"],
     isIn: ({ of }) => of === undefined,
+  },
+  profile: {
+    group: "Data",
+    label: "Product",
+    unit: GUESSED_PROFILES,
+    help: 'how the store replicates; if it holds no data, write stateless in a column "profile" of the table',
+    fields: ["applications.rules[].profile"],
+    isIn: ({ profile }) => GUESSED_PROFILES.includes(String(profile)),
   },
   mode: {
     group: "Data",

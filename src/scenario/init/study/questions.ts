@@ -1,6 +1,6 @@
 /** The failures that a study tries, and the objectives for them. */
 import { formatDuration, MINUTE, type Micros } from "../../../base/units/time.js";
-import { nameText } from "../../../base/words.js";
+import { listText, nameText } from "../../../base/words.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { FailureInput } from "../../schema/failures.js";
@@ -8,6 +8,8 @@ import type { ScenarioFields } from "../../schema/scenario.js";
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
 import { BEFORE_FAILURE_US, settlingOf } from "../parts/outage.js";
+import type { TableService } from "../table/table.js";
+import { type Callees, rpoBounds, rtoBounds } from "./own-objectives.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
 import { PLACEHOLDERS, type Placeholder } from "./placeholder-table.js";
 import { centresOf, type Site } from "./sites.js";
@@ -83,40 +85,94 @@ function nodeFailures({ topology: { centres }, objects, applications = [] }: Mod
   }));
 }
 
-export function objectives(sites: readonly Site[], stores: readonly Store[]): Contribution {
-  const { length } = centresOf(sites);
-  const ofCentres: Failures = ["anyLink", "anyCentre", "anyIsolation"];
-  // Of two centres, one has the quorum, so its loss is a disaster.
-  const ordinary: Failures = ["anyNode", ...(length > 2 ? ofCentres : [])];
-  const disaster: Failures = length === 2 ? ofCentres : largeSites(sites).map((site) => ({ site }));
-  const metrics = stores.some((store) => hasWriteLog(store) && !store.isCache)
-    ? (["rto", "rpo"] as const)
-    : (["rto"] as const);
-  const objectivesFor = (under: Failures, kind: keyof typeof BOUNDS): Objective[] =>
-    under.length === 0
-      ? []
-      : metrics.map((metric) => ({
-          metric,
-          of: "*",
-          atMost: BOUNDS[kind][metric],
-          over: "worst",
-          under,
-        }));
-  const all = [...objectivesFor(ordinary, "ordinary"), ...objectivesFor(disaster, "disaster")];
+const COLUMNS = {
+  ordinary: { rto: "localRto", rpo: "localRpo" },
+  disaster: { rto: "rto", rpo: "rpo" },
+} as const;
+
+export function objectives(
+  sites: readonly Site[],
+  stores: readonly Store[],
+  table: readonly TableService[] = [],
+  callees: Callees = new Map(),
+): Contribution {
+  const hasRpo = stores.some((store) => hasWriteLog(store) && !store.isCache);
+  const entries = (["ordinary", "disaster"] as const).flatMap((kind) => {
+    const under = failuresOf(sites)[kind];
+    if (under.length === 0) return [];
+    return (["rto", "rpo"] as const).flatMap((metric) => {
+      const column = COLUMNS[kind][metric];
+      const own = metric === "rto" ? rtoBounds(table, column) : rpoBounds(table, column, stores, callees);
+      const except = own.flatMap(({ of, replaces }) => (replaces ? of : []));
+      const entry = (
+        subjects: Pick<Objective, "of" | "except">,
+        atMost: string,
+        sources: readonly string[] = [],
+      ) => {
+        const objective: Objective = { metric, ...subjects, atMost, over: "worst", under };
+        return { objective, sources };
+      };
+      const general = entry({ of: "*", ...(except.length > 0 && { except }) }, BOUNDS[kind][metric]);
+      return [
+        ...own.map(({ of, atMostUs, sources }) => entry({ of }, formatDuration(atMostUs), sources)),
+        ...(metric === "rto" || hasRpo ? [general] : []),
+      ];
+    });
+  });
+  const all = entries.map(({ objective }) => objective);
+  // A row's own bound is no placeholder, even if it has the same value.
+  const field = all.every(({ of }) => of === "*") ? "objectives[].atMost" : "objectives[*].atMost";
   const mark = (placeholder: Placeholder, value: string, text: string): Contribution =>
     marked(
-      itemPaths("objectives", all, ({ atMost }) => atMost === value),
+      itemPaths("objectives", all, ({ of, atMost }) => of === "*" && atMost === value),
       placeholder,
-      { text: `${text} of ${value}`, value },
+      { text: `${text} of ${value}`, value, field },
     );
+  const origins = entries.flatMap(({ sources }, index) =>
+    sources.length === 0 ? [] : [[`objectives[${index}]`, `the RPO of ${listText(sources)} in the table`]],
+  );
   return combined([
-    { spec: { objectives: all } },
+    { spec: { objectives: all }, comments: Object.fromEntries(origins) },
+    {
+      assumptions:
+        origins.length === 0
+          ? []
+          : [
+              {
+                text: "the RPO of a stateless row applies to the stores that it needs",
+                field: "objectives[0]",
+              },
+            ],
+    },
     onOneLine(...itemPaths("objectives", all)),
     mark(PLACEHOLDERS.rto, BOUNDS.ordinary.rto, "an RTO objective"),
     mark(PLACEHOLDERS.rpo, BOUNDS.ordinary.rpo, "an RPO objective"),
     mark(PLACEHOLDERS.disasterRto, BOUNDS.disaster.rto, "a disaster RTO objective"),
     mark(PLACEHOLDERS.disasterRpo, BOUNDS.disaster.rpo, "a disaster RPO objective"),
   ]);
+}
+
+/** Says which of the table's objectives this study cannot test as their columns mean them. */
+export function untestedColumns(sites: readonly Site[], table: readonly TableService[]): string[] {
+  const isStated = (kind: keyof typeof COLUMNS): boolean =>
+    table.some((row) => Object.values(COLUMNS[kind]).some((column) => row.objectives[column] !== undefined));
+  if (failuresOf(sites).disaster.length === 0 && isStated("disaster"))
+    return [
+      'the table\'s RTO and RPO for a disaster are not tested, because no site has several centres and another to recover in; for a node or a centre, use the columns "Local RTO" and "Local RPO"',
+    ];
+  return centresOf(sites).length === 2 && isStated("ordinary")
+    ? ["the table's local objectives cover only a node, because the loss of one of two centres is a disaster"]
+    : [];
+}
+
+function failuresOf(sites: readonly Site[]): Record<keyof typeof BOUNDS, Failures> {
+  const { length } = centresOf(sites);
+  const ofCentres: Failures = ["anyLink", "anyCentre", "anyIsolation"];
+  // Of two centres, one has the quorum, so its loss is a disaster.
+  return {
+    ordinary: ["anyNode", ...(length > 2 ? ofCentres : [])],
+    disaster: length === 2 ? ofCentres : largeSites(sites).map((site) => ({ site })),
+  };
 }
 
 /** The sites whose loss is more than that of a centre, and less than that of everything. */

@@ -1,11 +1,14 @@
 /** The sites of an outage study, as the user names them. */
 import { present } from "../../../base/assert.js";
+import type { DisplayNames } from "../../../base/display-names.js";
 import { NAME_PATTERN } from "../../../base/name-pattern.js";
-import { kubernetesName } from "../name.js";
+import { hashedName, type Named, named } from "../name.js";
 
 export interface Site {
   readonly name: string;
   readonly centres: readonly string[];
+  /** The entries of `spec.displayNames` for the site and its centres. */
+  readonly displayNames?: DisplayNames;
 }
 
 /** A study lists and fails the link between every two centres, and nine centres have 36. */
@@ -18,8 +21,8 @@ export function parseSites(texts: readonly string[]): Site[] | { readonly errors
   const sites: Site[] = [];
   const errors: string[] = [];
   for (const text of texts.length === 0 ? [""] : texts) {
-    const [name = "", list = "", ...rest] = text.split("=").map((part) => part.trim());
-    const site = { name: siteName(name), centres: list.split(",").map((centre) => siteName(centre)) };
+    const [name = "", list = "", ...rest] = text.split(/[=＝]/).map((part) => part.trim());
+    const site = siteOf(name, list.split(/[,，、]/));
     const isSite = name !== "" && list !== "" && rest.length === 0;
     const expected = isSite ? expectedOf(site, sites) : ["one site and its centres, such as city=a,b"];
     errors.push(...expected.map((what) => `${JSON.stringify(text)}: expected ${what}`));
@@ -37,12 +40,28 @@ export function homeOf([home]: readonly Site[]): Site {
   return present(home, "a study has a site");
 }
 
-/** `DC 1` becomes `dc-1`, like a name in a table of services. */
-function siteName(text: string): string {
-  return NAME_PATTERN.test(text.trim()) ? text.trim() : kubernetesName(text.trim());
+function siteOf(text: string, centreTexts: readonly string[]): Site {
+  const site = placeOf(text, "site");
+  const centres = centreTexts.map((centre) => placeOf(centre.trim(), "centre"));
+  const entries = [site, ...centres].flatMap(({ kind, name, label }) =>
+    label === name ? [] : [[`${kind}/${name}`, label]],
+  );
+  return {
+    name: site.name,
+    centres: centres.map(({ name }) => name),
+    ...(entries.length > 0 && { displayNames: Object.fromEntries(entries) }),
+  };
 }
 
-function expectedOf({ name, centres }: Site, earlier: readonly Site[]): string[] {
+/** `DC 1` becomes `dc-1`, like a name in a table of services. A text that is no name stays, for {@link expectedOf}. */
+function placeOf(text: string, kind: "site" | "centre"): Named & { readonly kind: string } {
+  const stem = kind === "site" ? "site" : "dc";
+  const found = NAME_PATTERN.test(text) ? undefined : named(text, stem);
+  if (found === undefined) return { kind, name: text, label: text };
+  return { kind, ...found, ...(found.name.length > NAME_LENGTH_MAX && { name: hashedName(text, stem) }) };
+}
+
+function expectedOf({ name, centres, displayNames = {} }: Site, earlier: readonly Site[]): string[] {
   if (centresOf(earlier).length + centres.length > CENTRES_MAX)
     return [`at most ${CENTRES_MAX} centres in all`];
   const taken = earlier.flatMap((site) => [site.name, ...site.centres]);
@@ -52,6 +71,7 @@ function expectedOf({ name, centres }: Site, earlier: readonly Site[]): string[]
     if (!NAME_PATTERN.test(one) || one.length > NAME_LENGTH_MAX)
       return `a name of up to ${NAME_LENGTH_MAX} lower-case letters, digits and "-" in place of ${JSON.stringify(one)}`;
     const isTaken = taken.includes(one) || names.indexOf(one) < index;
-    return isTaken ? `a name of its own for each site and centre, but "${one}" occurs twice` : [];
+    const shown = displayNames[`centre/${one}`] ?? displayNames[`site/${one}`] ?? one;
+    return isTaken ? `a name of its own for each site and centre, but "${shown}" occurs twice` : [];
   });
 }

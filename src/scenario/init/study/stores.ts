@@ -4,7 +4,7 @@ import { listText, nameText } from "../../../base/words.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import { imageName, isNamedAfterDataStore } from "../../applications/data-stores.js";
+import { imageName, isDataStoreName } from "../../applications/data-stores.js";
 import { settingsOf } from "../../applications/detect.js";
 import { standaloneApplication } from "../../applications/single-stores.js";
 import { unrecognised } from "../../applications/unrecognised.js";
@@ -13,7 +13,10 @@ import type { StepInput } from "../../schema/actors.js";
 import type { ApplicationSettings, ApplicationsInput } from "../../schema/applications.js";
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
-import { itemPaths, marked } from "./placeholder.js";
+import { workloadOf } from "../parts/table.js";
+import { USUAL_PROFILES, usualProfileOf } from "../table/databases.js";
+import type { TableService } from "../table/table.js";
+import { itemPaths, MARK, marked } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import { centresOf, type Site } from "./sites.js";
 
@@ -37,19 +40,6 @@ export const WRITES = "100/s";
 export const COPY = { size: "10GB", copyRate: "1Gbit/s" };
 export const BACKUP = { every: "1h", restore: "30m" };
 
-/** The most common way to replicate each product whose profile has another name. */
-const USUAL_PROFILES = new Map([
-  ["postgres", "patroni"],
-  ["postgresql", "patroni"],
-  ["pg", "patroni"],
-  ["mysql", "mysql-replication"],
-  ["mariadb", "mysql-replication"],
-  ["mongo", "mongodb"],
-  ["redis", "redis-sentinel"],
-  ["valkey", "redis-sentinel"],
-  ["opensearch", "elasticsearch"],
-]);
-
 /**
  * Gives a profile to each replicated StatefulSet that only has a product's name. Without one, any of its pods would be
  * enough, and it would survive every disaster.
@@ -66,14 +56,14 @@ export function guessedRules({ applications }: ClusterFacts, stated: readonly Ru
   });
 }
 
-/** A row without a profile is a Deployment, which survives every disaster. */
-export function statelessRowWarnings({ table = [] }: ClusterFacts): string[] {
-  const names = table.flatMap(({ name, profile }) =>
-    profile === "" && (USUAL_PROFILES.has(name) || isNamedAfterDataStore(name)) ? name : [],
+/** A row without a profile is a Deployment, which survives every disaster. These have a range of replicas, or an unusual product. */
+export function statelessRows({ table = [] }: ClusterFacts): string[] {
+  const names = table.flatMap(({ name, label, profile, isDeclaredStateless }) =>
+    profile === "" && !isDeclaredStateless && (isDataStoreName(name) || usualProfileOf(label)) ? name : [],
   );
   if (names.length === 0) return [];
   return [
-    `warning: the study treats ${listText(names)} as stateless; give a database or broker its product in a column "profile"`,
+    `the study treats ${listText(names)} as stateless; give a database or broker its product in a column "profile"`,
   ];
 }
 
@@ -173,6 +163,22 @@ export function storeRules(
       },
     ),
   ]);
+}
+
+/** Adds the guessed profiles of a table's rows to the marks of the result of {@link storeRules}. */
+export function profileMarks(
+  { spec, comments = {} }: Contribution,
+  table: readonly TableService[],
+): Contribution {
+  const guessed = table.filter(({ isProfileGuessed }) => isProfileGuessed).map(workloadOf);
+  const lines = itemPaths("applications.rules", spec?.applications?.rules ?? [], ({ of }) =>
+    guessed.includes(String(of)),
+  );
+  const commentOf = (line: string): string =>
+    [`${MARK}the profile, which is guessed from the name`, comments[line]?.replace(MARK, "")]
+      .filter(Boolean)
+      .join("; ");
+  return { comments: Object.fromEntries(lines.map((line) => [line, commentOf(line)])) };
 }
 
 /** Lost writes are measured only for a store with a primary or a leader. */

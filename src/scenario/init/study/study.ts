@@ -12,6 +12,7 @@ import { compileFields } from "../fields.js";
 import { type Contribution, combined, type Guess, mergedFields, type Part } from "../part.js";
 import { trafficWithoutAddOnsPart } from "../parts/add-ons.js";
 import { controlPlanePart } from "../parts/control-plane.js";
+import { displayNamesPart } from "../parts/display-names.js";
 import { entryPointsPart } from "../parts/entry-points.js";
 import { routingPart } from "../parts/routing.js";
 import { topologyPart } from "../parts/topology.js";
@@ -28,11 +29,12 @@ import { TRIAL_US } from "../trial.js";
 import { actors, runbookUs, runbookWarnings } from "./actors.js";
 import { furtherQuestions, type Question } from "./alternatives.js";
 import { infrastructure, otherZoneWarnings } from "./infrastructure.js";
-import { failures, objectives } from "./questions.js";
+import { unmeasuredRpos, unreadObjectives } from "./own-objectives.js";
+import { failures, objectives, untestedColumns } from "./questions.js";
 import { studyRunbooks } from "./recovery.js";
 import { centresOf, type Site } from "./sites.js";
-import { guessedRules, statelessRowWarnings, storeData, storeRules, studyStores } from "./stores.js";
-import { users } from "./users.js";
+import { guessedRules, profileMarks, statelessRows, storeData, storeRules, studyStores } from "./stores.js";
+import { calleesIn, users } from "./users.js";
 
 const REPLACED_PARTS: readonly Part[] = [
   topologyPart,
@@ -100,6 +102,10 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
   }));
   const runbooks = studyRunbooks(model, sites, stores);
   const { defaultTraffic: _, ...workload } = cluster.spec.workload ?? {};
+  const { table = [] } = facts;
+  const callees = calleesIn(facts, model);
+  const stateless = statelessRows(facts);
+  const untested = [...untestedColumns(sites, table), ...unmeasuredRpos(table, stores, callees)];
   const study = combined([
     users(facts, model, sites),
     {
@@ -108,12 +114,18 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
       assumptions: cluster.assumptions.filter(({ field }) => field !== "workload.defaultTraffic"),
     },
     replication,
+    profileMarks(replication, table),
     storeData(
       stores,
       runbooks.flatMap(({ steps, wayBack }) => [...steps, ...wayBack]),
     ),
     actors(runbooks),
-    objectives(sites, stores),
+    objectives(sites, stores, table, callees),
+    { assumptions: stateless.map((text) => ({ text, field: "workload.manifests", decidesResult: true })) },
+    unreadObjectives(table),
+    // An assumption on the whole list would mark the objectives as generated.
+    { assumptions: untested.map((text) => ({ text, field: "objectives[0]", decidesResult: true })) },
+    ...sites.map(({ displayNames }) => displayNamesPart(displayNames)),
     failures(facts, sites, model, Math.max(0, ...runbooks.map(runbookUs))),
     {
       comments: {
@@ -137,7 +149,7 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     warnings: [
       ...otherZoneWarnings(facts),
       ...warnings,
-      ...statelessRowWarnings(facts),
+      ...[...stateless, ...untested].map((text) => `warning: ${text}`),
       ...runbookWarnings(runbooks, stores),
     ],
   };

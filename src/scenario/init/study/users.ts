@@ -1,6 +1,7 @@
 /** Which Services the users of a study call, how they reach the centres, and how busy they keep the pods. */
 import { present } from "../../../base/assert.js";
 import { groupedBy } from "../../../base/units/lists.js";
+import { listText } from "../../../base/words.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
@@ -9,6 +10,7 @@ import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
 import { entryPointsPart } from "../parts/entry-points.js";
 import { DEFAULT_RATE } from "../parts/traffic.js";
+import type { Callees } from "./own-objectives.js";
 import { itemPaths, marked } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import type { Site } from "./sites.js";
@@ -20,7 +22,12 @@ const BUSY = "30%";
 
 /** `model` has the default traffic, which this replaces: its clients are mostly pods, which no DNS failover helps. */
 export function users(facts: ClusterFacts, model: Model, sites: readonly Site[]): Contribution {
-  const services = entryServices(facts, model);
+  const entries = entryServices(facts, model);
+  // An RTO is measured only where requests enter.
+  const measured = (facts.table ?? []).filter(
+    ({ key, objectives }) => (objectives.rto ?? objectives.localRto) !== undefined && !entries.includes(key),
+  );
+  const services = [...entries, ...measured.map(({ key }) => key)];
   const main = present(services[0], "a study has a Service");
   const from = Object.fromEntries(sites.map(({ name }) => [name, DEFAULT_RATE]));
   const shared = services.length > 1 ? itemPaths("workload.traffic", services) : [];
@@ -38,6 +45,14 @@ export function users(facts: ClusterFacts, model: Model, sites: readonly Site[])
           text: `users call the Services that are exposed or have no caller, at ${DEFAULT_RATE} from each site`,
           field: "workload.traffic",
         },
+        ...(measured.length === 0
+          ? []
+          : [
+              {
+                text: `users also call ${listText(measured.map(({ name }) => name))} directly, so that the table's RTO can be measured`,
+                field: "workload.traffic" as const,
+              },
+            ]),
       ],
     },
   ]);
@@ -86,9 +101,8 @@ function load({ table }: ClusterFacts): Contribution {
  * Returns the exposed Services, and those that no request would reach otherwise. The first depends on the most others,
  * so it tells best whether a centre works.
  */
-function entryServices({ objects, configuration, applications }: ClusterFacts, model: Model): string[] {
-  const { backends } = serviceGraph(objects, configuration ?? new PodConfiguration(), applications);
-  const workloads = new Map([...backends].map(([service, all]) => [nameOf(service), all.map(subjectOf)]));
+function entryServices(facts: ClusterFacts, model: Model): string[] {
+  const workloads = workloadsByService(facts);
   const calls = groupedBy(model.discovery?.calls ?? [], ({ from }) => from);
   const candidates = model.traffic.map(({ namespace, service, inCluster }) => {
     const name = `${namespace}/${service}`;
@@ -111,4 +125,22 @@ function entryServices({ objects, configuration, applications }: ClusterFacts, m
     )
     .filter(({ name, isExposed }, index) => isExposed || index === 0 || !isSpare(name))
     .map(({ name }) => name);
+}
+
+export function calleesIn(facts: ClusterFacts, model: Model): Callees {
+  const workloads = workloadsByService(facts);
+  return new Map(
+    Array.from(
+      groupedBy(model.discovery?.calls ?? [], ({ from }) => from),
+      ([from, calls]) => [
+        from,
+        calls.flatMap(({ namespace, service }) => workloads.get(`${namespace}/${service}`) ?? []),
+      ],
+    ),
+  );
+}
+
+function workloadsByService({ objects, configuration, applications }: ClusterFacts): Map<string, string[]> {
+  const { backends } = serviceGraph(objects, configuration ?? new PodConfiguration(), applications);
+  return new Map([...backends].map(([service, all]) => [nameOf(service), all.map(subjectOf)]));
 }

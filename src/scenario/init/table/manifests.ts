@@ -25,6 +25,8 @@ const CLAIM = {
 function workloadOf(row: TableService): Mapping {
   const { name, namespace, replicas, profile, pool } = row;
   const isStateful = profile !== "";
+  // A guessed profile is only in scenario.yaml, where the user can change it.
+  const isAnnotated = isStateful && !row.isProfileGuessed;
   const labels = { app: name };
   const requests = { cpu: formatQuantity(fromMilli(row.millicores)), memory: memoryText(row.memoryBytes) };
   // Without a probe, a pod would get requests before its start-up time has passed.
@@ -43,7 +45,7 @@ function workloadOf(row: TableService): Mapping {
   return {
     apiVersion: "apps/v1",
     kind: isStateful ? "StatefulSet" : "Deployment",
-    metadata: { name, namespace, ...(isStateful && { annotations: { [ANNOTATION_APPLICATION]: profile } }) },
+    metadata: { name, namespace, ...(isAnnotated && { annotations: { [ANNOTATION_APPLICATION]: profile } }) },
     spec: {
       replicas,
       ...(isStateful && { serviceName: name, podManagementPolicy: "Parallel" }),
@@ -75,8 +77,9 @@ function memoryText(bytes: number): string {
   return /^\d{7,}$/.test(exact) ? `${Number((bytes / 2 ** 20).toFixed(3))}Mi` : exact;
 }
 
-function serviceOf({ name, namespace, profile }: TableService): Mapping {
-  const { election, primaryLabel = [] } = BUILT_IN_PROFILES.find((one) => one.name === profile)?.rule ?? {};
+function serviceOf({ name, namespace, profile, isProfileGuessed }: TableService): Mapping {
+  const stated = isProfileGuessed ? undefined : BUILT_IN_PROFILES.find((one) => one.name === profile);
+  const { election, primaryLabel = [] } = stated?.rule ?? {};
   // Patroni and operators label the primary for its Service. The clients of other applications find it themselves.
   const role = election === "lease" || election === "operator" ? primaryLabel.slice(0, 1) : [];
   const selector = { app: name, ...Object.fromEntries(role.map((label) => label.split("="))) };

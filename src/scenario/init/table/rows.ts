@@ -2,14 +2,14 @@
 
 import { closestOf } from "../../../base/spelling.js";
 import { type Micros, parseDuration, SECOND } from "../../../base/units/time.js";
-import { DNS_LABEL } from "../../../kube/read/api-rules/names.js";
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { BUILT_IN_PROFILES } from "../../applications/registry.js";
-import { kubernetesName } from "../name.js";
+import { kubernetesName, type Named, named } from "../name.js";
 import { given, headerOf, percentIn, type WarnOfRow } from "./cells.js";
 import { COLUMNS, type ColumnName, columnNames, REQUEST_AND_LIMIT, unitIn } from "./columns.js";
 import { headingsAmong } from "./headings.js";
+import { objectivesIn, type RowObjectives } from "./objectives.js";
 import { type Replicas, replicasIn } from "./replicas.js";
 import { totalsAmong } from "./totals.js";
 
@@ -19,6 +19,8 @@ export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
 export interface ServiceRow extends Replicas {
   readonly cells: CsvRow;
   readonly name: string;
+  /** The name as people write it. */
+  readonly label: string;
   readonly namespace: string;
   readonly millicores: number;
   readonly memoryBytes: number;
@@ -30,6 +32,7 @@ export interface ServiceRow extends Replicas {
   readonly pool: string;
   /** `months` is the period of the rate, if the table states it. */
   readonly growth: { readonly percent: number; readonly months: number | undefined } | undefined;
+  readonly objectives: RowObjectives;
 }
 
 export function readRows(text: string, file: string, problems: Problems): ServiceRow[] {
@@ -124,10 +127,12 @@ function readRow(cells: CsvRow, warn: WarnOfRow): ServiceRow {
   if (memory.unit === undefined && memory.amount > 0)
     cells.problem("memory", 'expected a unit, in the cell ("4Gi") or in the header ("Memory (GiB)")');
   if (given(cells, "name") === "") cells.problem("name", "expected the name of a service");
+  const { name, label } = nameIn(cells, "name");
   return {
     cells,
-    name: nameIn(cells, "name"),
-    namespace: nameIn(cells, "namespace"),
+    name,
+    label: named(given(cells, "displayName"), "")?.label ?? label,
+    namespace: nameIn(cells, "namespace").name,
     ...replicas,
     millicores: millicoresIn(cells),
     memoryBytes: Math.round(memory.amount * (memory.unit ?? 0)),
@@ -135,19 +140,24 @@ function readRow(cells: CsvRow, warn: WarnOfRow): ServiceRow {
     startupUs: startupIn(cells),
     calls: given(cells, "calls"),
     profile: profileIn(cells),
-    pool: nameIn(cells, "pool"),
+    pool: nameIn(cells, "pool").name,
     growth: growthIn(cells),
+    objectives: objectivesIn(cells, warn),
   };
 }
 
-function nameIn(cells: CsvRow, column: ColumnName): string {
-  const name = kubernetesName(given(cells, column));
-  if (name !== "" && !DNS_LABEL.fits(name))
+/** These begin the Kubernetes name of a text without ASCII letters. */
+export const STEMS = { name: "svc", namespace: "ns", pool: "pool" } as const;
+
+export function nameIn(cells: CsvRow, column: keyof typeof STEMS): Named {
+  const text = given(cells, column);
+  const found = named(text, STEMS[column]);
+  if (found === undefined && text !== "")
     cells.problem(
       column,
-      `expected ${DNS_LABEL.expected}${/(?![a-z])\p{L}/u.test(name) ? ", in Latin or Cyrillic letters" : ""}`,
+      "expected a name with letters or digits, and no trace of a formula's error or a wrong encoding",
     );
-  return name;
+  return found ?? { name: text, label: text };
 }
 
 /** Reads a number without its sign. The unit is the cell's own, or else that of the header. */

@@ -1,4 +1,7 @@
 /** Finds the tables of services among the inputs of `init`, and joins their rows with the manifests beside them. */
+
+import { type DisplayNames, isHashed } from "../../../base/display-names.js";
+import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { NODE_GROUP_LABELS } from "../../../kube/api/well-known.js";
@@ -9,14 +12,22 @@ import { refuseWorkbook } from "../../../kube/read/workbooks.js";
 import { isWorkload } from "../../../kube/rules/workload-kinds.js";
 import { LABEL_POOL } from "../../../topology/topology.js";
 import { nameOf } from "../../evidence/service-graph.js";
-import { kubernetesName } from "../name.js";
+import { hashedName, named, spellingOf } from "../name.js";
+import { given } from "./cells.js";
 import { columnNames } from "./columns.js";
-import { REQUIRED_COLUMNS, readRows, type ServiceRow } from "./rows.js";
+import { usualProfileOf } from "./databases.js";
+import { nameIn, REQUIRED_COLUMNS, readRows, type ServiceRow, STEMS } from "./rows.js";
 
 export interface TableService extends Omit<ServiceRow, "calls"> {
   /** `namespace/name` */
   readonly key: string;
   readonly isNamespaceAssumed: boolean;
+  /** True if `profile` is the usual one for the row's name. */
+  readonly isProfileGuessed: boolean;
+  /** True if the row says that it is no store. */
+  readonly isDeclaredStateless: boolean;
+  /** The row's entries of `spec.displayNames`. */
+  readonly displayNames: DisplayNames;
   readonly calls: readonly { readonly to: string; readonly fraction?: string }[];
   /** The node label whose value is the name of the pool. */
   readonly poolLabel: string;
@@ -51,12 +62,10 @@ export function readTables(
   const namespaces = new Set(deployed.map(({ metadata }) => metadata.namespace));
   namespaces.delete("kube-system");
   const [usual = "default"] = namespaces.size === 1 ? namespaces : [];
-  const rows = paths
+  const read = paths
     .flatMap((path) => rowsOf(path, from.readFile(path) ?? "", objects.length > 0, problems))
-    .map((row) => {
-      const namespace = row.namespace || usual;
-      return { ...row, namespace, key: `${namespace}/${row.name}`, isNamespaceAssumed: row.namespace === "" };
-    });
+    .map((row) => ({ ...row, namespace: row.namespace || usual, isNamespaceAssumed: row.namespace === "" }));
+  const rows = withDistinctNames(read).map((row) => ({ ...row, key: `${row.namespace}/${row.name}` }));
   const owners = new Map(deployed.map((one) => [nameOf(one), `a ${one.kind} of the manifests`]));
   for (const { key, cells } of rows) {
     if (owners.has(key)) cells.problem("name", `expected a new name, but ${key} is also ${owners.get(key)}`);
@@ -68,9 +77,53 @@ export function readTables(
   ];
   return rows.map((row) => ({
     ...row,
+    ...profileOf(row),
+    displayNames: displayNamesOf(row),
     calls: callsOf(row, services, rows),
     poolLabel: poolLabelOf(row, objects),
   }));
+}
+
+/** Different texts can give one name, as "C API" and "C++ API" do. Those that are not that name then get their hash. */
+function withDistinctNames<Row extends ServiceRow>(rows: readonly Row[]): Row[] {
+  const keyOf = ({ namespace, name }: Row): string => `${namespace}/${name}`;
+  const namesakes = groupedBy(rows, keyOf);
+  return rows.map((row) => {
+    const text = given(row.cells, "name");
+    const isShared = namesakes
+      .get(keyOf(row))
+      ?.some(({ cells }) => spellingOf(given(cells, "name")) !== spellingOf(text));
+    return isShared && spellingOf(text) !== spellingOf(row.name)
+      ? { ...row, name: hashedName(text, STEMS.name) }
+      : row;
+  });
+}
+
+/** An application has a fixed number of members, so a row with a range of replicas is none. */
+function profileOf({
+  cells,
+  label,
+  profile,
+  autoscaler,
+}: ServiceRow): Pick<TableService, "profile" | "isProfileGuessed" | "isDeclaredStateless"> {
+  const isDeclaredStateless = /^(?:stateless|无状态)$/i.test(given(cells, "profile"));
+  const isOpen = profile === "" && autoscaler === undefined && !isDeclaredStateless;
+  const guess = isOpen ? (usualProfileOf(given(cells, "name")) ?? usualProfileOf(label)) : undefined;
+  return { profile: guess ?? profile, isProfileGuessed: guess !== undefined, isDeclaredStateless };
+}
+
+function displayNamesOf({ name, namespace, label, cells }: ServiceRow): DisplayNames {
+  // A namespace or a pool that is spelled in ASCII is easy to recognise.
+  const others = (["namespace", "pool"] as const).flatMap((column) => {
+    const found = nameIn(cells, column);
+    return isHashed(found.name) && found.label !== found.name
+      ? [[`${column}/${found.name}`, found.label]]
+      : [];
+  });
+  return Object.fromEntries([
+    ...(label === name ? [] : [[`service/${namespace}/${name}`, label]]),
+    ...others,
+  ]);
 }
 
 function rowsOf(file: string, text: string, hasManifests: boolean, problems: Problems): ServiceRow[] {
@@ -104,18 +157,25 @@ function callsOf(
 ) {
   const matching = (item: string): string[] => {
     const written = item.replace(/:.*/, "");
-    const [name, path] = [kubernetesName(written), written.split("/").map(kubernetesName).join("/")];
+    const [name, path] = [nameFor(written, "name"), pathOf(written)];
+    const keysOf = (matches: (row: ServiceRow) => boolean): string[] =>
+      rows.filter(matches).map((row) => `${row.namespace}/${row.name}`);
+    const [spelling, hashed] = [spellingOf(written), hashedName(written, STEMS.name)];
     const choices = [
+      // Only its text tells a row with a hash from its namesake.
+      services.filter((key) => key === `${namespace}/${hashed}`),
       services.filter((key) => key === path),
       services.filter((key) => key === `${namespace}/${name}`),
       services.filter((key) => key.endsWith(`/${name}`)),
-      rows.filter((row) => shortName(row) === name).map((row) => `${row.namespace}/${row.name}`),
+      keysOf((row) => shortName(row) === name),
+      keysOf((row) => [row.label, given(row.cells, "name")].some((text) => spellingOf(text) === spelling)),
     ];
     return [...new Set(choices.find((keys) => keys.length > 0))];
   };
   const items = calls
+    .replace(/[（）：；，％０-９]/g, (letter) => letter.normalize("NFKC"))
     .replace(PERCENTAGE, (_, whole, decimals = "0") => `:${Number(`${whole}.${decimals}`)}%,`)
-    .split(/[,;|\n](?![^(]*\))/)
+    .split(/[,;|、\n](?![^(]*\))/)
     .flatMap((item) =>
       namesAmong(item.match(/\S+(?:\s+[([].*?[)\]]\S*)?/g) ?? [], (name) => matching(name).length > 0),
     );
@@ -137,7 +197,19 @@ function callsOf(
 
 /** A call to "mailer (batch)" may leave out the brackets. */
 function shortName({ cells }: ServiceRow): string {
-  return kubernetesName(cells.optionalText("name").replace(/[([].*/, ""));
+  return nameFor(cells.optionalText("name").replace(/[([（].*/, ""), "name");
+}
+
+function nameFor(text: string, column: keyof typeof STEMS): string {
+  return named(text, STEMS[column])?.name ?? text;
+}
+
+/** Converts each part of `namespace/name`. */
+function pathOf(text: string): string {
+  return text
+    .split("/")
+    .map((part, index) => nameFor(part, index === 0 ? "namespace" : "name"))
+    .join("/");
 }
 
 /** A space separates two calls, unless it is part of a name such as "Payment Service". */

@@ -1,0 +1,38 @@
+/** The fields of the form that only label the results. A file need not have them, so an empty one is left out. */
+import { mappingAt, valueAt, withValue } from "../../../base/units/plain-data.js";
+import type { ValueEntries } from "../messages.js";
+import type { ValueField } from "./fields.js";
+
+const LABELS = [
+  { id: "displayName", label: "Name", help: "what the results call this study", parent: ["metadata"] },
+  {
+    id: "currency",
+    label: "Currency",
+    help: "that of the prices, such as EUR or ¥; nothing is converted",
+    parent: ["spec", "topology"],
+  },
+] as const;
+
+/** `data` is the whole file. One that extends another has its currency from that. */
+export function labelFields(data: unknown): ValueField[] {
+  if (valueAt(data, ["spec", "extends"]) !== undefined) return [];
+  return LABELS.filter(({ parent }) => valueAt(data, parent) !== undefined).map(({ parent, ...field }) => ({
+    ...field,
+    group: "Study",
+    subject: "Labels",
+    unit: "text",
+    text: String(valueAt(data, [...parent, field.id]) ?? ""),
+    isPlaceholder: false,
+    paths: [],
+  }));
+}
+
+export function withLabels(data: unknown, entries: ValueEntries): unknown {
+  return LABELS.reduce((edited, { id, parent }) => {
+    const text = entries[id]?.trim();
+    if (text === undefined) return edited;
+    const fields = mappingAt(valueAt(edited, parent));
+    const { [id]: _, ...others } = fields;
+    return withValue(edited, parent, text === "" ? others : { ...fields, [id]: text });
+  }, data);
+}

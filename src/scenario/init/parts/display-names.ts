@@ -1,0 +1,11 @@
+/** Keeps the names that the user has given to services and places. */
+import type { DisplayNames } from "../../../base/display-names.js";
+import type { Contribution } from "../part.js";
+
+export function displayNamesPart(displayNames: DisplayNames = {}): Contribution {
+  if (Object.keys(displayNames).length === 0) return {};
+  return {
+    spec: { displayNames },
+    comments: { displayNames: "the results show these names; fields and commands take the Kubernetes names" },
+  };
+}
