@@ -31,7 +31,7 @@ export function pricesOf(opened: OpenedScenario<PlanOptions>): {
 } {
   const path = priceFileOf(opened);
   if (path === undefined) return { prices: undefined, warnings: [] };
-  const { prices, warnings: ofFile } = pricesAndWarnings(path);
+  const { prices, warnings: ofFile } = pricesAndWarnings(path, opened.options);
   const warnings: InputMessage[] = opened.options.prices === undefined ? [] : [...ofFile];
   const { scenario } = opened.parsed;
   const owners = [scenario.spec.topology, ...poolsOf(scenario).map(({ pool }) => pool)];

@@ -85,10 +85,9 @@ export function planHead(
 ): ExperimentHead {
   const { options, parsed } = opened;
   const { files, overrides } = inputsOfScenario(opened, scenario, {});
-  const own = SEARCH_OPTIONS.filter((option) => options[option] !== undefined).map((option) => [
-    flagOf(option).slice(2),
-    FILE_OPTIONS.includes(option) || options[option],
-  ]);
+  const own = [...SEARCH_OPTIONS, "encoding" as const]
+    .filter((option) => options[option] !== undefined)
+    .map((option) => [flagOf(option).slice(2), FILE_OPTIONS.includes(option) || options[option]]);
   const policy = scenario.policies[0]?.name;
   return {
     seatrial: VERSION,

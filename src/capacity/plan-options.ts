@@ -52,8 +52,10 @@ export interface PlanOptions extends ScenarioOptions {
   readonly sizes?: boolean;
   /** Machine types among which the plan chooses, in addition to the current ones. `*` matches any characters. */
   readonly types?: readonly string[];
-  /** The path of a CSV file of prices. It replaces `spec.topology.prices`. */
+  /** The path of a table of prices. It replaces `spec.topology.prices`. */
   readonly prices?: string;
+  /** The encoding of `forecast` and `prices`, if they are neither UTF-8 nor UTF-16. */
+  readonly encoding?: string;
   /** The currency of the prices, such as `EUR` or `$`. It replaces `spec.topology.currency`. */
   readonly currency?: string;
   /** If true, each workload with a HorizontalPodAutoscaler is counted at its maxReplicas. */

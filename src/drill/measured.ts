@@ -1,13 +1,20 @@
 /** Reads a filled-in drill.csv. Rows are found by their ids, so they may have been sorted, deleted or reworded. */
 import { fromTextCell } from "../base/csv-text.js";
 import { DAY, type Micros } from "../base/units/time.js";
-import { type CsvRow, readCsv } from "../kube/read/csv.js";
+import { type CsvRow, HEAD_LENGTH, missingColumns, readCsv } from "../kube/read/csv.js";
 import type { FileSource } from "../kube/read/files.js";
 import type { Problems } from "../kube/read/problems.js";
+import { type EncodingOption, type TableKind, tableText } from "../kube/read/table-file.js";
 import { type Expectation, estimateOf } from "./expected.js";
 import { type ClockTime, elapsedUs, parseSheetTime, type SheetTime, TIME_EXPECTED } from "./sheet-times.js";
 import { BEGIN, COARSE_US, earlierIds, isAmount, type Observation, type Stage } from "./stages.js";
-import { type Cell, fitsAsDuration, twoReadings } from "./two-readings.js";
+import {
+  type Cell,
+  fitsAsDuration,
+  HALF_OF_DAY_EXPECTED,
+  twoReadings,
+  withoutHalfOfDay,
+} from "./two-readings.js";
 
 type Runs = Pick<Expectation, "stages" | "runs" | "lengthUs">;
 
@@ -28,13 +35,25 @@ export interface FilledSheet {
   readonly entries: ReadonlyMap<string, Entry>;
 }
 
-export function readSheet(file: string, from: FileSource, problems: Problems): FilledSheet {
-  const text = from.readFile(file);
-  if (text === undefined)
+const COLUMNS = ["id", "measured"];
+const DRILL_SHEET: TableKind = {
+  content: "the columns id and measured",
+  missingCount: (text) => missingColumns(text.slice(0, HEAD_LENGTH), COLUMNS).missing.length,
+};
+
+export function readSheet(
+  file: string,
+  from: FileSource,
+  problems: Problems,
+  option: EncodingOption = {},
+): FilledSheet {
+  const content = from.readFile(file);
+  if (content === undefined)
     problems.addFileError(file, "expected a filled-in drill.csv, but the file cannot be read");
+  const text = content === undefined ? undefined : tableText(content, file, DRILL_SHEET, problems, option);
   const entries = new Map<string, Entry>();
   let failure: string | undefined;
-  for (const row of text === undefined ? [] : readCsv(text, file, ["id", "measured"], problems)) {
+  for (const row of text === undefined ? [] : readCsv(text, file, COLUMNS, problems)) {
     const written = row.optionalText("id");
     const id = written.startsWith(`${BEGIN}/`) ? BEGIN : written;
     if (id !== written) failure = written.slice(BEGIN.length + 1);
@@ -60,6 +79,10 @@ export function sheetObservations(sheet: FilledSheet, expectation: Runs, began?:
   const ends = new Map([[BEGIN, 0]]);
   const inOrder = [...filled.values()].sort((a, b) => earlierOf(a.stage).length - earlierOf(b.stage).length);
   const [start, beginning] = [sheet.began ?? began, sheet.entries.get(BEGIN)];
+  const unclear = withoutHalfOfDay([...sheet.entries.values()], start);
+  for (const { row } of unclear) row.problem("measured", HALF_OF_DAY_EXPECTED);
+  // The times after such a cell would only seem to be out of order.
+  if (unclear.length > 0) return [];
   const coarseLines = new Map<string, number>();
   const cells: Cell[] = [];
   const observations = inOrder.map(({ stage, ...entry }) => {

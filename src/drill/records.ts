@@ -14,6 +14,7 @@ import { type ClockTime, elapsedUs, instantOf, parseSheetTime } from "./sheet-ti
 export interface RecordOptions {
   readonly failure?: string;
   readonly measured?: string;
+  readonly encoding?: string;
   readonly clusterEvents?: string;
   readonly after?: string;
   readonly began?: string;
@@ -35,7 +36,7 @@ export function openRecords(options: RecordOptions, model: Model, from: FileSour
   const { measured, clusterEvents, after } = options;
   const problems = new Problems();
   const known = knownCluster(model);
-  const sheet = measured === undefined ? undefined : readSheet(measured, from, problems);
+  const sheet = measured === undefined ? undefined : readSheet(measured, from, problems, options);
   const evidence = [
     ...(clusterEvents === undefined ? [] : [readEvents(clusterEvents, from, problems)]),
     ...(after === undefined ? [] : [readLaterSnapshot(after, from, problems)]),

@@ -1,5 +1,6 @@
 /** Parses the times that people type into a sheet, and that a spreadsheet has reformatted. */
 import { DAY, HOUR, MINUTE, type Micros, parseDuration, SECOND } from "../base/units/time.js";
+import { withLatinTimeUnits } from "../kube/read/chinese-cells.js";
 import { DATE_ORDERS, secondsOf } from "../kube/read/timestamps.js";
 
 export interface ClockTime {
@@ -13,6 +14,8 @@ export interface ClockTime {
   /** Whether it has the form in which spreadsheets also write durations, `0:22:00`. */
   readonly mayBeDuration: boolean;
   readonly hasSeconds: boolean;
+  /** Whether it says AM or PM. */
+  readonly hasHalfOfDay: boolean;
 }
 
 export type SheetTime =
@@ -32,7 +35,7 @@ export function parseSheetTime(cell: string): SheetTime | undefined {
   if (/^(?:|[-–—?]|n\/a|skipped|not (?:observed|measured))$/.test(text)) return { kind: "empty" };
   if (/^(?:failed|refused|never|aborted|no end|no copy)\b/.test(text)) return { kind: "failed" };
   const elapsed = /^t?\s?\+(.+)/.exec(text)?.[1];
-  const us = durationIn(elapsed ?? text);
+  const us = durationIn(withLatinTimeUnits(elapsed ?? text));
   return us === undefined ? clockIn(text) : { kind: elapsed ? "elapsed" : "duration", us };
 }
 
@@ -45,7 +48,9 @@ function durationIn(text: string): Micros | undefined {
 }
 
 function clockIn(text: string): ClockTime | undefined {
-  const [, date, time, zone, sign, hours = "0", minutes = "0"] = CLOCK.exec(text) ?? [];
+  // Chinese has the half of the day before the time.
+  const english = text.replace(/上午\s?([\d:.]+)/, "$1 am").replace(/下午\s?([\d:.]+)/, "$1 pm");
+  const [, date, time, zone, sign, hours = "0", minutes = "0"] = CLOCK.exec(english) ?? [];
   const usOf = (day: string, order: (typeof DATE_ORDERS)[number]): Micros =>
     Math.round(secondsOf(`${day} ${time}`, order) * SECOND);
   const dayUs = usOf("1970-01-01", "ymd");
@@ -61,6 +66,7 @@ function clockIn(text: string): ClockTime | undefined {
     readingsUs,
     mayBeDuration: /^\d+:\d\d:[\d.,]+$/.test(text),
     hasSeconds: /:\d\d:/.test(time ?? ""),
+    hasHalfOfDay: /[ap]/.test(time ?? ""),
   };
 }
 

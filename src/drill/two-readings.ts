@@ -69,6 +69,26 @@ export function twoReadings(all: readonly Cell[], beginning: Beginning, runs: Ru
   ];
 }
 
+export const HALF_OF_DAY_EXPECTED =
+  'expected AM or PM as in the other times, or a duration with its unit ("5m"), because this can be before or after noon';
+
+/** Among times such as 10:15 PM, the time 10:16 can be on either clock. `began` may come from `--began`. */
+export function withoutHalfOfDay<Entry extends { readonly time: SheetTime }>(
+  entries: readonly Entry[],
+  began: ClockTime | undefined,
+): Entry[] {
+  const times = [began, ...entries.map(({ time }) => time)];
+  if (!times.some((time) => time?.kind === "clock" && time.hasHalfOfDay)) return [];
+  return entries.filter(
+    ({ time }) =>
+      time.kind === "clock" &&
+      !time.hasHalfOfDay &&
+      time.offsetUs === undefined &&
+      time.dayUs >= HOUR &&
+      time.dayUs < 13 * HOUR,
+  );
+}
+
 /** For example "failed over at 22:17", "never down", and for an outage "failed for 30s". */
 function isUnclearFailure({ row, time, stage }: Cell): boolean {
   const text = row.optionalText("measured").trim().toLowerCase();

@@ -179,6 +179,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/runner/idle-workers.ts",
     "experiments/runner/worker.ts",
     "app/cli/activity.ts",
+    "kube/read/xlsx-thread.ts",
     PROGRAMS,
   ],
   "node:fs": [
@@ -267,15 +268,24 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   yaml: ["kube/read/yaml.ts", "kube/read/yaml-splice.ts", "kube/read/yaml-spans.ts"],
   zod: ["scenario"],
   jiti: ["policies/load.ts"],
-  // These three are loaded with `require` on first use, and statically by the shim of the web page.
+  // These are loaded with `require` on first use, and statically by the shim of the web page.
   "csv-parse": [],
   "csv-parse/sync": ["kube/read/lazy-dependencies.ts"],
   "csv-parse/browser/esm/sync": ["app/web/shims/lazy-dependencies.ts"],
   picomatch: ["kube/read/lazy-dependencies.ts", "app/web/shims/lazy-dependencies.ts"],
+  chardet: ["kube/read/lazy-dependencies.ts", "app/web/shims/lazy-dependencies.ts"],
+  fflate: ["kube/read/lazy-dependencies.ts", "app/web"],
+  // The readers import only its types, and a worker thread loads it.
+  hucre: [],
+  "hucre/xlsx": [
+    "kube/read/xlsx.ts",
+    "kube/read/xlsx-cells.ts",
+    "kube/read/xlsx-sheets.ts",
+    "app/web/table-readings.ts",
+  ],
   "moment-timezone": ["kube/read/lazy-dependencies.ts"],
   "node:module": ["kube/read/lazy-dependencies.ts", "app/cli/user-cache.ts"],
   // Bundled into the web page, so they are not dependencies of the package.
-  fflate: ["app/web"],
   "@noble/hashes/sha2.js": ["app/web/shims/sha256.ts"],
   "@noble/hashes/utils.js": ["app/web/shims/sha256.ts"],
   "@stdlib/math-base-special-exp": ["app/web/shims/math.ts"],

@@ -40,6 +40,14 @@ describe("the start-up of a command", () => {
     expect(loadedWith(name)).not.toContain("src/cluster/cluster.ts");
   });
 
+  it.each(["app/experiments/open", "app/cli/commands/init", "app/cli/commands/plan"])(
+    "%s does not load the libraries for workbooks and encodings",
+    (name) => {
+      expect(loadedWith(name)).toContain("src/kube/read/table-file.ts");
+      expect(loadedWith(name).filter((path) => /^(hucre|fflate|chardet)/.test(path))).toEqual([]);
+    },
+  );
+
   it("detects that a module which simulates in the main thread loads the simulator", () => {
     expect(loadedWith("app/cli/first-difference")).toContain("src/cluster/cluster.ts");
   });

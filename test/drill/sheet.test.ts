@@ -54,6 +54,8 @@ describe("a filled-in sheet", () => {
     "|10m|7m 30s|60s",
     "0|10 min|7,5 Minutes|1m",
     "|0:10:00|00:07:30|0:01:00",
+    "|１０分钟|7分30秒|60秒",
+    "下午11:55:00|上午12:05:00|0:12:30|1m",
     "23:55:00|0:05:00|0:12:30|0:13:30",
     "23:55:00|00:05|7m 30s|00:13:30",
     "11:55:00 PM|12:05:00 AM|7m30s|T+18m30s",
@@ -69,6 +71,13 @@ describe("a filled-in sheet", () => {
       "450 longer",
       "60 agrees",
     ]);
+  });
+
+  it.each([
+    ["10:15:00 PM|10:25:00|22:32:30|1m", 3],
+    ["10:15:00|10:25:00 PM|7m30s|1m", 2],
+  ])("asks for AM or PM in %s", (cells, line) => {
+    expect(filled(cells).errors).toEqual([expect.stringMatching(`^drill.csv:${line}: .*AM or PM`)]);
   });
 
   it.each([

@@ -12,16 +12,22 @@ describe("a workbook", () => {
     ["t.xlsx", "PK\x03\x04\x14\x00\xf6"],
     ["t.csv", "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"],
     ["t.xml", '<?xml version="1.0"?>\n<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">'],
-  ])("named %s gets the same advice from every reader", (file, bytes) => {
-    const messages = [readForecast, readPrices, readUsage, readTasks].map((read) => {
-      const problems = new Problems();
-      read(decodeText(Buffer.from(bytes, "latin1")), file, problems);
-      expect(problems.list().map(outlineOf)).toEqual([`${file} error`]);
-      return problems.list()[0]?.message;
-    });
-    expect([...new Set(messages)]).toEqual([expect.stringContaining("workbook")]);
-    expect(messages[0]).toMatchSnapshot();
-  });
+  ])(
+    "named %s gets the same advice from the readers of workbooks, and from those of CSV alone",
+    (file, bytes) => {
+      const messages = [readForecast, readPrices, readUsage, readTasks].map((read) => {
+        const problems = new Problems();
+        read(decodeText(Buffer.from(bytes, "latin1")), file, problems);
+        expect(problems.list().map(outlineOf)).toEqual([`${file} error`]);
+        return problems.list()[0]?.message;
+      });
+      expect([...new Set(messages)]).toEqual([
+        expect.stringContaining(".xlsx"),
+        expect.stringMatching(/as CSV$/),
+      ]);
+      expect([...new Set(messages)].join("\n")).toMatchSnapshot();
+    },
+  );
 
   it("is not assumed because of a file's name", () => {
     expect(readPrices("type,price\nx,1", "p.xls", new Problems()).prices).toHaveLength(1);

@@ -26,6 +26,7 @@ const SHIMS = [
   [/\/pool\.js$/, "pool.ts"],
   [/\/checkout\.js$/, "checkout.ts"],
   [/\/lazy-dependencies\.js$/, "lazy-dependencies.ts"],
+  [/\/xlsx-thread\.js$/, "xlsx-thread.ts"],
 ];
 
 /** Modules that write results are in the bundle too. They may import any function of node:fs, but never call it there. */

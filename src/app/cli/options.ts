@@ -1,7 +1,9 @@
 /** The options that several commands share, with their parsers. */
+
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { MetricRef } from "../../base/metrics/ranking.js";
+import { ENCODING_EXPECTED, encodingNamed } from "../../base/units/encoding-names.js";
 import { DURATION_EXPECTED, type Micros, parseDuration } from "../../base/units/time.js";
 import type { ExperimentInputOptions, ScenarioOptions } from "../../experiments/input/options.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
@@ -217,6 +219,24 @@ function nodePoolCount(text: string): NodePoolCount {
   const found = /^([^/=]+\/[^/=]+)=([0-9]{1,6})$/.exec(text);
   if (found === null) throw new InvalidArgumentError('Expected "centre/pool=count".');
   return { pool: found[1] ?? "", count: Number(found[2]) };
+}
+
+/** `tables` are the command's options that name a table. Without any, its arguments do. */
+export function addEncodingOption(command: Command, ...tables: string[]): Command {
+  return command
+    .option(
+      "--encoding <name>",
+      "the encoding of a CSV table that is not UTF-8 or UTF-16, such as gbk or windows-1252",
+      (label: string) => {
+        if (encodingNamed(label) === undefined) throw new InvalidArgumentError(ENCODING_EXPECTED);
+        return label;
+      },
+    )
+    .hook("preAction", () => {
+      const isGiven = (name: string): boolean => command.getOptionValue(name) !== undefined;
+      if (isGiven("encoding") && tables.length > 0 && !tables.some(isGiven))
+        command.error(`--encoding: expected ${tables.map((name) => `--${name}`).join(" or ")} too`);
+    });
 }
 
 export function strictOption(): Option {

@@ -5,7 +5,13 @@
 
 import { type Command, Option } from "commander";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
-import { clusterOption, collect, kubernetesVersionOption, wholeNumber } from "./options.js";
+import {
+  addEncodingOption,
+  clusterOption,
+  collect,
+  kubernetesVersionOption,
+  wholeNumber,
+} from "./options.js";
 
 export function addChangeOptions(command: Command): Command {
   return command
@@ -29,7 +35,7 @@ export function addChangeOptions(command: Command): Command {
 }
 
 export function addAutoscalerOptions(command: Command): Command {
-  return command
+  command
     .addOption(
       new Option(
         "--autoscaler <name>",
@@ -43,7 +49,8 @@ export function addAutoscalerOptions(command: Command): Command {
     )
     .option(
       "--prices <file>",
-      "a CSV file of prices for Karpenter, with the columns type, price and unit (default unit: hour)",
+      "a CSV or .xlsx file of prices for Karpenter, with the columns type, price and unit (default unit: hour)",
     )
     .option("--spot-to-spot", "enable Karpenter's feature gate SpotToSpotConsolidation");
+  return addEncodingOption(command, "prices");
 }

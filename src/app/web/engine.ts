@@ -20,6 +20,7 @@ import {
   setWorkerScript,
 } from "./shims/pool.js";
 import { currentFiles, setUserFiles } from "./shims/user-files.js";
+import { tableReadings } from "./table-readings.js";
 import { sortedFiles } from "./tables.js";
 import { enterValues } from "./values/enter.js";
 
@@ -85,6 +86,8 @@ function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
   };
   setUserFiles("files" in request ? request.files : []);
   switch (request.kind) {
+    case "readTables":
+      return tableReadings(request.files).then((tables) => ({ kind: "readings", tables }));
     case "findTables": {
       const { manifests: _, ...tables } = sortedFiles(request.files);
       return tables;

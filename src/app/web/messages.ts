@@ -76,6 +76,7 @@ export type EngineRequest =
   | RunRequest
   /** Generates a scenario from manifests or tables, as `seatrial init` does. `sites` are its `--sites`. */
   | { readonly kind: "generate"; readonly files: readonly TextFile[]; readonly sites: readonly string[] }
+  | { readonly kind: "readTables"; readonly files: readonly TextFile[] }
   | { readonly kind: "findTables"; readonly files: readonly TextFile[] }
   | { readonly kind: "check"; readonly files: readonly TextFile[] }
   | { readonly kind: "enterValues"; readonly folder: Folder; readonly entries: ValueEntries }
@@ -99,6 +100,24 @@ export interface Tables {
   readonly tables: readonly string[];
   /** False if they were only found in a folder of manifests, which the user more likely wants to check. */
   readonly asksForStudy: boolean;
+}
+
+/** A workbook, or a table that is not in UTF-8. */
+export interface TableReadings {
+  readonly path: string;
+  /** What the readings differ in. */
+  readonly subject: "Sheet" | "Encoding";
+  /** There is at least one, and the likeliest is first. */
+  readonly readings: readonly TableReading[];
+  readonly needsChoice: boolean;
+}
+
+export interface TableReading {
+  readonly label: string;
+  /** The table as CSV. */
+  readonly text: string;
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 export interface Generated {
@@ -188,6 +207,7 @@ export interface WhatIf {
 export type EngineReply =
   | Progress
   | Tables
+  | { readonly kind: "readings"; readonly tables: readonly TableReadings[] }
   | Generated
   | Checked
   | Entered

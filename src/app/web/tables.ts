@@ -1,6 +1,6 @@
 /** Finds the tables of services among the files that the user has opened. */
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
-import { hasServiceColumns, isTable } from "../../scenario/init/table/table.js";
+import { hasServiceColumns, isTable } from "../../scenario/init/table/table-files.js";
 import type { Tables } from "./messages.js";
 
 /** A folder can hold other spreadsheets, such as prices, so the header decides there. */

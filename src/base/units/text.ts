@@ -1,7 +1,7 @@
 /**
  * Decodes the bytes of input files into text. UTF-16 and UTF-32 are detected by a byte order mark or by zero
- * bytes in the first character. Everything else is read as UTF-8, because legacy code pages cannot be
- * detected.
+ * bytes in the first character. Everything else is read as UTF-8, because a legacy code page can only be
+ * guessed.
  */
 
 export type Encoding = "utf-8" | "utf-16le" | "utf-16be" | "utf-32le" | "utf-32be";
@@ -61,21 +61,31 @@ export function encodeLike(original: Uint8Array, text: string): Uint8Array | und
   if (encoding === "utf-32le" || encoding === "utf-32be") return undefined;
   const start = new TextDecoder(encoding, { ignoreBOM: true }).decode(original.subarray(0, 4));
   const marked = start.startsWith("\uFEFF") ? `\uFEFF${text}` : text;
-  if (encoding === "utf-8") {
-    // Splitting at a captured pattern puts the invalid bytes at the odd indices.
-    return marked
-      .split(/(\p{Surrogate})/u)
-      .map((part, index) =>
-        index % 2 === 0
-          ? new TextEncoder().encode(part)
-          : Uint8Array.of(part.charCodeAt(0) - INVALID_BYTE_BASE),
-      )
-      .reduce(joined);
-  }
+  if (encoding === "utf-8") return originalBytes(marked);
   const view = new DataView(new ArrayBuffer(2 * marked.length));
   for (let at = 0; at < marked.length; at++)
     view.setUint16(2 * at, marked.charCodeAt(at), encoding === "utf-16le");
   return new Uint8Array(view.buffer);
+}
+
+/** Returns the bytes of a text that {@link decodeText} has read as UTF-8, including the invalid ones. */
+export function originalBytes(text: string): Uint8Array {
+  // A UTF-16 code unit takes at most three bytes.
+  const bytes = new Uint8Array(3 * text.length);
+  let length = 0;
+  for (let at = 0; at < text.length; at++) {
+    const point = text.codePointAt(at) ?? 0;
+    if (point < 0x80) bytes[length++] = point;
+    else if (point >> 8 === INVALID_BYTE_BASE >> 8) bytes[length++] = point - INVALID_BYTE_BASE;
+    else {
+      // RFC 3629 §3: the first byte has a 1 for each byte of the sequence, and each further one has six bits.
+      const count = point < 0x800 ? 2 : point < 0x1_0000 ? 3 : 4;
+      bytes[length++] = (0xff00 >> count) | (point >> (6 * (count - 1)));
+      for (let next = count - 2; next >= 0; next--) bytes[length++] = 0x80 | ((point >> (6 * next)) & 0x3f);
+      if (count === 4) at++;
+    }
+  }
+  return bytes.slice(0, length);
 }
 
 function decodeUtf32(bytes: Uint8Array, isLittleEndian: boolean): string {
@@ -92,22 +102,23 @@ function decodeUtf32(bytes: Uint8Array, isLittleEndian: boolean): string {
 const BYTE_ORDER_MARK = 0xfeff;
 const INVALID_BYTE_BASE = 0xdc00;
 
+/** The number of arguments of a call is limited. */
+const POINTS_PER_CALL = 8192;
+
+/** About half the bytes of a workbook are invalid, so a call of `TextDecoder` for each valid part would take seconds. */
 function decodeWithInvalidBytes(bytes: Uint8Array): string {
-  const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
   let text = "";
-  let start = 0;
+  const points: number[] = [];
   for (let at = 0; at < bytes.length;) {
+    const first = bytes[at] ?? 0;
     const length = sequenceLength(bytes, at);
-    if (length > 0) {
-      at += length;
-      continue;
-    }
-    text +=
-      decoder.decode(bytes.subarray(start, at)) + String.fromCharCode(INVALID_BYTE_BASE + (bytes[at] ?? 0));
-    at += 1;
-    start = at;
+    let point = length === 0 ? INVALID_BYTE_BASE + first : length === 1 ? first : first & (0x7f >> length);
+    for (let next = 1; next < length; next++) point = (point << 6) | ((bytes[at + next] ?? 0) & 0x3f);
+    points.push(point);
+    at += Math.max(1, length);
+    if (points.length === POINTS_PER_CALL || at === bytes.length)
+      text += String.fromCodePoint(...points.splice(0));
   }
-  text += decoder.decode(bytes.subarray(start));
   return text.startsWith("\uFEFF") ? text.slice(1) : text;
 }
 

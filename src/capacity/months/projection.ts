@@ -16,6 +16,7 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import { type Forecast, readForecast } from "../../kube/read/forecast.js";
 import { Problems } from "../../kube/read/problems.js";
+import type { EncodingOption } from "../../kube/read/table-file.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { fractionOf } from "../../scenario/scalars.js";
 import type { PlanOptions } from "../plan-options.js";
@@ -54,7 +55,8 @@ export function projectionOf(
 ): Projection | undefined {
   const errors: string[] = [];
   const known = new Set(objects.filter(isWorkload).filter(canGrow).flatMap(namesOf));
-  const forecast = options.forecast === undefined ? undefined : loadForecast(options.forecast, known, warn);
+  const forecast =
+    options.forecast === undefined ? undefined : loadForecast(options.forecast, options, known, warn);
   const factors = new Map<string, readonly number[]>();
   const add = (source: string, name: string, series: readonly number[], others = ""): void => {
     const expected = `${others}a namespace or the namespace/name of a workload that is not a DaemonSet`;
@@ -137,11 +139,17 @@ function compounded(rate: number): number[] {
   return factors;
 }
 
-function loadForecast(path: string, known: ReadonlySet<string>, warn: Warn): Forecast | undefined {
+function loadForecast(
+  path: string,
+  option: EncodingOption,
+  known: ReadonlySet<string>,
+  warn: Warn,
+): Forecast | undefined {
   const text = userFiles().readFile(path);
-  if (text === undefined) throw new BadInput([`${path}: expected a forecast as CSV, but it cannot be read`]);
+  if (text === undefined)
+    throw new BadInput([`${path}: expected a forecast as CSV or .xlsx, but it cannot be read`]);
   const problems = new Problems();
-  const forecast = readForecast(text, path, problems);
+  const forecast = readForecast(text, path, problems, option);
   stopOrWarn(problems, warn);
   if (forecast === undefined) return undefined;
   const [at, columns] = [`${path}:${forecast.headerLine}`, [...forecast.factors.keys()]];

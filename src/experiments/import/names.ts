@@ -27,7 +27,9 @@ export function projectDisplayName(paths: readonly string[], out: string): strin
 
 function projectSegment([first = "."]: readonly string[], out: string): string {
   const path =
-    first === "-" ? resolve(out) : resolve(first.replace(/\.(?:ya?ml|json|[ct]sv|txt)(?:\.gz)?$/, ""));
+    first === "-"
+      ? resolve(out)
+      : resolve(first.replace(/\.(?:ya?ml|json|[ct]sv|txt|xls[xm])(?:\.gz)?$/, ""));
   const segments = path.split(/[/\\]/).filter((segment) => segment !== "");
   return segments.findLast((segment) => !GENERIC.test(segment) && !/[*?]/.test(segment)) ?? out;
 }

@@ -3,12 +3,18 @@ import type { Problem } from "../../base/problem.js";
 import type { PriceList } from "../../kube/machines/prices.js";
 import { readPrices } from "../../kube/read/prices.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
+import type { EncodingOption } from "../../kube/read/table-file.js";
 import { BadInput, stopOnErrors, type Warn } from "./bad-input.js";
 import { userFiles } from "./files.js";
 
 /** Throws {@link BadInput} with all errors in the file. */
-export function readPriceFile(path: string, warn: Warn, committedColumn?: string): PriceList {
-  const { prices, warnings } = pricesAndWarnings(path, committedColumn);
+export function readPriceFile(
+  path: string,
+  option: EncodingOption,
+  warn: Warn,
+  committedColumn?: string,
+): PriceList {
+  const { prices, warnings } = pricesAndWarnings(path, option, committedColumn);
   for (const warning of warnings) warn(formatProblem(warning));
   return prices;
 }
@@ -16,13 +22,13 @@ export function readPriceFile(path: string, warn: Warn, committedColumn?: string
 /** Like {@link readPriceFile}, for a caller that reports the warnings later. */
 export function pricesAndWarnings(
   path: string,
+  option: EncodingOption,
   committedColumn?: string,
 ): { readonly prices: PriceList; readonly warnings: readonly Problem[] } {
   const text = userFiles().readFile(path);
-  if (text === undefined)
-    throw new BadInput([`${path}: expected a CSV file of prices, but it cannot be read`]);
+  if (text === undefined) throw new BadInput([`${path}: expected a table of prices, but it cannot be read`]);
   const problems = new Problems();
-  const prices = readPrices(text, path, problems, committedColumn);
+  const prices = readPrices(text, path, problems, committedColumn, option);
   stopOnErrors(problems);
   return { prices, warnings: problems.list() };
 }

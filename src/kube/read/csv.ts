@@ -6,6 +6,7 @@
 import { assert } from "../../base/assert.js";
 import { closestOf } from "../../base/spelling.js";
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
+import { halfWidth } from "./chinese-cells.js";
 import { CsvLines, parseCsvRecord } from "./csv-lines.js";
 import { decimalMarkOf, type NumberFormat, parseAmount, parseCount } from "./csv-numbers.js";
 import { Problems } from "./problems.js";
@@ -20,10 +21,13 @@ export class CsvRow {
   readonly #table: Table;
   readonly file: string;
   readonly line: number;
+  /** A quoted cell can span lines. */
+  readonly lineCount: number;
   readonly #problems: Problems;
 
-  constructor(cells: readonly string[], table: Table, file: string, line: number, problems: Problems) {
-    this.#cells = cells;
+  constructor(record: CsvRecord, table: Table, file: string, line: number, problems: Problems) {
+    this.#cells = record.cells;
+    this.lineCount = record.lineCount;
     this.#table = table;
     this.file = file;
     this.line = line;
@@ -39,7 +43,7 @@ export class CsvRow {
     this.#invalidColumns ??= new Set();
     if (this.#invalidColumns.has(column)) return;
     this.#invalidColumns.add(column);
-    const value = this.optionalText(column);
+    const value = this.writtenText(column);
     this.#problems.add({
       file: this.file,
       line: this.line,
@@ -50,15 +54,27 @@ export class CsvRow {
     });
   }
 
-  /** The header's cells as they are written, its line and its separator. */
-  get header(): Pick<Header, "names" | "line" | "separator"> {
+  /** The header's cells as they are written and as they are read, its line and its separator. */
+  get header(): Pick<Header, "names" | "columnNames" | "line" | "separator"> {
     return this.#table;
   }
 
   /** Returns the text of the cell, or "" if the column is missing or the cell is empty. */
   optionalText(column: string): string {
+    const { cellText, names } = this.#table;
+    const index = this.#indexOf(column);
+    const text = this.#cells[index] ?? "";
+    return cellText === undefined || text === "" ? text : cellText(column, text, names[index] ?? "");
+  }
+
+  /** Like {@link optionalText}, without the table's `cellText`. */
+  writtenText(column: string): string {
+    return this.#cells[this.#indexOf(column)] ?? "";
+  }
+
+  #indexOf(column: string): number {
     const { columns } = this.#table;
-    return this.#cells[columns.get(column) ?? columns.get(normaliseName(column)) ?? -1] ?? "";
+    return columns.get(column) ?? columns.get(normaliseName(column)) ?? -1;
   }
 
   textAt(index: number): string {
@@ -127,6 +143,7 @@ const PLACEHOLDER = /^(?:-|<na>|na|n\/a|#n\/a|nan|null|none|\\n)$/i;
 interface Header {
   readonly separator: string;
   readonly names: readonly string[];
+  readonly columnNames: readonly string[];
   readonly line: number;
   /** Maps each normalised column name to its index. */
   readonly columns: ReadonlyMap<string, number>;
@@ -134,11 +151,13 @@ interface Header {
   readonly width: number;
 }
 
-type Table = Header & NumberFormat;
+type Table = Header & NumberFormat & Pick<CsvOptions, "cellText">;
 
 interface CsvOptions {
   /** Gives the cells of the header the names by which the columns are read. */
   readonly columnNames?: (cells: readonly string[]) => readonly string[];
+  /** Rewrites a cell before it is read. Messages quote it as it is written. */
+  readonly cellText?: ((column: string, text: string, header: string) => string) | undefined;
   /**
    * If set, totals and headings are not errors, and the caller must tell them from data. This gets each totals row that
    * is left out because its cells do not match the header.
@@ -147,7 +166,7 @@ interface CsvOptions {
 }
 
 /** Returns the line that comes closest to a header, and the required columns that it lacks. */
-export function missingColumns(text: string, required: readonly string[], options: CsvOptions) {
+export function missingColumns(text: string, required: readonly string[], options: CsvOptions = {}) {
   const { header, missing } = findHeader(withoutFence(text).split(/\r\n|\n|\r/), required, options);
   return { line: header.line, names: header.names, missing };
 }
@@ -158,9 +177,13 @@ export function readCsv(
   file: string,
   required: readonly string[],
   problems: Problems,
+  options: CsvOptions = {},
 ): CsvRow[] {
-  return [...csvRows(text, file, required, problems)];
+  return [...csvRows(text, file, required, problems, options)];
 }
+
+/** For a table that people type, whose digits and signs may be full-width. */
+export const TYPED_CELLS: CsvOptions = { cellText: (_column, text) => halfWidth(text) };
 
 /** The header is within this many characters of the start. */
 export const HEAD_LENGTH = 20_000;
@@ -205,10 +228,10 @@ export function* csvRows(
     // Without quotes, a cell of a comma-separated table cannot have a decimal comma.
     const isPlain = header.separator === "," && !clean.includes('"');
     if (!isPlain) provenMark ??= decimalMarkOf(body());
-    const table = { ...header, decimalMark: isPlain ? "." : provenMark };
+    const table = { ...header, decimalMark: isPlain ? "." : provenMark, cellText: options.cellText };
     for (const one of body())
       if (isDataRow(one, header, add, options))
-        yield new CsvRow(one.cells, table, file, linesBefore + one.line, problems);
+        yield new CsvRow(one, table, file, linesBefore + one.line, problems);
     linesBefore += lines.length - 1;
   }
 }
@@ -250,10 +273,11 @@ function isDataRow(
 }
 
 /** Common labels of a spreadsheet's totals row. A name such as total-price is not one. */
-export const TOTALS = /^(?:grand )?total\b(?!-)|^(?:sum|summe|gesamt|totaal|total[es]?|subtotal):?$/i;
+export const TOTALS =
+  /^(?:grand )?total\b(?!-)|^(?:sum|summe|gesamt|totaal|total[es]?|subtotal|[合小总總][计計]|汇总)[:：]?$/i;
 
 /** The table's separator is the first of these that splits some line into all the required columns. */
-const SEPARATORS = [",", ";", "\t", "|"] as const;
+const SEPARATORS = [",", ";", "\t", "|", "，", "；"] as const;
 /** The number of records to search for the header, which may come after a title, a source or a date. */
 const HEADER_LINE_MAX = 20;
 
@@ -271,11 +295,13 @@ function findHeader(
     let count = 0;
     for (const record of recordsOf(lines, separator)) {
       const width = record.cells.findLastIndex((cell) => cell !== "") + 1;
+      const readNames = columnNames?.(record.cells) ?? record.cells;
       const header = {
         separator,
         names: record.cells,
+        columnNames: readNames,
         line: record.line,
-        columns: columnsOf(columnNames?.(record.cells) ?? record.cells),
+        columns: columnsOf(readNames),
         width,
       };
       const missing = required.filter((name) => !header.columns.has(normaliseName(name)));
@@ -317,6 +343,7 @@ interface CsvRecord {
   readonly cells: readonly string[];
   /** The 1-based number of the record's first line. */
   readonly line: number;
+  readonly lineCount: number;
   /** Whether the record has a quote that is never closed. In that case, `cells` is empty. */
   readonly hasUnclosedQuote: boolean;
 }
@@ -336,6 +363,7 @@ function* recordsOf(lines: readonly string[], separator: string): Generator<CsvR
       cells = parseCsvRecord(lines.slice(index, last + 1).join("\n"), separator);
       if (cells !== undefined) index = last;
     }
-    yield { cells: cells?.map((cell) => cell.trim()) ?? [], line, hasUnclosedQuote: cells === undefined };
+    const trimmed = cells?.map((cell) => cell.trim()) ?? [];
+    yield { cells: trimmed, line, lineCount: index + 2 - line, hasUnclosedQuote: cells === undefined };
   }
 }

@@ -1,7 +1,8 @@
-/** Reads a forecast of the load from CSV: one row for each month, starting with today, in any unit. */
+/** Reads a forecast of the load from a table: one row for each month, starting with today, in any unit. */
 import { type CalendarMonth, hasYear, monthReadings, monthText } from "../../base/units/calendar.js";
-import { type CsvRow, firstColumnOf, readCsv } from "./csv.js";
+import { type CsvRow, firstColumnOf, HEAD_LENGTH, missingColumns, readCsv, TYPED_CELLS } from "./csv.js";
 import type { Problems } from "./problems.js";
+import { type EncodingOption, type TableKind, tableText } from "./table-file.js";
 
 export interface Forecast {
   /** The month of the second row, which is month 1 of a plan. It is undefined if the rows are numbered. */
@@ -13,15 +14,43 @@ export interface Forecast {
   readonly factors: ReadonlyMap<string, readonly number[]>;
 }
 
-const MONTH_COLUMNS = ["month", "date", "period", "monat", "datum", "mois", "mes", "mese", "maand"];
+const MONTH_COLUMNS = [
+  "month",
+  "date",
+  "period",
+  "monat",
+  "datum",
+  "mois",
+  "mes",
+  "mese",
+  "maand",
+  "月份",
+  "月",
+  "年月",
+  "日期",
+  "时间",
+];
+
+const FORECAST: TableKind = {
+  content: 'a column "month"',
+  missingCount: (text) =>
+    missingColumns(text.slice(0, HEAD_LENGTH), [firstColumnOf(text, MONTH_COLUMNS)]).missing.length,
+};
 
 /** A larger change from one month to the next is taken for a misread separator or a change of unit. */
 const STEP_MAX = 100;
 
 /** Returns undefined if the file has errors. */
-export function readForecast(text: string, file: string, problems: Problems): Forecast | undefined {
+export function readForecast(
+  content: string,
+  file: string,
+  problems: Problems,
+  option: EncodingOption = {},
+): Forecast | undefined {
+  const text = tableText(content, file, FORECAST, problems, option);
+  if (text === undefined) return undefined;
   const monthColumn = firstColumnOf(text, MONTH_COLUMNS);
-  const rows = readCsv(text, file, [monthColumn], problems);
+  const rows = readCsv(text, file, [monthColumn], problems, TYPED_CELLS);
   const [today] = rows;
   if (today === undefined || rows.length < 2) {
     if (!problems.hasErrors)
@@ -67,7 +96,7 @@ function factorsOf(rows: readonly CsvRow[], column: string): number[] {
 /** Of the two readings of a date such as 01/02/2027, only one gives consecutive months. */
 function startOf(rows: readonly CsvRow[], column: string): CalendarMonth | undefined {
   const texts = rows.map((row) => row.optionalText(column));
-  const isToday = /^(?:today|now|0)$/i.test(texts[0] ?? "");
+  const isToday = /^(?:today|now|0|今天|当前|现在|本月)$/i.test(texts[0] ?? "");
   if (/^\d{1,3}$/.test(texts[1] ?? "")) {
     const wrong = texts.findIndex((text, index) => (index === 0 ? !isToday : text !== String(index)));
     rows[wrong]?.problem(column, `expected ${wrong}, because numbered months count from 0, which is today`);

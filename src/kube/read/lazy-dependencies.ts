@@ -4,7 +4,9 @@
  */
 import { createRequire } from "node:module";
 import type * as Cel from "@marcbachmann/cel-js";
+import type * as Chardet from "chardet";
 import type * as CsvParse from "csv-parse/sync";
+import type * as Fflate from "fflate";
 import type Picomatch from "picomatch";
 
 /** The IANA time zone database in the packed format of moment-timezone. */
@@ -19,6 +21,19 @@ const require = createRequire(import.meta.url);
 
 export function loadCel(): typeof Cel {
   return require("@marcbachmann/cel-js") as typeof Cel;
+}
+
+export function loadChardet(): Pick<typeof Chardet, "analyse"> {
+  return require("chardet") as typeof Chardet;
+}
+
+export function loadFflate(): Pick<typeof Fflate, "unzipSync"> {
+  return require("fflate") as typeof Fflate;
+}
+
+/** A worker thread loads it (`xlsx-thread.ts`). */
+export function xlsxLibraryPath(): string {
+  return require.resolve("hucre/xlsx");
 }
 
 export function loadCsvParse(): Pick<typeof CsvParse, "parse" | "CsvError"> {

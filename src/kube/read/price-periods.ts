@@ -28,11 +28,27 @@ const FILLER = /^(?:per|pro|par|por|in|an?|instance|node|vm|machine|server)$/;
 
 /** Splits a text into numbers, lower-case words and other symbols, and leaves out currencies and punctuation. */
 export function wordsOf(text: string): string[] {
-  const spaced = text
+  const spaced = withEnglishPriceWords(text)
     .normalize("NFKC")
     .replace(/(?<=[a-z])(?=[A-Z])/g, " ")
     .replace(CURRENCIES, " ");
   return spaced.toLowerCase().match(/\p{L}+|\d+|[^\s/_()[\],.-]/gu) ?? [];
+}
+
+const CHINESE_WORDS: readonly (readonly [RegExp, string])[] = [
+  [/美元/g, "USD"],
+  [/欧元/g, "EUR"],
+  [/人民币|(?<![\p{Script=Han}])元|(?<=[价格])元/gu, "CNY"],
+  [/￥/g, "¥"],
+  [/价格|单价/g, "price"],
+  [/^(?:计费)?单位$/g, "unit"],
+  [/每/g, "per"],
+  [/小时/g, "hour"],
+];
+
+/** `单价（元/小时）` becomes `price（CNY/hour）`. */
+export function withEnglishPriceWords(text: string): string {
+  return CHINESE_WORDS.reduce((result, [word, english]) => result.replaceAll(word, ` ${english} `), text);
 }
 
 export function withoutFiller(words: readonly string[]): string[] {

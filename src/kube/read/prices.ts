@@ -1,27 +1,63 @@
-/** Reads the user's CSV file of machine prices. */
+/** Reads the user's table of machine prices. */
 
 import type { Assumption } from "../../base/assumption.js";
 import { commonCurrency } from "../machines/currencies.js";
 import type { Price, PriceList } from "../machines/prices.js";
-import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
+import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv, TYPED_CELLS } from "./csv.js";
 import { hourlyPrices } from "./price-amounts.js";
 import { committedColumn, type PriceColumn, priceColumns } from "./price-columns.js";
-import { CURRENCIES, PERIOD_EXPECTED, periodHours, wordsOf } from "./price-periods.js";
+import { CURRENCIES, PERIOD_EXPECTED, periodHours, withEnglishPriceWords, wordsOf } from "./price-periods.js";
 import { Problems } from "./problems.js";
+import { type EncodingOption, type TableKind, tableText } from "./table-file.js";
 
 /** The accepted names of the type's column. The first is the documented one. */
-const TYPE_COLUMNS = ["type", "instance_type", "instanceType", "machine_type", "api_name", "sku", "name"];
+const TYPE_COLUMNS = [
+  "type",
+  "instance_type",
+  "instanceType",
+  "machine_type",
+  "api_name",
+  "sku",
+  "name",
+  "实例规格",
+  "实例类型",
+  "规格",
+  "机型",
+  "型号",
+];
 
-/**
- * Reads the columns `type` and `price`, and optionally `spot` (the spot price), `unit`, `currency`, and `zone` or
- * `region`. The result has hourly prices. With `committed`, it has only those of that column.
- */
-export function readPrices(text: string, file: string, problems: Problems, committed?: string): PriceList {
+const PRICES: TableKind = {
+  content: "the columns type and price",
+  missingCount: (text) => {
+    const { names } = headerOf(text);
+    return names.length === 0 ? 2 : Number(priceColumns(names).onDemand === undefined);
+  },
+};
+
+/** It has no names if the text has no column of types. */
+function headerOf(text: string) {
   const typeColumn = firstColumnOf(text, TYPE_COLUMNS);
   const head = text.slice(0, HEAD_LENGTH);
   const { names = [], line = 1 } = readCsv(head, "", [typeColumn], new Problems())[0]?.header ?? {};
+  return { typeColumn, names, line, title: head.split(/\r\n|\n|\r/, line - 1).join("\n") };
+}
+
+/**
+ * Reads the columns `type` and `price`, and optionally `spot` (the spot price), `unit`, `currency`, and `zone` or
+ * `region`. The result has hourly prices. With `committed`, it has only those of that column. `option` is as for `tableText`.
+ */
+export function readPrices(
+  content: string,
+  file: string,
+  problems: Problems,
+  committed?: string,
+  option?: EncodingOption,
+): PriceList {
+  const text = tableText(content, file, PRICES, problems, option);
+  if (text === undefined) return { prices: [], currency: "" };
+  const { names, ...header } = headerOf(text);
   const { onDemand = { name: "price", hours: "unstated", unitColumns: [] }, spot } = priceColumns(names);
-  const table = { text, file, typeColumn, line, title: head.split(/\r\n|\n|\r/, line - 1).join("\n") };
+  const table = { text, file, ...header };
   if (committed !== undefined) return readCommitted(table, committedColumn(committed, onDemand), problems);
   let reading = readColumns(table, onDemand, spot);
   const errors = reading.problems.list().filter(({ severity }) => severity === "error");
@@ -50,7 +86,7 @@ interface PriceTable {
 
 function readCommitted(table: PriceTable, column: PriceColumn, problems: Problems): PriceList {
   const { name } = column;
-  const rows = readCsv(table.text, table.file, [table.typeColumn, name], problems);
+  const rows = readCsv(table.text, table.file, [table.typeColumn, name], problems, TYPED_CELLS);
   rows
     .find((row) => /%|discount\b/i.test(`${name} ${row.optionalText(name)}`))
     ?.problem(name, "expected a price; state a percentage in commitment.discount");
@@ -66,7 +102,7 @@ function readColumns(
   spot: PriceColumn | undefined,
 ): { readonly list: PriceList; readonly problems: Problems } {
   const problems = new Problems();
-  const rows = readCsv(text, file, [typeColumn, onDemand.name], problems);
+  const rows = readCsv(text, file, [typeColumn, onDemand.name], problems, TYPED_CELLS);
   const columns = [onDemand, spot ?? []].flat().filter(({ name, hours }) => {
     if (hours === "unknown")
       problems.add({ file, line, path: "", value: name, message: PERIOD_EXPECTED, severity: "error" });
@@ -131,6 +167,6 @@ function currenciesOf(row: CsvRow, { name, unitColumns }: PriceColumn): string[]
     .map((one) => row.optionalText(one))
     .filter((unit) => wordsOf(unit).length === 0 || periodHours(wordsOf(unit)) !== undefined);
   const texts = [name, row.optionalText(name), ...units];
-  const named = texts.join(" ").match(CURRENCIES) ?? [];
+  const named = withEnglishPriceWords(texts.join(" ")).match(CURRENCIES) ?? [];
   return [...named, row.optionalText("currency")].map((one) => one.toUpperCase());
 }

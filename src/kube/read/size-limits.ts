@@ -1,4 +1,4 @@
-/** The largest clusters that are accepted. docs/reference/input-formats.md lists them. */
+/** The largest clusters and workbooks that are accepted. docs/reference/input-formats.md lists them. */
 
 export interface SizeLimits {
   readonly podsPerWorkload: number;
@@ -23,6 +23,9 @@ export const CHECK_LIMITS: SizeLimits = {
   nodes: 5000,
   of: "seatrial check",
 };
+
+/** A workbook is compressed, so a small file can unpack to gigabytes. The cells count from A1 to the last value. */
+export const WORKBOOK_LIMITS = { unpackedBytes: 20_000_000, cellsPerSheet: 5_000_000 } as const;
 
 export function nodeLimitText({ nodes, of }: SizeLimits): string {
   return `expected at most ${nodes} nodes in all (the limit of ${of})`;

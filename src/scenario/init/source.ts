@@ -24,7 +24,8 @@ import { reducedCopy } from "./piped.js";
 import { MANIFESTS_FOLDER, snapshotFiles } from "./snapshot.js";
 import type { Site } from "./study/sites.js";
 import { tableManifests } from "./table/manifests.js";
-import { isTable, readTables } from "./table/table.js";
+import { readTables } from "./table/table.js";
+import { isTable, openTables } from "./table/table-files.js";
 import { unreadAssumptions } from "./unread.js";
 
 export interface Source extends ClusterInput {
@@ -70,6 +71,10 @@ export interface InitRequest {
   readonly strict?: boolean;
   /** Asks for an outage study of these sites. `parseSites` reads them. */
   readonly sites?: readonly Site[] | undefined;
+  /** Chooses among the rows of a table that has several environments. */
+  readonly environment?: string | undefined;
+  /** The encoding of the tables that are neither UTF-8 nor UTF-16. */
+  readonly encoding?: string | undefined;
 }
 
 /**
@@ -82,11 +87,13 @@ export function readSource(
   warn: (line: string) => void,
 ): Source | InputErrors {
   const tables = [...new Set(request.paths)].filter((path) => isTable(path, from));
+  if (tables.length === 0 && request.encoding !== undefined)
+    warn("warning: --encoding is not used, because it applies only to a table of services");
   if (tables.length === 0) return readManifests(request, from, warn);
   const paths = request.paths.filter((path) => !tables.includes(path));
   const found = findManifests(paths, from, undefined, request.referenced?.documents);
   const problems = new Problems();
-  const table = readTables(tables, from, found.objects, problems);
+  const table = readTables(openTables(tables, from, request, problems), found.objects, problems);
   if (request.strict === true) problems.rejectTolerated();
   // A manifest that is left out or missing may be the reason why a call is unknown.
   if (problems.hasErrors || (table.length > 0 && found.pathErrors.length > 0))

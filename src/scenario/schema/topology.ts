@@ -159,7 +159,7 @@ export const topology = z.strictObject({
   ),
   prices: optional(
     path,
-    "A CSV file with the columns `type` and `price`, and optionally `spot`, `unit`, and `zone` or `region`. Prices are hourly unless the file states another period. It gives the `price` of each pool that has a machine type and no price of its own.",
+    "A CSV or .xlsx file with the columns `type` and `price`, and optionally `spot`, `unit`, and `zone` or `region`. Prices are hourly unless the file states another period. It gives the `price` of each pool that has a machine type and no price of its own.",
   ),
   currency: optional(
     z.string().regex(CURRENCY, { error: CURRENCY_EXPECTED }),

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { Problems } from "../../../src/kube/read/problems.js";
-import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { named } from "../../../src/scenario/init/name.js";
 import { parseSites } from "../../../src/scenario/init/study/sites.js";
 import { usualProfileOf } from "../../../src/scenario/init/table/databases.js";
@@ -11,7 +10,7 @@ function read(column: string, ...rows: readonly string[]) {
   const lines = rows.map((row) => `1;1;1Gi;${row}`);
   const text = [`replicas;cpu;memory;name;${column}`, ...lines].join("\n");
   const problems = new Problems();
-  const table = readTables(["t.csv"], withTexts(NO_FILES, "", [{ path: "t.csv", text }]), [], problems);
+  const table = readTables([{ path: "t.csv", text }], [], problems);
   return { table, messages: new BadInput(problems.list()).lines, hasErrors: problems.hasErrors };
 }
 
@@ -116,7 +115,7 @@ describe("An objective in a cell", () => {
     expect(read(header, `web;${cell}`)).toMatchObject({ table: [{ objectives }], messages: [] }),
   );
 
-  it.each(["Gold", "30", "1:30", "2-4h", "1,000s", "-5m"])(
+  it.each(["Gold", "30", "2-4h", "1,000s", "-5m"])(
     "is left to the study if it is %s, with one warning",
     (cell) =>
       expect(read("RTO", `a;${cell}`, `b;${cell}`)).toMatchObject({

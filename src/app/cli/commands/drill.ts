@@ -28,7 +28,14 @@ import {
   writeSheet,
 } from "../../experiments/drill.js";
 import { EXIT } from "../exit.js";
-import { addWorkerOptions, type OutputOptions, poolOf, type WorkerOptions, wholeNumber } from "../options.js";
+import {
+  addEncodingOption,
+  addWorkerOptions,
+  type OutputOptions,
+  poolOf,
+  type WorkerOptions,
+  wholeNumber,
+} from "../options.js";
 import type { Run } from "../program.js";
 import { withProgress } from "../progress.js";
 import { commandFor, type Terminal, warningsTo } from "../terminal.js";
@@ -59,7 +66,7 @@ export function addDrillCommand(program: Command, run: Run): void {
       "--failure <name>",
       'a failure or drain of the scenario, or a standard one such as "node NAME drained"',
     )
-    .option("--measured <file>", "the filled-in drill.csv")
+    .option("--measured <file>", "the filled-in drill.csv, which may be saved as .xlsx")
     .option("--cluster-events <file>", "the output of kubectl get events -A -o json")
     .option("--after <file>", "the later output of kubectl get nodes,pods -A -o yaml")
     .option("--began <time>", "when the failure began, e.g. 2027-03-01T22:15:00Z")
@@ -72,6 +79,7 @@ export function addDrillCommand(program: Command, run: Run): void {
     .option("--out <folder>", "folder for the files (default: results/<name>-drill)")
     .option("--details", "print every stage")
     .option("--json", "print the result as JSON");
+  addEncodingOption(command, "measured");
   addWorkerOptions(command)
     .addHelpText("after", EXAMPLES)
     .action((file: string, given: Omit<Options, "warn">) =>

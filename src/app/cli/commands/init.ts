@@ -7,7 +7,7 @@ import { counted } from "../../../base/text-table.js";
 import { DAMAGED_DATA } from "../../../scenario/init/study/damaged-data.js";
 import { type InitOptions, initScenario } from "../../experiments/init/init.js";
 import { EXIT } from "../exit.js";
-import { addWorkerOptions, collect, strictOption } from "../options.js";
+import { addEncodingOption, addWorkerOptions, collect, strictOption } from "../options.js";
 import type { Run } from "../program.js";
 import { commandFor, type Terminal, warningsTo } from "../terminal.js";
 
@@ -31,7 +31,7 @@ Examples:
   seatrial init cluster.json --out studies/first
 
   # Use a spreadsheet of services, with the manifests of the databases
-  seatrial init services.csv data.yaml
+  seatrial init services.xlsx data.yaml
 
   # Write an outage study of two centres in a city and one far away
   seatrial init services.csv --sites city=a,b --sites remote=far
@@ -47,7 +47,7 @@ With --sites, RTO, RPO, local RTO and local RPO set objectives for a service.
 A database or broker needs a profile, such as patroni, cloudnativepg, galera,
 mysql-replication, mongodb, redis-sentinel, kafka, rabbitmq or elasticsearch.`;
 
-interface Options extends Pick<InitOptions, "values" | "set" | "environment"> {
+interface Options extends Pick<InitOptions, "values" | "set" | "environment" | "encoding"> {
   readonly out: string;
   readonly sites?: readonly string[];
   readonly strict?: boolean;
@@ -62,18 +62,22 @@ export function addInitCommand(program: Command, run: Run): void {
     )
     .argument(
       "[file...]",
-      "charts, overlays, manifests, a snapshot or a CSV table of services (files, folders, glob patterns, or - for standard input)",
+      "charts, overlays, manifests, a snapshot or a table of services as CSV or .xlsx (files, folders, glob patterns, or - for standard input)",
     )
     .option(
       "--sites <site=centres>",
       "write an outage study with links, etcd, DNS, replication, runbooks and objectives; repeat it for each site, the main one first",
       collect,
     )
-    .option("--environment <name>", "the environment of a repository to study (default: its only production)")
+    .option(
+      "--environment <name>",
+      "the environment of a repository or a table to study (default: its only production)",
+    )
     .option("-f, --values <file>", "for one chart: a values file, as in Helm (repeatable)", collect)
     .option("--set <key=value>", "for one chart: values, as in Helm (repeatable)", collect)
     .addOption(strictOption())
     .option("--out <dir>", "folder to write the scenario to", ".");
+  addEncodingOption(command);
   addWorkerOptions(command)
     .addHelpText("after", EXAMPLES)
     .action((files: readonly string[], options: Options) =>
@@ -88,6 +92,7 @@ async function init(files: readonly string[], options: Options, terminal: Termin
     values: options.values,
     set: options.set,
     environment: options.environment,
+    encoding: options.encoding,
     strict: options.strict === true,
     warn: warningsTo(terminal),
     onStart: (name) => terminal.status(`${name}: writing the scenario …`),

@@ -23,6 +23,7 @@ import { reportFailures } from "../failed-runs.js";
 import { interruptible } from "../interrupt.js";
 import { openReport } from "../open-page.js";
 import {
+  addEncodingOption,
   addStudyOptions,
   failOnRiskOption,
   noChallengeOption,
@@ -137,7 +138,7 @@ export function addPlanCommand(program: Command, run: Run): void {
     )
     .option(
       "--forecast <file>",
-      "a CSV file with the load of today and of each later month; implies --months",
+      "a CSV or .xlsx file with the load of today and of each later month; implies --months",
     )
     .addOption(
       wholeNumber(
@@ -162,8 +163,12 @@ export function addPlanCommand(program: Command, run: Run): void {
       "--types <type...>",
       "choose among these machine types, such as m6i.2xlarge or 'm6i.*'; needs prices",
     )
-    .option("--prices <file>", "a CSV file with the columns type, price and unit (default unit: hour)")
-    .option("--currency <code>", "the currency of the prices, such as EUR (default: that of the price file)")
+    .option(
+      "--prices <file>",
+      "a CSV or .xlsx file with the columns type, price and unit (default unit: hour)",
+    )
+    .option("--currency <code>", "the currency of the prices, such as EUR (default: that of the price file)");
+  addEncodingOption(command, "forecast", "prices")
     .optionsGroup("Further questions:")
     .option("--fit <workload...>", "show how many more pods of a workload fit, now and after each loss")
     .option(

@@ -24,6 +24,8 @@ export interface InitOptions
   readonly strict?: boolean;
   /** Writes an outage study of these sites, each as `SITE=CENTRE,CENTRE`. Production runs in the first. */
   readonly sites?: readonly string[] | undefined;
+  /** The encoding of the tables that are neither UTF-8 nor UTF-16, such as `gbk`. */
+  readonly encoding?: string | undefined;
   /** Called with each warning about the input. */
   readonly warn: (line: string) => void;
   /** Called with the scenario's name once the input is read. */
@@ -53,7 +55,18 @@ const advise: AdviseOnSource = (kind) =>
  */
 export async function initScenario(
   paths: readonly string[],
-  { out, strict = false, sites: written, values, set, environment, warn, onStart, onNodes }: InitOptions,
+  {
+    out,
+    strict = false,
+    sites: written,
+    values,
+    set,
+    environment,
+    encoding,
+    warn,
+    onStart,
+    onNodes,
+  }: InitOptions,
 ): Promise<InitializedScenario> {
   const sites = written && parseSites(written);
   if (sites && "errors" in sites) throw new BadInput(sites.errors.map((error) => `--sites ${error}`));
@@ -77,7 +90,8 @@ export async function initScenario(
     environment,
     warn,
   });
-  const generated = generateScenario({ ...input, advise, name, displayName, out, strict, sites }, from, {
+  const request = { ...input, advise, name, displayName, out, strict, sites, environment, encoding };
+  const generated = generateScenario(request, from, {
     warn,
     onSource: ({ files }) => {
       refuse(files.map(({ path }) => path));

@@ -37,6 +37,7 @@ import { findManifests } from "../../../scenario/init/manifests.js";
 import type { Guess } from "../../../scenario/init/part.js";
 import { canBeStudied, type InitRequest, type ReferencedSources } from "../../../scenario/init/source.js";
 import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
+import { isTable } from "../../../scenario/init/table/table-files.js";
 import { mapPaths } from "../../../scenario/paths.js";
 import { source as sourceSchema, type WrittenSource } from "../../../scenario/schema/check-sources.js";
 import { asDeployed, type Deployed, NOT_DEPLOYED } from "./deployers.js";
@@ -117,9 +118,12 @@ export async function withReferencedSources(
     contents.push(isSearched ? await contentWithSet(input, from, config, ofInput) : { paths: [input] });
   }
   const known = [...new Set(contents.flatMap(({ environments = [name] }) => environments))];
+  const hasRepository = contents.some(({ repository }) => repository !== undefined);
+  // A table of services can have environments too, and its reader checks the name.
+  if (!hasRepository && inputs.some((input) => isTable(input, from))) return { paths };
   if (environment !== undefined && !known.includes(environment))
     throw unknownValue("--environment", `one of ${known.join(", ")}`, environment, known);
-  if (contents.every(({ repository }) => repository === undefined)) return { paths };
+  if (!hasRepository) return { paths };
   if (Object.keys(config.settings.cluster).length > 0)
     warn(
       `${config.settings.document?.file}: warning: its description of the cluster applies only to the check`,

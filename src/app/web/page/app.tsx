@@ -3,13 +3,14 @@ import "./app.css";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { displayed } from "../../../base/display-names.js";
 import { listText } from "../../../base/words.js";
+import type { TextFile } from "../../../kube/read/texts.js";
 import { CopyButton } from "../../../report/ui/common/code.js";
 import { Button } from "../../../report/ui/common/controls.js";
 import { showDisplayNames } from "../../../report/ui/common/display-names.js";
 import { Card, Page } from "../../../report/ui/common/page.js";
 import { CheckView as Findings } from "../../../report/ui/pages/check.js";
 import { AssumptionsControl } from "../../../report/ui/verdict/verdict.js";
-import type { Progress } from "../messages.js";
+import type { Progress, TableReadings } from "../messages.js";
 import { formatAddress, HOME } from "./address.js";
 import { CheckView } from "./check-view.js";
 import { Dialog } from "./dialog.js";
@@ -25,6 +26,7 @@ import { Problems } from "./problems.js";
 import { type FailedView, filesOf, type Session, trialOf, type View } from "./session.js";
 import { SettingsDialog } from "./settings-dialog.js";
 import { SitesForm } from "./sites-form.js";
+import { TableDialog, withReadings } from "./table-dialog.js";
 import { type Cursor, useAddress, writeCursor } from "./use-address.js";
 import { useDroppedFiles } from "./use-dropped-files.js";
 import { type Shown, useView } from "./use-view.js";
@@ -34,6 +36,7 @@ import { ViewChoices } from "./view-choices.js";
 type OpenDialog =
   | { readonly kind: "examples" | "settings" | "layouts" | "sites" | "values" }
   | { readonly kind: "open"; readonly error?: string }
+  | { readonly kind: "table"; readonly files: readonly TextFile[]; readonly tables: readonly TableReadings[] }
   | { readonly kind: "files"; readonly of: View; readonly position?: FilePosition | undefined };
 
 export function App({ session }: { readonly session: Session }) {
@@ -44,11 +47,16 @@ export function App({ session }: { readonly session: Session }) {
   /** The view writes the selected time here. It changes with every frame, so it is not state. */
   const cursor = useRef<Cursor>(HOME);
   const navigation = shown && navigationOf(session, shown, cursor, navigate);
+  const openFiles = (files: readonly TextFile[]): void =>
+    navigate(addressOfFiles(session.addFiles(files), location.address));
   const onFiles = (reading: Reading): void => {
-    reading.then(
-      (files) => navigate(addressOfFiles(session.addFiles(files), location.address)),
-      (error: unknown) => setDialog({ kind: "open", error: rejectionText(error) }),
-    );
+    reading
+      .then(async (files) => {
+        const tables = await session.readTables(files);
+        if (tables.some(({ needsChoice }) => needsChoice)) setDialog({ kind: "table", files, tables });
+        else openFiles(withReadings(files, tables));
+      })
+      .catch((error: unknown) => setDialog({ kind: "open", error: rejectionText(error) }));
   };
   const view = shown?.view;
   showDisplayNames(view?.kind === "experiment" ? view.result.report.displayNames : undefined);
@@ -183,6 +191,9 @@ export function App({ session }: { readonly session: Session }) {
           <DropZone onFiles={onFiles} />
           <PasteBox onFiles={onFiles} />
         </Dialog>
+      )}
+      {dialog?.kind === "table" && (
+        <TableDialog files={dialog.files} tables={dialog.tables} onChosen={openFiles} onClose={close} />
       )}
       {dialog?.kind === "settings" && view?.kind === "experiment" && navigation && (
         <SettingsDialog

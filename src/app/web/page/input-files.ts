@@ -18,9 +18,9 @@ const FILES_MAX = 5_000;
  * The files read from folders: those that a scenario can refer to, and those that identify a Helm chart or a
  * kustomization.
  */
-const RELEVANT_FILES = /\.(?:ya?ml|json|[ct]sv)$|^Kustomization$/i;
-/** Hidden files and dependency folders are skipped. */
-const SKIPPED_NAMES = /^(?:\..*|node_modules|vendor)$/;
+const RELEVANT_FILES = /\.(?:ya?ml|json|[ct]sv|xlsx)$|^Kustomization$/i;
+/** Hidden files, Excel's lock files and dependency folders are skipped. */
+const SKIPPED_NAMES = /^(?:\..*|~\$.*|node_modules|vendor)$/;
 
 interface Found {
   readonly path: string;
@@ -58,7 +58,7 @@ export function chosenFiles(list: FileList): Reading {
 
 export function pastedFile(text: string): Reading {
   // Every manifest and scenario has these keys.
-  const isTable = /[,;\t]/.test(text) && !/\b(?:kind|apiVersion)["']?\s*:/.test(text);
+  const isTable = /[,;\t，]/.test(text) && !/\b(?:kind|apiVersion)["']?\s*:/.test(text);
   return Promise.resolve([{ path: isTable ? "services.csv" : "pasted.yaml", text }]);
 }
 
@@ -123,7 +123,7 @@ async function walk(entry: Entry, parent: string, found: Found[]): Promise<void>
 }
 
 async function contents(found: readonly Found[]): Reading {
-  if (found.length === 0) throw new RejectedFiles("No YAML, JSON or CSV files were found.");
+  if (found.length === 0) throw new RejectedFiles("No YAML, JSON, CSV or .xlsx files were found.");
   if (found.length > FILES_MAX)
     throw new RejectedFiles(
       `There are more than ${FILES_MAX} files. Choose a folder that contains only the manifests, or use the command line: seatrial check FOLDER`,

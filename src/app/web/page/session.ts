@@ -1,7 +1,9 @@
 /** Finds the files that an address refers to, and asks the engine for what the page has to show. */
 
 import type { Finding } from "../../../base/check/result.js";
+import { findInvalidByte } from "../../../base/units/text.js";
 import type { TextFile } from "../../../kube/read/texts.js";
+import { isWorkbook } from "../../../kube/read/workbooks.js";
 import { joinedScreen } from "../../../report/data/compare-timeline.js";
 import type { Playback } from "../../../report/playback/playback.js";
 import type { ShownError } from "../messages.js";
@@ -14,6 +16,7 @@ import {
   type Generated,
   type RunChoice,
   type RunResult,
+  type TableReadings,
   type Tables,
   type ValueEntries,
 } from "../messages.js";
@@ -109,6 +112,8 @@ export class Session {
   /** Questions about the shown run have workers of their own, because a new request cancels the current one. */
   readonly inspectors: Readonly<Record<"explain" | "nodeViews", Engine>>;
   readonly #engine: Engine;
+  /** It is a worker of its own, so that the view keeps loading if the user does not open the table after all. */
+  readonly #tableReader: Engine;
   readonly #shipped: readonly TextFile[];
   readonly #opening: RunResult | undefined;
   readonly #inputs = new Map<string, Input>();
@@ -122,6 +127,7 @@ export class Session {
   constructor(script: () => string, shipped: readonly TextFile[], opening: RunResult | undefined) {
     this.#opening = opening;
     this.#engine = new Engine(script);
+    this.#tableReader = new Engine(script);
     this.inspectors = { explain: new Engine(script), nodeViews: new Engine(script) };
     this.#shipped = shipped;
     this.themes = themesOf(shipped);
@@ -162,6 +168,15 @@ export class Session {
 
   stop(): void {
     this.#engine.stop();
+  }
+
+  /** Returns the readings of the workbooks, and of the tables that are not in UTF-8. */
+  async readTables(opened: readonly TextFile[]): Promise<readonly TableReadings[]> {
+    const files = opened.filter(({ text }) => isWorkbook(text) || findInvalidByte(text) !== undefined);
+    if (files.length === 0) return [];
+    const reply = await this.#tableReader.request({ kind: "readTables", files }, () => {});
+    if (reply.kind !== "readings") throw new Error("error" in reply ? reply.error : reply.kind);
+    return reply.tables;
   }
 
   enterValues(folder: Folder, entries: ValueEntries): Promise<FinalReply> {

@@ -1,7 +1,8 @@
 /** Replaces `kube/read/lazy-dependencies.ts` in the web page, where every dependency is part of the bundle. */
 import * as cel from "@marcbachmann/cel-js";
+import { analyse } from "chardet";
 import { CsvError, parse } from "csv-parse/browser/esm/sync";
-import { inflateSync, strFromU8, strToU8 } from "fflate";
+import { inflateSync, strFromU8, strToU8, unzipSync } from "fflate";
 import picomatch from "picomatch";
 import type * as Original from "../../../kube/read/lazy-dependencies.js";
 
@@ -9,6 +10,10 @@ import type * as Original from "../../../kube/read/lazy-dependencies.js";
 declare const DEFLATED_TIME_ZONES: string;
 
 export const loadCel: typeof Original.loadCel = () => cel;
+
+export const loadChardet: typeof Original.loadChardet = () => ({ analyse });
+
+export const loadFflate: typeof Original.loadFflate = () => ({ unzipSync });
 
 export const loadCsvParse: typeof Original.loadCsvParse = () => ({ parse, CsvError });
 

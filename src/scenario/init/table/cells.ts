@@ -1,17 +1,19 @@
 /** Reads the texts, names and percentages in the cells of a table of services. */
 import type { CsvRow } from "../../../kube/read/csv.js";
-import { type ColumnName, columnNames } from "./columns.js";
+import type { ColumnName } from "./columns.js";
 
 /** Receives a warning about the row that is being read. */
 export type WarnOfRow = (message: string) => void;
 
 /** A cell that does not apply often has a dash or the like. */
+export const NOT_GIVEN = /^(?:[-–—]|n\/a|none)$/i;
+
 export function given(cells: CsvRow, column: ColumnName): string {
-  return cells.optionalText(column).replace(/^(?:[-–—]|n\/a|none)$/i, "");
+  return cells.optionalText(column).replace(NOT_GIVEN, "");
 }
 
-export function headerOf({ header: { names } }: CsvRow, column: ColumnName): string {
-  return names[columnNames(names).indexOf(column)] ?? "";
+export function headerOf({ header: { names, columnNames } }: CsvRow, column: ColumnName): string {
+  return names[columnNames.indexOf(column)] ?? "";
 }
 
 /** Returns the cells that are not empty. */
@@ -27,7 +29,7 @@ export function percentIn(cells: CsvRow, column: "busy" | "target", warn: WarnOf
   const [text, header] = [given(cells, column), headerOf(cells, column)];
   if (text === "") return undefined;
   // A HorizontalPodAutoscaler has its target as a whole number without the sign.
-  if (/%|percent|pct/i.test(header + text) || (column === "target" && /^\d\d$/.test(text)))
+  if (/[%％]|percent|pct/i.test(header + text) || (column === "target" && /^\d\d$/.test(text)))
     return cells.amount(column, /^(?:~|cpu:?)\s*|\s*%(?:\s*cpu)?$/gi);
   if (VAGUE_HEADER.test(header)) warn(`the cells of "${header}" that have no % sign are not used`);
   else cells.problem(column, `expected a % sign, in the cell ("60%") or in the header ("${header} (%)")`);

@@ -2,6 +2,10 @@
  * Recognises the columns of a table of services by the words of their headers. Every word must be known, so that
  * "CPU limit" or "Total memory" is never taken for the request of one pod.
  */
+import { halfWidth } from "../../../kube/read/chinese-cells.js";
+import { withEnglishWords } from "./chinese-words.js";
+
+export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
 
 export interface Column {
   /** A header has at least one of these words. */
@@ -16,7 +20,7 @@ const OF_ONE_POD = /^(?:request(?:s|ed)?|req|per|each|pod|replica|instance|conta
 const OF_REPLICAS =
   /^(?:replicas?|pods?|instances?|count|number|no|num|of|hpa|autoscal(?:e|er|ing)|scal(?:e|ing)|s)$/;
 /** As in "CPU (request/limit)", whose cells are like `250m/500m`. */
-export const REQUEST_AND_LIMIT = /req(?:uests?)?\s*\/\s*lim(?:its?)?/i;
+export const REQUEST_AND_LIMIT = /(?:req(?:uests?)?|请求)\s*\/\s*(?:lim(?:its?)?|限制|上限)/i;
 /** GB for memory usually means a power of 1024. G alone is a power of 1000, as in Kubernetes. */
 const BYTES = [..."kmgt"].flatMap((prefix, index) => [
   [new RegExp(`^${prefix}(?:ib?|b)$`), 2 ** (10 * (index + 1))] as const,
@@ -52,7 +56,7 @@ export const COLUMNS = {
     fillers: OF_ONE_POD,
     units: [
       [/^(?:m|mcpus?|milli(?:cores?|cpus?)?)$/, 1],
-      [/^(?:vcpus?|v?cores?|cpus)$/, 1000],
+      [/^(?:vcpus?|v?cores?|cpus|c)$/, 1000],
     ],
   },
   /** In bytes. */
@@ -98,31 +102,49 @@ export const COLUMNS = {
   localRto: { names: /^rto$/, fillers: OF_NODE_OR_CENTRE, units: OBJECTIVE_UNITS },
   localRpo: { names: /^rpo$/, fillers: OF_NODE_OR_CENTRE, units: OBJECTIVE_UNITS },
   /** What the output calls a service whose name column holds its Kubernetes name. */
-  displayName: { names: /^display(?:name)?$/, fillers: /^(?:name|service)$/ },
+  displayName: { names: /^display(?:name)?$/, fillers: /^(?:name|service|app|application)$/ },
+  environment: { names: /^(?:environment|env)$/, fillers: /^(?:name|deployment)$/ },
 } satisfies Record<string, Column>;
 
 export type ColumnName = keyof typeof COLUMNS;
 
-/** Returns the column of each header cell, or "" if it is unknown. */
+/** Returns the column of each header cell, or "" if it is unknown. `layout.ts` corrects this by the cells below. */
 export function columnNames(cells: readonly string[]): string[] {
   const names = cells.map((cell) => {
     const words = wordsOf(cell);
-    const fits = ([, column]: [string, Column]): boolean =>
-      words.some((word) => column.names.test(word)) && words.every((word) => knows(column, word));
-    return Object.entries(COLUMNS).find(fits)?.[0] ?? "";
+    return Object.entries(COLUMNS).find(([, column]) => fits(words, column))?.[0] ?? "";
   });
   // Without a column for today's replicas, a workload starts at its minimum.
   const start = ["replicas", "minReplicas", "range"].find((name) => names.includes(name));
   // Of an average and a peak, the peak decides whether the pods carry the load.
-  const peak = names.findIndex((name, index) => name === "busy" && /peak/i.test(cells[index] ?? ""));
+  const peak = names.findIndex(
+    (name, index) => name === "busy" && /peak/i.test(withEnglishWords(cells[index] ?? "")),
+  );
   const busy = peak < 0 ? names.indexOf("busy") : peak;
-  // "Application" is the name of the service, unless another column has that.
-  const hasTwoNames = names.indexOf("name") !== names.lastIndexOf("name");
   return names.map((name, index) => {
     if (name === start) return "replicas";
-    if (name === "busy" && index !== busy) return "";
-    return hasTwoNames && /^application$/i.test(cells[index] ?? "") ? "profile" : name;
+    return name === "busy" && index !== busy ? "" : name;
   });
+}
+
+/** Such a column can hold the name of a service, its group or its product. */
+export function isApplicationHeader(header: string): boolean {
+  const words = wordsOf(header);
+  return words.length > 0 && words.every((word) => /^(?:app|application)$/.test(word));
+}
+
+/** "Database" and "Middleware" are missing, because such a column says what a service uses. */
+const TECHNOLOGY: Column = {
+  names: /^(?:tech|technolog(?:y|ies)|stack|type|kind|product|software|engine|runtime|language|framework)$/,
+  fillers: /^(?:app|application|service|component|workload|programming)$/,
+};
+
+export function isTechnologyHeader(header: string): boolean {
+  return fits(wordsOf(header), TECHNOLOGY);
+}
+
+function fits(words: readonly string[], column: Column): boolean {
+  return words.some((word) => column.names.test(word)) && words.every((word) => knows(column, word));
 }
 
 /** Returns the size of the unit that the text names, undefined if it names none, and NaN if it has an unknown word. */
@@ -138,8 +160,7 @@ function knows({ names, fillers, units = [] }: Column, word: string): boolean {
 
 /** Splits "memoryGiB" like "Memory (GiB)", and reads "p.a." as one word. */
 function wordsOf(text: string): string[] {
-  const spaced = text
-    .replace(REQUEST_AND_LIMIT, "request")
+  const spaced = withEnglishWords(halfWidth(text).replace(REQUEST_AND_LIMIT, " request "))
     .replace(/([a-z]{2})([A-Z])/g, "$1 $2")
     .replace(/\bp\. ?a\b/i, "pa");
   return spaced.toLowerCase().match(/[\p{L}\d]+|%/gu) ?? [];

@@ -6,7 +6,6 @@
 import { groupedBy } from "../../../base/units/lists.js";
 import { type CsvRow, TOTALS } from "../../../kube/read/csv.js";
 import { textsOf } from "./cells.js";
-import { columnNames } from "./columns.js";
 
 interface PossibleHeading {
   readonly line: number;
@@ -36,7 +35,7 @@ export function headingsAmong(rows: readonly CsvRow[]): PossibleHeading[] {
 
 /** A heading may have a remark in a column that is not used, but no amount such as a limit. */
 function isLabel(row: CsvRow): boolean {
-  const cells = columnNames(row.header.names).map((column, index) => ({ column, text: row.textAt(index) }));
+  const cells = row.header.columnNames.map((column, index) => ({ column, text: row.textAt(index) }));
   const values = cells.filter(({ column, text }) => (column === "" ? /^\d/.test(text) : text !== ""));
   const [text = "", ...others] =
     row.optionalText("name") === "" ? textsOf(row) : values.map((one) => one.text);
@@ -52,7 +51,7 @@ function repeatsHeader(row: CsvRow): boolean {
 /** A text is marked as no name by a leading symbol or section number, by a colon, or by its length. */
 function styleOf(row: CsvRow): "marked" | "lowerCase" | "capitalised" | "upperCase" {
   const text = row.optionalText("name");
-  if (/^[^\p{L}\d`]|^\d+[.)] |:|(?:\S+ ){4}/u.test(text)) return "marked";
+  if (/^[^\p{L}\d`]|^\d+[.)] |^[\d一二三四五六七八九十]+、|[:：]|(?:\S+ ){4}/u.test(text)) return "marked";
   if (/^`?\p{Ll}/u.test(text)) return "lowerCase";
   // A shorter word in capitals, such as API, is an abbreviation.
   return text.length > 4 && text === text.toUpperCase() ? "upperCase" : "capitalised";

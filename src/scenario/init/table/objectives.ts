@@ -23,8 +23,6 @@ export function objectivesIn(cells: CsvRow, warn: WarnOfRow): RowObjectives {
 
 /** An objective is an upper bound anyway. */
 const AT_MOST = /^(?:[<≤≦]=?|max\.?|up to|within|不超过|小于)\s*|\s*(?:以内|内)$/g;
-/** As a spreadsheet writes a duration. Without the seconds, "1:30" could be hours or minutes. */
-const CLOCK = /^(\d+):([0-5]\d):([0-5]\d)$/;
 /** A comma before three digits may separate thousands. */
 const AMOUNT = /(\d+(?:[.,]\d{1,2})?)\s*(\p{L}*)\s*/gu;
 
@@ -48,8 +46,6 @@ function boundIn(cells: CsvRow, column: ObjectiveColumn, warn: WarnOfRow): Micro
 
 /** Reads texts such as "4 hours", "1h 30m" and "0". Returns NaN for any other. */
 function secondsIn(text: string, headerUnit: number | undefined): number {
-  const [, hours, minutes, seconds] = CLOCK.exec(text) ?? [];
-  if (hours !== undefined) return 3600 * Number(hours) + 60 * Number(minutes) + Number(seconds);
   const parts = [...text.matchAll(AMOUNT)];
   if (parts.length === 0 || parts.map(([whole]) => whole).join("") !== text) return Number.NaN;
   return sumOf(parts, ([, digits = "", word = ""]) => {

@@ -1,19 +1,18 @@
 /** Reads the rows of a table of services. Each cell is checked by itself; table.ts checks the names that refer to others. */
 
-import { closestOf } from "../../../base/spelling.js";
 import { type Micros, parseDuration, SECOND } from "../../../base/units/time.js";
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
-import { Problems } from "../../../kube/read/problems.js";
-import { BUILT_IN_PROFILES } from "../../applications/registry.js";
-import { kubernetesName, type Named, named } from "../name.js";
+import type { Problems } from "../../../kube/read/problems.js";
+import { type Named, named } from "../name.js";
 import { given, headerOf, percentIn, type WarnOfRow } from "./cells.js";
-import { COLUMNS, type ColumnName, columnNames, REQUEST_AND_LIMIT, unitIn } from "./columns.js";
+import { COLUMNS, type ColumnName, REQUEST_AND_LIMIT, REQUIRED_COLUMNS, unitIn } from "./columns.js";
 import { headingsAmong } from "./headings.js";
+import { howToChoose, layoutOf, uncheckedRows } from "./layout.js";
 import { objectivesIn, type RowObjectives } from "./objectives.js";
+import { warnOfShortTimes } from "./plain-cells.js";
 import { type Replicas, replicasIn } from "./replicas.js";
+import { profileIn } from "./technologies.js";
 import { totalsAmong } from "./totals.js";
-
-export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
 
 /** An optional text is "" if the row does not have it. */
 export interface ServiceRow extends Replicas {
@@ -41,13 +40,10 @@ export function readRows(text: string, file: string, problems: Problems): Servic
     problems.add({ file, line, path: "", message, severity, warning: "otherCommand" });
   const onTotals = (line: number, label: string): void => report(line, leftOutText("a row of totals", label));
   const errorsBefore = problems.errorCount;
+  const layout = layoutOf(text);
   // The cells of a heading or a row of totals need not be valid, so the first reading reports nothing.
-  const unchecked = csvRows(text, file, REQUIRED_COLUMNS, new Problems(), {
-    columnNames,
-    onTotals: () => {},
-  });
-  const leftOut = linesWithoutService([...unchecked], report);
-  const rows = [...csvRows(text, file, REQUIRED_COLUMNS, problems, { columnNames, onTotals })].filter(
+  const leftOut = linesWithoutService(uncheckedRows(text, layout), report);
+  const rows = [...csvRows(text, file, REQUIRED_COLUMNS, problems, { ...layout, onTotals })].filter(
     ({ line }) => !leftOut.has(line),
   );
   if (rows.length === 0 && problems.errorCount === errorsBefore)
@@ -91,14 +87,13 @@ function leftOutText(what: string, label: string): string {
 }
 
 function checkColumns(rows: readonly CsvRow[], file: string, problems: Problems): void {
-  const { names = [], line = 1 } = rows[0]?.header ?? {};
-  const columns = columnNames(names);
+  const { names = [], columnNames: columns = [], line = 1 } = rows[0]?.header ?? {};
   let hint = `; the known ones are ${Object.keys(COLUMNS).join(", ")}`;
   for (const [index, column] of columns.entries()) {
     const name = names[index];
     const first = columns.indexOf(column);
     if (column !== "" && first < index) {
-      const message = `expected one column for ${column}, got "${names[first]}" and "${name}"`;
+      const message = `expected one column for ${column}, got "${names[first]}" and "${name}": ${howToChoose(column)}`;
       problems.add({ file, line, path: "", message, severity: "error" });
     }
     if (column !== "" || (name === "" && rows.every((row) => row.textAt(index) === ""))) continue;
@@ -117,12 +112,8 @@ function checkColumns(rows: readonly CsvRow[], file: string, problems: Problems)
 }
 
 function readRow(cells: CsvRow, warn: WarnOfRow): ServiceRow {
+  warnOfShortTimes(cells, warn);
   const replicas = replicasIn(cells, warn);
-  if (replicas.autoscaler !== undefined && profileIn(cells) !== "")
-    cells.problem(
-      "profile",
-      "expected no profile for a range of replicas, because an application has a fixed number of members",
-    );
   const memory = measured(cells, "memory", 'an amount such as "512Mi" or "4 GB"');
   if (memory.unit === undefined && memory.amount > 0)
     cells.problem("memory", 'expected a unit, in the cell ("4Gi") or in the header ("Memory (GiB)")');
@@ -139,7 +130,7 @@ function readRow(cells: CsvRow, warn: WarnOfRow): ServiceRow {
     busyPercent: percentIn(cells, "busy", warn),
     startupUs: startupIn(cells),
     calls: given(cells, "calls"),
-    profile: profileIn(cells),
+    profile: profileIn(cells, replicas.autoscaler !== undefined, warn),
     pool: nameIn(cells, "pool").name,
     growth: growthIn(cells),
     objectives: objectivesIn(cells, warn),
@@ -197,21 +188,12 @@ function startupIn(cells: CsvRow): Micros | undefined {
   return Math.round(amount * (unit ?? 0) * SECOND);
 }
 
-function profileIn(cells: CsvRow): string {
-  const name = kubernetesName(given(cells, "profile")).replace(/^stateless$/, "");
-  const known = BUILT_IN_PROFILES.map((profile) => profile.name);
-  if (name === "" || known.includes(name)) return name;
-  const choices = closestOf(name, known) ?? known.toSorted().join(", ");
-  cells.problem("profile", `expected an application profile (${choices})`);
-  return "";
-}
-
 function growthIn(cells: CsvRow): ServiceRow["growth"] {
   const text = given(cells, "growth");
   if (text === "") return undefined;
   const { amount, unit, header } = measured(cells, "growth", 'a rate such as "4%" or "30% per year"');
   const percent = /^[-−]/.test(text) ? -amount : amount;
-  if (amount > 0 && !/%|percent|pct/i.test(header + text))
+  if (amount > 0 && !/[%％]|percent|pct/i.test(header + text))
     cells.problem("growth", 'expected a % sign, in the cell ("4%") or in the header ("Growth (%)")');
   if (percent <= -100) cells.problem("growth", "expected a rate above -100%");
   return { percent, months: unit };

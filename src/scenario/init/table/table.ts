@@ -1,22 +1,21 @@
-/** Finds the tables of services among the inputs of `init`, and joins their rows with the manifests beside them. */
+/** Joins the rows of the tables of services with the manifests beside them. */
 
 import { type DisplayNames, isHashed } from "../../../base/display-names.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { NODE_GROUP_LABELS } from "../../../kube/api/well-known.js";
-import { HEAD_LENGTH, missingColumns } from "../../../kube/read/csv.js";
-import type { FileSource } from "../../../kube/read/file-source.js";
 import type { Problems } from "../../../kube/read/problems.js";
-import { refuseWorkbook } from "../../../kube/read/workbooks.js";
+import type { TextFile } from "../../../kube/read/texts.js";
 import { isWorkload } from "../../../kube/rules/workload-kinds.js";
 import { LABEL_POOL } from "../../../topology/topology.js";
 import { nameOf } from "../../evidence/service-graph.js";
 import { hashedName, named, spellingOf } from "../name.js";
 import { given } from "./cells.js";
-import { columnNames } from "./columns.js";
+import { REQUIRED_COLUMNS } from "./columns.js";
 import { usualProfileOf } from "./databases.js";
-import { nameIn, REQUIRED_COLUMNS, readRows, type ServiceRow, STEMS } from "./rows.js";
+import { nameIn, readRows, type ServiceRow, STEMS } from "./rows.js";
+import { serviceHeaderOf } from "./table-files.js";
 
 export interface TableService extends Omit<ServiceRow, "calls"> {
   /** `namespace/name` */
@@ -33,28 +32,9 @@ export interface TableService extends Omit<ServiceRow, "calls"> {
   readonly poolLabel: string;
 }
 
-const WORKBOOK = /\.(?:xls[xmb]?|f?ods|numbers)$/i;
-
-/** Spreadsheets save "Unicode text" as .txt, so such a file and standard input are recognised by their header. */
-export function isTable(path: string, from: FileSource): boolean {
-  if (!WORKBOOK.test(path) && !/^-$|\.(?:[ct]sv|txt)$/i.test(path)) return false;
-  const text = from.readFile(path);
-  if (text === undefined) return false;
-  return !/^-$|\.txt$/i.test(path) || hasServiceColumns(text);
-}
-
-export function hasServiceColumns(text: string): boolean {
-  return headerOf(text).missing.length === 0;
-}
-
-function headerOf(text: string): ReturnType<typeof missingColumns> {
-  return missingColumns(text.slice(0, HEAD_LENGTH), REQUIRED_COLUMNS, { columnNames });
-}
-
 /** `objects` are those of the manifests. */
 export function readTables(
-  paths: readonly string[],
-  from: FileSource,
+  files: readonly TextFile[],
   objects: readonly KubernetesObject[],
   problems: Problems,
 ): TableService[] {
@@ -62,14 +42,14 @@ export function readTables(
   const namespaces = new Set(deployed.map(({ metadata }) => metadata.namespace));
   namespaces.delete("kube-system");
   const [usual = "default"] = namespaces.size === 1 ? namespaces : [];
-  const read = paths
-    .flatMap((path) => rowsOf(path, from.readFile(path) ?? "", objects.length > 0, problems))
+  const read = files
+    .flatMap(({ path, text }) => rowsOf(path, text, objects.length > 0, problems))
     .map((row) => ({ ...row, namespace: row.namespace || usual, isNamespaceAssumed: row.namespace === "" }));
   const rows = withDistinctNames(read).map((row) => ({ ...row, key: `${row.namespace}/${row.name}` }));
   const owners = new Map(deployed.map((one) => [nameOf(one), `a ${one.kind} of the manifests`]));
   for (const { key, cells } of rows) {
     if (owners.has(key)) cells.problem("name", `expected a new name, but ${key} is also ${owners.get(key)}`);
-    else owners.set(key, `on line ${cells.line}${paths.length > 1 ? ` of ${cells.file}` : ""}`);
+    else owners.set(key, `on line ${cells.line}${files.length > 1 ? ` of ${cells.file}` : ""}`);
   }
   const services = [
     ...rows.map(({ key }) => key),
@@ -127,8 +107,7 @@ function displayNamesOf({ name, namespace, label, cells }: ServiceRow): DisplayN
 }
 
 function rowsOf(file: string, text: string, hasManifests: boolean, problems: Problems): ServiceRow[] {
-  if (refuseWorkbook(text, file, problems, "the sheet of services")) return [];
-  const { line, names, missing } = headerOf(text);
+  const { line, names, missing } = serviceHeaderOf(text);
   if (missing.length === 0) return readRows(text, file, problems);
   const header = JSON.stringify(names.filter(Boolean).join(", ").slice(0, 100));
   const message = `expected a table of services, but the header ${header} has no column for ${listText(missing, 4)}`;

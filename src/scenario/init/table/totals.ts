@@ -17,9 +17,12 @@ interface Row {
 
 const TOTAL =
   "(?:grand |sub[- ]?|sous-|eind)?tota(?:l[est]?|les|al)|(?:grand |del|total)?s[uo]mm?[ae]?|(?:gesamt|teil|zwischen)(?:summe|ergebnis)|(?:ins)?gesamt|razem|celkem|yhteensä|összesen|toplam|итого?|всего|[集合小総總总][計计]|汇总|요약|합계";
-const LABEL = new RegExp(`^(?:${TOTAL})(?![\\p{L}\\d_-])|[\\s(](?:${TOTAL}|ergebnis)[:)*]?$`, "iu");
+const LABEL = new RegExp(
+  `^(?:${TOTAL})(?![\\p{L}\\d_-])|[\\s(](?:${TOTAL}|ergebnis)[:)*]?$|[小合总總][计計][:：]?$`,
+  "iu",
+);
 const BARE_LABEL = new RegExp(
-  `^(?:${TOTAL})(?: (?:g[ée]n[ée]rale?|geral|complessivo|result|min(?:imum)?|max(?:imum)?|\\(.*\\)))?[:*]?$`,
+  `^(?:${TOTAL})(?: (?:g[ée]n[ée]rale?|geral|complessivo|result|min(?:imum)?|max(?:imum)?|\\(.*\\)))?[:：*]?$`,
   "i",
 );
 /** These words are common in the names of services, so they are a label only in a row that lacks a name or replicas. */

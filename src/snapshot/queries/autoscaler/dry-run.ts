@@ -22,8 +22,10 @@ export interface AutoscalerOptions {
   readonly autoscaler?: DryRun["by"] | "none";
   /** The Cluster Autoscaler's node groups, each as `NAME=MIN:MAX`. */
   readonly nodeGroup?: readonly string[];
-  /** The path of a CSV file with the prices of Karpenter's instance types. */
+  /** The path of a table with the prices of Karpenter's instance types. */
   readonly prices?: string;
+  /** The encoding of that table, if it is neither UTF-8 nor UTF-16. */
+  readonly encoding?: string;
   /** Karpenter's feature gate SpotToSpotConsolidation. */
   readonly spotToSpot?: boolean;
 }
@@ -57,7 +59,7 @@ export function autoscalerDryRun(
     by === "karpenter"
       ? karpenterDryRun(
           input,
-          options.prices === undefined ? undefined : readPriceFile(options.prices, warn),
+          options.prices === undefined ? undefined : readPriceFile(options.prices, options, warn),
           options.spotToSpot === true,
         )
       : clusterAutoscalerDryRun(input, snapshotGroups(cluster.nodes, declared, options.nodeGroup ?? []));

@@ -1,0 +1,112 @@
+/**
+ * Decides what each column of a table of services holds, where its header alone does not. "Application" can be the name
+ * of a service, the group to which it belongs, or its product. The cells tell these apart:
+ *
+ *     Application      Service    Technology
+ *     Online Banking   portal     Node.js
+ *     Online Banking   accounts   PostgreSQL
+ *
+ * Here "Service" has the names, "Application" is not used, and "Technology" gives the profiles.
+ */
+import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
+import { Problems } from "../../../kube/read/problems.js";
+import { hasChinese } from "./chinese-words.js";
+import { columnNames, isApplicationHeader, isTechnologyHeader, REQUIRED_COLUMNS } from "./columns.js";
+import { isBlank, plainCell } from "./plain-cells.js";
+import { technologyOf } from "./technologies.js";
+
+interface TableColumn {
+  readonly header: string;
+  /** The cells of the rows that have amounts, and so are no headings. A dash is "". */
+  readonly cells: readonly string[];
+  /** It is "" if the column is not used. */
+  column: string;
+}
+
+/** Returns the options with which `csvRows` reads this table. */
+export function layoutOf(text: string) {
+  const rows = uncheckedRows(text, { columnNames });
+  const services = rows.filter((row) => row.optionalText("cpu") !== "");
+  const names = rows[0]?.header.names ?? [];
+  const all = columnNames(names).map((column, index) => ({
+    header: names[index] ?? "",
+    cells: services.map((row) => (isBlank(row.textAt(index)) ? "" : row.textAt(index))),
+    column,
+  }));
+  chooseProfile(all);
+  chooseName(all);
+  for (const one of all) if (isTranslation(one, all) || hasSeveralEnvironments(one)) one.column = "";
+  const isHeader = (cells: readonly string[]): boolean =>
+    cells.length === names.length && cells.every((cell, index) => cell === names[index]);
+  return {
+    columnNames: (cells: readonly string[]) =>
+      isHeader(cells) ? all.map(({ column }) => column) : columnNames(cells),
+    cellText: plainCell,
+  };
+}
+
+/** Returns the rows without a report of what is wrong with them. */
+export function uncheckedRows(
+  text: string,
+  options: { readonly columnNames: (cells: readonly string[]) => readonly string[] },
+): CsvRow[] {
+  return [...csvRows(text, "", REQUIRED_COLUMNS, new Problems(), { ...options, onTotals: () => {} })];
+}
+
+/** Of "Language" and "Product", the one that knows more of its cells gives the profiles. */
+function chooseProfile(all: readonly TableColumn[]): void {
+  if (all.some(({ column }) => column === "profile")) return;
+  const hasTwoNames = all.filter(({ column }) => column === "name").length > 1;
+  const knownCount = ({ cells }: TableColumn): number => cells.filter((cell) => technologyOf(cell)).length;
+  const isMostlyKnown = (one: TableColumn): boolean => 2 * knownCount(one) > one.cells.filter(Boolean).length;
+  const [best] = all
+    .filter((one) =>
+      isApplicationHeader(one.header)
+        ? hasTwoNames && isMostlyKnown(one)
+        : isTechnologyHeader(one.header) && knownCount(one) > 0,
+    )
+    .sort((a, b) => knownCount(b) - knownCount(a));
+  if (best !== undefined) best.column = "profile";
+}
+
+/** If several columns remain, the user has to choose. */
+function chooseName(all: readonly TableColumn[]): void {
+  const candidates = (): TableColumn[] => all.filter(({ column }) => column === "name");
+  const prefer = (isBetter: (one: TableColumn) => boolean): TableColumn[] => {
+    const others = candidates().some(isBetter) ? candidates().filter((one) => !isBetter(one)) : [];
+    for (const one of others) one.column = "";
+    return others;
+  };
+  // An English header beside a Chinese one has the names that the cluster uses.
+  const translations = prefer(({ header }) => !hasChinese(header));
+  prefer(isUnique);
+  translations.push(...prefer(({ cells }) => !cells.some(hasChinese)));
+  prefer(({ header }) => !isApplicationHeader(header));
+  const display = translations.find((one) => isUnique(one) && one.cells.some(hasChinese));
+  if (display !== undefined && !all.some(({ column }) => column === "displayName"))
+    display.column = "displayName";
+}
+
+/** A column that groups the services repeats its cells, or leaves them empty. */
+function isUnique({ cells }: TableColumn): boolean {
+  const filled = cells.filter(Boolean);
+  // A row of totals has amounts too, and its label is in only one of the columns.
+  return new Set(filled).size === filled.length && filled.length >= Math.max(1, cells.length - 1);
+}
+
+/** A Chinese header gives way to an English one for the same column. */
+function isTranslation({ header, column }: TableColumn, all: readonly TableColumn[]): boolean {
+  return hasChinese(header) && all.some((other) => other.column === column && !hasChinese(other.header));
+}
+
+/** `environments.ts` has left the rows of several, so the column decides nothing. */
+function hasSeveralEnvironments({ column, cells }: TableColumn): boolean {
+  return column === "environment" && new Set(cells.filter(Boolean)).size > 1;
+}
+
+/** What to do about two columns that have the same meaning. */
+export function howToChoose(column: string): string {
+  return column === "name"
+    ? 'keep the header of the one with the names that calls and Kubernetes use, and rename the other to "Display name", or to "Notes" to leave it out'
+    : 'rename the one that does not apply, for example to "Notes"';
+}

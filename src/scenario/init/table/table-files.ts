@@ -1,0 +1,73 @@
+/** Opens the tables of services among the inputs of `init`, whatever their format and encoding. */
+import { findInvalidByte } from "../../../base/units/text.js";
+import { HEAD_LENGTH, missingColumns } from "../../../kube/read/csv.js";
+import type { FileSource } from "../../../kube/read/file-source.js";
+import type { Problems } from "../../../kube/read/problems.js";
+import {
+  type EncodingOption,
+  likelyDecodings,
+  type TableKind,
+  tableText,
+} from "../../../kube/read/table-file.js";
+import type { TextFile } from "../../../kube/read/texts.js";
+import { isWorkbook } from "../../../kube/read/workbooks.js";
+import { columnNames, REQUIRED_COLUMNS } from "./columns.js";
+import { environmentsIn, withOneEnvironment } from "./environments.js";
+
+export const SERVICES: TableKind = {
+  content: "the columns name, replicas, cpu and memory",
+  missingCount: (text) => serviceHeaderOf(text).missing.length,
+};
+
+export function serviceHeaderOf(text: string): ReturnType<typeof missingColumns> {
+  return missingColumns(text.slice(0, HEAD_LENGTH), REQUIRED_COLUMNS, { columnNames });
+}
+
+export function hasServiceColumns(text: string): boolean {
+  return SERVICES.missingCount(text) === 0;
+}
+
+const TABLE_NAME = /\.(?:[ct]sv|xls[xmb]?|f?ods|numbers|et)$/i;
+
+/** Spreadsheets save "Unicode text" as .txt, so such a file and standard input are recognised by their content. */
+export function isTable(path: string, from: FileSource): boolean {
+  if (!TABLE_NAME.test(path) && !/^-$|\.txt$/i.test(path)) return false;
+  const text = from.readFile(path);
+  if (text === undefined) return false;
+  if (TABLE_NAME.test(path) || isWorkbook(text) || hasServiceColumns(text)) return true;
+  const [likely] = findInvalidByte(text) === undefined ? [] : likelyDecodings(text, SERVICES);
+  return likely !== undefined && hasServiceColumns(likely.text);
+}
+
+interface TableChoices extends EncodingOption {
+  readonly environment?: string | undefined;
+  /** Set if the inputs have a repository, to which `environment` can apply instead. */
+  readonly referenced?: unknown;
+}
+
+/** Returns each table as CSV, with the rows of one environment. A table with an error is left out. */
+export function openTables(
+  paths: readonly string[],
+  from: FileSource,
+  choices: TableChoices,
+  problems: Problems,
+): TextFile[] {
+  const { environment, referenced } = choices;
+  const files = paths.flatMap((path) => {
+    const text = tableText(from.readFile(path) ?? "", path, SERVICES, problems, choices);
+    return text === undefined ? [] : { path, text };
+  });
+  if (environment !== undefined && referenced === undefined && !problems.hasErrors) {
+    const known = [...new Set(files.flatMap(({ text }) => environmentsIn(text)))];
+    if (!known.includes(environment.toLowerCase())) {
+      const expected =
+        known.length > 0 ? `one of ${known.join(", ")}` : 'a table with a column "Environment"';
+      problems.addFileError("--environment", `expected ${expected}, got "${environment}"`);
+      return [];
+    }
+  }
+  return files.flatMap(({ path, text: all }) => {
+    const text = withOneEnvironment(all, path, environment, problems);
+    return text === undefined ? [] : { path, text };
+  });
+}

@@ -1,0 +1,70 @@
+/** Opens workbooks and tables in a code page in a real browser. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { GBK_TABLE, workbookParts, zipped } from "../../kube/hand-made-workbooks.js";
+import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.js";
+import { Workspace } from "../cli/harness.js";
+import { button, IDLE, navigating, PAGE, press } from "./page-driver.js";
+
+describe.skipIf(NO_BROWSER)("a spreadsheet on the web page", { timeout: 120_000 }, () => {
+  const open = useBrowser();
+  const workspace = new Workspace();
+  afterAll(() => workspace.remove());
+  let page: Page;
+  beforeAll(async () => {
+    page = await open(PAGE, { hash: IDLE });
+  });
+
+  function choose(name: string, bytes: Uint8Array): Promise<void> {
+    const path = join(workspace.folder, name);
+    writeFileSync(path, bytes);
+    return page.locator("input[type=file]").last().setInputFiles(path);
+  }
+
+  async function openedText(): Promise<string> {
+    await button(page, "Edit files").click();
+    const text = await page.inputValue("dialog textarea");
+    await button(page, "Close").click();
+    return text;
+  }
+
+  const sheet = (name: string) => ({
+    name,
+    rows: [
+      ["name", "replicas", "cpu", "memory"],
+      [name, "2", "1", "1Gi"],
+    ],
+  });
+
+  it("is previewed in the likely encoding, and in another that the user chooses", async () => {
+    await choose("gbk.csv", GBK_TABLE);
+    expect(await page.innerText("dialog pre")).toContain("副本数");
+    expect(await accessibilityProblems(page)).toEqual([]);
+    await page.selectOption("dialog select", { label: "Cyrillic (windows-1251)" });
+    expect(await page.innerText("dialog pre")).not.toContain("副本数");
+    await page.selectOption("dialog select", { index: 0 });
+    await press(page, "Read it like this");
+    expect(await openedText()).toContain("副本数");
+  });
+
+  it("is opened at once if one sheet has the services", async () => {
+    const sheets = [{ name: "Notes", rows: [["none"]] }, sheet("web")];
+    await navigating(page, () => choose("one.xlsx", zipped(workbookParts(sheets))));
+    expect(await openedText()).toContain("web,2,1,1Gi");
+  });
+
+  it("lets the user choose among several sheets", async () => {
+    await choose("two.xlsx", zipped(workbookParts([sheet("east"), sheet("west")])));
+    await page.selectOption("dialog select", { label: "west" });
+    await press(page, "Read it like this");
+    expect(await openedText()).toContain("west,2,1,1Gi");
+  });
+
+  it("says what to do about another format", async () => {
+    await choose("t.ods", zipped({ "content.xml": "" }));
+    expect(await page.innerText("dialog [role=alert]")).toContain(".xlsx");
+    expect(await button(page, "Read it like this").isDisabled()).toBe(true);
+  });
+});

@@ -1,0 +1,174 @@
+import { readXlsx } from "hucre/xlsx";
+import { describe, expect, it } from "vitest";
+import { decodeText, originalBytes } from "../../src/base/units/text.js";
+import { readForecast } from "../../src/kube/read/forecast.js";
+import { readPrices } from "../../src/kube/read/prices.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { type EncodingOption, tableText } from "../../src/kube/read/table-file.js";
+import { XLSX_OPTIONS } from "../../src/kube/read/xlsx.js";
+import { sheetTables } from "../../src/kube/read/xlsx-sheets.js";
+import { type HandMadeSheet, workbookOf, workbookParts, zipped } from "./hand-made-workbooks.js";
+
+const KIND = { content: "ids", missingCount: (text: string) => Number(!text.startsWith("id")) };
+
+function read(content: string, option?: EncodingOption) {
+  const problems = new Problems();
+  const text = tableText(content, "t", KIND, problems, option);
+  return { text, messages: problems.list().map(formatProblem) };
+}
+
+/** Without a thread, which takes longer to start than these take to parse. */
+async function sheetOf(...parameters: Parameters<typeof workbookParts>) {
+  return sheetTables(await readXlsx(zipped(workbookParts(...parameters)), XLSX_OPTIONS))[0];
+}
+
+describe("a cell of a workbook", () => {
+  it.each([
+    [0.1 + 0.2, "General", "0.3"],
+    [1.125, "0.0", "1.1250"],
+    [12_000, "#,##0", "12000"],
+    [12_000, '#,##0,"k"', "12000"],
+    [0.125, "0%", "12.5%"],
+    [35, '0"%"', "35%"],
+    [512, '0.0" MB"', "512 MB"],
+    [2, 'General"核"', "2核"],
+    [0.5, "_-* #,##0.00\\ [$€-407]_-;[Red]\\-0", "0.5 €"],
+    [46_388, "mmm\\-yy", "2027-01-01"],
+    // Chinese versions of Excel give 2027年1月 this format, which the file does not define.
+    [46_388, 57, "2027-01-01"],
+    [46_388.5, "yyyy-mm-dd hh:mm:ss", "2027-01-01 12:00:00"],
+    [90 / 86_400, "mm:ss", "0:01:30"],
+    [4 / 24, "h:mm", "4:00"],
+    [1.5, "[h]:mm", "36:00:00"],
+    [15 / 1440, "[m]", "0:15:00"],
+    [22.25 / 24, "h:mm AM/PM", "10:15 PM"],
+  ])("with %d in the format %s is %s", async (value, format, expected) => {
+    const sheet = await sheetOf([{ rows: [[`<c s="1"><v>${value}</v></c>`]] }], [format]);
+    expect(sheet?.text).toBe(`${expected}\n`);
+  });
+
+  it("counts from 1904 if the workbook says so", async () => {
+    const rows = [['<c s="1"><v>44926</v></c>', '<c s="2"><v>0.25</v></c>']];
+    const sheet = await sheetOf([{ rows }], [14, 21], '<workbookPr date1904="1"/>');
+    expect(sheet?.text).toBe("2027-01-01,6:00:00\n");
+  });
+
+  it("has the saved value of its formula, even if that is wrong, an error or empty", async () => {
+    const cells = [
+      "<c><f>1+1</f><v>5</v></c>",
+      '<c t="e"><f>1/0</f><v>#DIV/0!</v></c>',
+      '<c t="str"><f>""</f><v></v></c>',
+      'a,\n"b"',
+    ];
+    expect(await sheetOf([{ rows: [[], cells] }])).toMatchObject({
+      text: '\n5,#DIV/0!,,"a, ""b"""\n',
+      problems: [],
+    });
+  });
+
+  it.each([
+    ['<c r="AB2"><f>1+1</f></c>', "error", /AB2/],
+    ["<c><f>1+1</f><v></v></c>", "error", /A2/],
+    ["<c><f>1+1</f><v>0</v></c>", "warning", /value 0/],
+    ['<c r="XFD400"><v>1</v></c>', "error", /XFD400/],
+  ])("is reported for %s", async (cell, severity, message) => {
+    const rows = cell.includes("400") ? [...Array.from({ length: 399 }, () => []), [cell]] : [["id"], [cell]];
+    expect((await sheetOf([{ rows }]))?.problems).toEqual([
+      { line: rows.length, severity, message: expect.stringMatching(message) },
+    ]);
+  });
+});
+
+describe("a workbook", () => {
+  const sheet = (name: string, header: string, isHidden = false): HandMadeSheet => ({
+    name,
+    isHidden,
+    rows: [[header], [name]],
+  });
+
+  it.each([
+    [[sheet("A", "notes"), sheet("B", "id"), sheet("C", "id", true)], "id\nB\n", /warning.*"B".*"A" and "C"/],
+    [[sheet("A", "id"), sheet("B", "id")], undefined, /"A" and "B".*hide/],
+    [[sheet("A", "notes"), sheet("B", "id", true)], undefined, /"B".*unhide/],
+  ])("gives the only visible sheet with the columns, and names the others (%#)", (sheets, text, message) => {
+    expect(read(workbookOf(...sheets))).toEqual({ text, messages: [expect.stringMatching(message)] });
+  });
+
+  /** Overwrites the unpacked size that the archive's directory states for its last part. */
+  function withStatedSize(size: number, level?: 0): string {
+    const archive = Buffer.from(zipped(workbookParts([sheet("A", "id")]), level));
+    archive.writeUInt32LE(size, archive.lastIndexOf("PK\x01\x02") + 24);
+    return decodeText(archive);
+  }
+  const compoundFile = (stream: string): string =>
+    decodeText(Buffer.concat([Buffer.from("d0cf11e0a1b11ae1", "hex"), Buffer.from(stream, "utf16le")]));
+
+  it.each([
+    ["unpacks to too much", withStatedSize(60e6, 0), /20 MB, got 61 MB/],
+    ["unpacks to more than it states", withStatedSize(10), /cannot be read/],
+    ["is cut off", workbookOf(sheet("A", "id")).slice(0, 300), /cannot be read/],
+    ["is .ods", decodeText(zipped({ "content.xml": "" })), /\.ods: save/],
+    ["is .xls", compoundFile("Workbook"), /\.xls: save/],
+    ["has a password", compoundFile("EncryptedPackage"), /password/],
+    ["is another archive", decodeText(zipped({ "t.csv": "" })), /unpack it/],
+  ])("is refused if it %s", (_, content, message) => {
+    expect(read(content)).toEqual({ text: undefined, messages: [expect.stringMatching(message)] });
+  });
+});
+
+describe("a table in a code page", () => {
+  const tableWith = (hex: string): string =>
+    decodeText(Buffer.concat([Buffer.from("id,remark\nweb,"), Buffer.from(hex, "hex")]));
+
+  it.each([
+    ["gbk", "bacbd0c4cfb5cdb3", "核心系统"],
+    ["gbk", "b1b8d7a2", "备注"],
+    ["windows-1251", "c7e0eae0e7fb", "Заказы"],
+    ["windows-1252", "5afc72696368", "Zürich"],
+    ["shift_jis", "928d95b68354815b83728358", "注文サービス"],
+  ])("is refused with the name %s, and is read with it", (encoding, hex, remark) => {
+    expect(read(tableWith(hex), {})).toEqual({
+      text: undefined,
+      messages: [expect.stringMatching(`^t:2: .*"${remark}".*--encoding ${encoding},`)],
+    });
+    expect(read(tableWith(hex), { encoding })).toEqual({ text: `id,remark\nweb,${remark}`, messages: [] });
+  });
+
+  it("is refused if it is invalid in the given encoding, or that is unknown", () => {
+    expect(read(tableWith("636166e9"), { encoding: "cp936" }).messages.join()).toMatch(/gbk.*windows-1252/);
+    expect(read(tableWith("636166e9"), { encoding: "ansi" }).messages.join()).toMatch(/^--encoding: /);
+  });
+
+  it("gets no advice about the flag if a scenario names it", () => {
+    expect(read(tableWith("b1b8d7a2")).messages).toEqual([expect.not.stringContaining("--encoding")]);
+  });
+
+  it("leaves UTF-8 as it is", () => {
+    expect(read("id\n备注", { encoding: "gbk" }).text).toBe("id\n备注");
+  });
+
+  it("has all its bytes restored from its text", () => {
+    const bytes = Uint8Array.from({ length: 3000 }, (_, index) => 1 + ((index * index + (index >> 3)) % 255));
+    expect(originalBytes(decodeText(bytes))).toEqual(bytes);
+    const valid = "aé\u07FF\u0800核\uFFFF𠮷\u{10FFFF}".repeat(1100);
+    const marked = Buffer.concat([Buffer.from(valid), Buffer.of(0xff)]);
+    expect(decodeText(marked)).toBe(`${valid}\uDCFF`);
+    expect(marked.equals(originalBytes(`${valid}\uDCFF`))).toBe(true);
+  });
+});
+
+describe("a table in Chinese", () => {
+  it("is a forecast", () => {
+    const forecast = readForecast("月份，订单\n当前，１００\n２０２７年２月，１５０", "t", new Problems());
+    expect(forecast).toMatchObject({ start: 12 * 2027 + 1, factors: new Map([["订单", [1, 1.5]]]) });
+  });
+
+  it.each(["规格,单价（元/月）\nx,７３０", "机型,价格,单位\nx,1,元/小时", "型号,每小时价格\nx,1元"])(
+    "is a price list: %j",
+    (text) => {
+      const problems = new Problems();
+      const { prices, currency } = readPrices(text, "t", problems);
+      expect([problems.list(), prices[0]?.hourly, currency]).toEqual([[], 1, "CNY"]);
+    },
+  );
+});

@@ -1,0 +1,215 @@
+/** Reads tables of services as companies keep them: in workbooks, in Chinese, and with further columns. */
+import { describe, expect, it } from "vitest";
+import { decodeText } from "../../../src/base/units/text.js";
+import { readSheet } from "../../../src/drill/measured.js";
+import { readForecast } from "../../../src/kube/read/forecast.js";
+import { readPrices } from "../../../src/kube/read/prices.js";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { readTables } from "../../../src/scenario/init/table/table.js";
+import { isTable, openTables } from "../../../src/scenario/init/table/table-files.js";
+import { GBK_TABLE, SAVED_WORKBOOKS, savedWorkbook, workbookOf } from "../../kube/hand-made-workbooks.js";
+
+const sourceOf = (text: string, path = "t") => withTexts(NO_FILES, "", [{ path, text }]);
+
+function read(text: string, choices: Parameters<typeof openTables>[2] = {}) {
+  const problems = new Problems();
+  const table = readTables(openTables(["t"], sourceOf(text), choices, problems), [], problems);
+  const messages = (wanted: string) =>
+    problems.list().flatMap((problem) => (problem.severity === wanted ? formatProblem(problem) : []));
+  const rows = table.map(({ cells: _, ...row }) => row);
+  return {
+    rows,
+    names: rows.map(({ name }) => name),
+    errors: messages("error"),
+    warnings: messages("warning"),
+  };
+}
+
+/** Adds the amounts to each line. */
+function withAmounts(...lines: string[]): string {
+  return lines.map((line, index) => `${line},${index === 0 ? "replicas,cpu,memory" : "3,1,1Gi"}`).join("\n");
+}
+
+describe.each(SAVED_WORKBOOKS)("the workbook %s", (name) => {
+  const workbook = savedWorkbook(name);
+
+  it("has the services of its CSV, despite a title, merged cells, formulas, times and a hidden sheet", () => {
+    const csv = read(`namespace,name,replicas,cpu,memory,busy,startup,calls,profile,rto
+shop,web,4,500m,512Mi,35%,45s,api db,,4h
+shop,api,2,1125m,2Gi,12.5%,90s,db,,36h
+data,db,3,2,8Gi,,,,patroni,`);
+    const { rows, errors, warnings } = read(workbook);
+    expect([errors, csv.errors, csv.names]).toEqual([[], [], ["web", "api", "db"]]);
+    expect(rows).toEqual(csv.rows);
+    expect(warnings.join("\n")).toMatch(/t:7: warning: row 7: hidden.*t:8: warning: a row of totals/s);
+  });
+
+  it("has a forecast with dates, prices with a currency, and a drill with clock times", () => {
+    const problems = new Problems();
+    const [forecast, prices] = [readForecast(workbook, "t", problems), readPrices(workbook, "t", problems)];
+    const { began, entries } = readSheet("t", sourceOf(workbook), problems);
+    expect(problems.hasErrors).toBe(false);
+    expect(forecast).toEqual(
+      readForecast("month,load\n2027-01,1000\n2027-02,1100\n2027-03,1210", "t", problems),
+    );
+    expect(prices).toEqual(readPrices("type,price\nsmall,€0.096\nlarge,€1.125", "t", problems));
+    expect([began?.dayUs, entries.get("decide")?.time]).toMatchObject([86_100e6, { dayUs: 300e6 }]);
+  });
+});
+
+it("reports a cell of a workbook at the row of its sheet", () => {
+  const rows = [
+    ["A\ntitle"],
+    [],
+    ["name", "replicas", "cpu", "memory"],
+    ["a", "1", "1", '<c t="e"><v>#REF!</v></c>'],
+  ];
+  expect(read(workbookOf({ rows })).errors).toEqual([expect.stringMatching(/^t:4: memory: .*#REF!/)]);
+});
+
+describe("a table in Chinese", () => {
+  const plain = read(`name,replicas,cpu,memory,startup,calls,busy,growth,namespace,pool
+web,2-4,2,4Gi,180s,api:70% db,35%,4% per year,shop,
+api,3,500m,512Mi,90s,,,,shop,apps
+db,1,2,1Gi,,,,,shop,`);
+
+  it.each([
+    "服务名称,副本数,CPU（核）,内存（GB）,启动时间,依赖服务,CPU使用率,增长率,命名空间,节点池",
+    "服务 Service,副本数 Replicas,CPU核数,内存 Memory (GB),启动耗时,调用 Calls,平均利用率,预计增长,ns,资源池",
+    "服務名稱,實例數量,ＣＰＵ,記憶體(GB),啟動時間,依賴,使用率,成長率,命名空間,節點池",
+  ])("is read under the header %s", (header) => {
+    const { rows, errors, warnings } = read(`${header}
+web,２～４个,2核,４,3分钟,api：７０％、db,３５％,每年4%,shop,无
+api,3副本,0.5C,512ＭＢ,1分30秒,无,,,shop,apps
+db,１,２,1,/,,,,shop,`);
+    expect([errors, warnings]).toEqual([[], []]);
+    expect(rows).toEqual(plain.rows);
+  });
+
+  it("takes no limit for a request, and understands yes, no and a total", () => {
+    const { rows, warnings } = read(
+      "名称，副本，CPU，内存限制，内存，弹性伸缩\na，2，1，9Gi，1Gi，否\nb，2，1，9Gi，1Gi，是\n合计，4，2，，，",
+    );
+    expect(rows.map(({ memoryBytes }) => memoryBytes)).toEqual([2 ** 30, 2 ** 30]);
+    expect(warnings.toSorted().join("\n")).toMatch(/^t:1: .*内存限制.*\nt:3: .*2-20.*\nt:4: .*totals.*$/);
+  });
+
+  it("leaves out a subtotal that is named after its group", () => {
+    const { names } = read("名称,副本,CPU,内存(GB)\na,2,1,1\nb,3,1,2\n核心系统小计,5,2,3\nc,1,1,1");
+    expect(names).toEqual(["a", "b", "c"]);
+  });
+
+  it("has objectives, and takes a column of Chinese names for the display names", () => {
+    const header = "服务名称,Service,恢复时间目标,RPO（分钟）,同城RTO,RPO（节点）";
+    expect(read(withAmounts(header, "订单,orders,≤4小时,１５,半小时,12:00:05 AM")).rows).toMatchObject([
+      {
+        name: "orders",
+        label: "订单",
+        objectives: { rto: 14_400e6, rpo: 900e6, localRto: 1800e6, localRpo: 5e6 },
+      },
+    ]);
+  });
+
+  it("names GBK before it looks for columns, also on standard input", () => {
+    const text = decodeText(GBK_TABLE);
+    expect(read(text).errors).toEqual([expect.stringMatching(/^t:1: .*副本数.*--encoding gbk/)]);
+    expect(read(text, { encoding: "gbk" }).rows).toMatchObject([{ name: "web", millicores: 500 }]);
+    expect(isTable("-", sourceOf(text, "-"))).toBe(true);
+  });
+});
+
+it.each([
+  ["RTO", { rto: 5400e6 }, /hours and minutes/],
+  ["RTO (min)", {}, /"1:30"/],
+])("reads 1:30 under %s as %j, with a warning", (header, objectives, warning) => {
+  const { rows, warnings } = read(withAmounts(`name,${header}`, "a,1:30"));
+  expect([rows[0]?.objectives, warnings]).toEqual([objectives, [expect.stringMatching(warning)]]);
+});
+
+describe("the column of names", () => {
+  it.each([
+    ["Application,Service", "Banking,a", "Banking,b"],
+    ["Application,Service", "Banking,a", "Payments,b"],
+    ["Service,Component", "shop,a", "shop,b"],
+    ["Service,Application", "shop,a", "shop,b"],
+    ["服务名称,Service", "订单,a", "支付,b"],
+    ["服务名称,Service", "x,a", "y,b"],
+    ["服务名称,英文名", "订单,a", "支付,b"],
+  ])("is found among %s above %s and %s", (...lines) => {
+    expect(read(withAmounts(...lines))).toMatchObject({ names: ["a", "b"], errors: [] });
+  });
+
+  it("has to be chosen if the cells do not decide", () => {
+    const { errors } = read(withAmounts("Name,Deployment", "Shop,web", "Orders,api"));
+    expect(errors).toEqual([expect.stringMatching(/"Name" and "Deployment".*rename.*"Display name"/)]);
+  });
+});
+
+describe("a column of technologies", () => {
+  it.each([
+    ["Technology", "Java 17", ""],
+    ["Technology", "Spring Boot + Redis", ""],
+    ["profile", "Node.js", ""],
+    ["profile", "PostgreSQL", "patroni"],
+    ["Product", "MySQL 8.0", "mysql-replication"],
+    ["Type", "Redis", "redis-sentinel"],
+    ["技术栈", "Redis集群", "redis-cluster"],
+    ["Application", "Apache Kafka", "kafka"],
+    ["Engine", "MariaDB (Galera)", "galera"],
+    ["Technology", "Oracle 19c", "patroni"],
+    ["Technology", "Kafka Connect", ""],
+    ["Technology", '"Redis, Kafka"', ""],
+    ["Database", "PostgreSQL", ""],
+  ])("named %s reads %s as the profile %j", (header, cell, profile) => {
+    expect(read(withAmounts(`Service,${header}`, `a,${cell}`))).toMatchObject({
+      rows: [{ profile }],
+      errors: [],
+    });
+  });
+
+  it("warns of a guess and of an unknown product, and not of a language", () => {
+    const { warnings } = read(withAmounts("name,Technology", "a,Java", "b,Redis", "c,SAP", "d,-"));
+    expect(warnings).toEqual([
+      expect.stringMatching(/^t:3: .*"Redis".*redis-sentinel/),
+      expect.stringMatching(/^t:4: .*"SAP"/),
+    ]);
+  });
+
+  it("leaves the product of a database to its name", () => {
+    const { rows } = read(withAmounts("name,Type", "mysql,Database", "ledger,Database"));
+    expect(rows.map(({ profile }) => profile)).toEqual(["mysql-replication", "patroni"]);
+  });
+
+  it("gives a row with a range of replicas no profile", () => {
+    const { rows, errors, warnings } = read("name,Technology,replicas,cpu,memory\na,Redis,2-4,1,1Gi");
+    expect([rows[0]?.profile, errors, warnings]).toEqual(["", [], [expect.stringMatching(/"Redis".*range/)]]);
+  });
+});
+
+describe("a column of environments", () => {
+  const table = (production: string): string =>
+    `name,Environment,replicas,cpu,memory,Notes\na,test,1,1,1Gi,"two\nlines"\na,${production},5,1,1Gi,\nb,,2,1,1Gi,`;
+  const replicasOf = ({ rows }: ReturnType<typeof read>) => rows.map(({ replicas }) => replicas);
+
+  it.each(["Prod", "生产环境"])("gives the rows of %s, and says so", (production) => {
+    const result = read(table(production));
+    expect([replicasOf(result), result.errors]).toEqual([[5, 2], []]);
+    expect(result.warnings[0]).toMatch(/test; --environment/);
+  });
+
+  it("gives the rows that --environment names", () => {
+    expect(replicasOf(read(table("prod"), { environment: "Test" }))).toEqual([1, 2]);
+    expect(read(table("prod"), { environment: "qa" }).errors).toEqual([
+      expect.stringMatching(/test, prod.*qa/),
+    ]);
+  });
+
+  it.each(["pre-prod", "预生产"])("needs a choice between test and %s", (other) => {
+    expect(read(table(other)).errors).toEqual([expect.stringContaining("--environment")]);
+  });
+
+  it("leaves all rows if their names differ", () => {
+    expect(read(withAmounts("name,env", "a,prod", "a-test,test")).names).toEqual(["a", "a-test"]);
+  });
+});
