@@ -180,6 +180,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/runner/worker.ts",
     "app/cli/activity.ts",
     "kube/read/xlsx-thread.ts",
+    "app/cli/start",
     PROGRAMS,
   ],
   "node:fs": [
@@ -240,7 +241,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/input",
     "experiments/results",
   ],
-  "node:vm": ["app/cli/interrupt.ts"],
+  "node:vm": ["app/cli/interrupt.ts", "app/cli/start/load-script.ts"],
   "node:v8": [
     "experiments/execution/size-limits.ts",
     "experiments/runner/records.ts",
@@ -248,6 +249,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "app/cli/v8-flags.ts",
   ],
   "node:zlib": [
+    "app/cli/start/load-script.ts",
     "repository/render/archive.ts",
     "experiments/execution/job/packed-inputs.ts",
     "experiments/import/streams.ts",
@@ -284,7 +286,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "app/web/table-readings.ts",
   ],
   "moment-timezone": ["kube/read/lazy-dependencies.ts"],
-  "node:module": ["kube/read/lazy-dependencies.ts", "app/cli/user-cache.ts"],
+  "node:module": ["kube/read/lazy-dependencies.ts", "app/cli/user-cache.ts", "app/cli/start/load-script.ts"],
   // Bundled into the web page, so they are not dependencies of the package.
   "@noble/hashes/sha2.js": ["app/web/shims/sha256.ts"],
   "@noble/hashes/utils.js": ["app/web/shims/sha256.ts"],

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 
 const { metafile } = await build({
   absWorkingDir: fileURLToPath(new URL("../..", import.meta.url)),
-  entryPoints: ["src/app/cli/main.ts"],
+  entryPoints: ["src/app/cli/start/command-script.ts"],
   bundle: true,
   write: false,
   metafile: true,
@@ -26,14 +26,16 @@ function loadedWith(name: string): string[] {
 }
 
 describe("the start-up of a command", () => {
-  it.each(["app/cli/main", "app/cli/commands/check", "app/cli/commands/run", "app/cli/commands/compare"])(
-    "%s does not load the scenario reader, so that a worker can start first",
-    (name) => {
-      const loaded = loadedWith(name);
-      expect(loaded).toContain("commander");
-      expect(loaded.filter((path) => /^(zod|yaml|src\/(policies|cluster)\/)/.test(path))).toEqual([]);
-    },
-  );
+  it.each([
+    "app/cli/start/command-script",
+    "app/cli/commands/check",
+    "app/cli/commands/run",
+    "app/cli/commands/compare",
+  ])("%s does not load the scenario reader, so that a worker can start first", (name) => {
+    const loaded = loadedWith(name);
+    expect(loaded).toContain("commander");
+    expect(loaded.filter((path) => /^(zod|yaml|src\/(policies|cluster)\/)/.test(path))).toEqual([]);
+  });
 
   it.each(["app/experiments/open", "app/cli/commands/validate"])("%s does not load the simulator", (name) => {
     expect(loadedWith(name)).toContain("src/scenario/compile/compile.ts");

@@ -1,5 +1,6 @@
 /** Writes `dist`, the published part of the package. Without `--light`, it needs the declarations that `tsc` writes to `build`. */
 import { fileURLToPath } from "node:url";
+import { writeCodeCaches } from "./code-cache.mjs";
 import { publish } from "./publish.mjs";
 import { STAGING } from "./staging.mjs";
 
@@ -11,4 +12,4 @@ await Promise.all([
   import(isLight ? "./source-types.mjs" : "./declarations.mjs"),
 ]);
 if (!isLight) await import("./opening-result.mjs");
-publish(STAGING, fileURLToPath(new URL("../../dist", import.meta.url)));
+writeCodeCaches(publish(STAGING, fileURLToPath(new URL("../../dist", import.meta.url))));

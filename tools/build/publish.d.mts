@@ -1,1 +1,1 @@
-export function publish(staging: { readonly code: string; readonly files: string }, dist: string): void;
+export function publish(staging: { readonly code: string; readonly files: string }, dist: string): string;

@@ -24,7 +24,7 @@ import { dirname, join, sep } from "node:path";
 const KEPT_MS = 24 * 60 * 60 * 1000;
 const KEPT_BUILDS = 5;
 
-/** `code` and `files` are the folders of staging.mjs. */
+/** `code` and `files` are the folders of staging.mjs. Returns the folder of the published code. */
 export function publish({ code, files }, dist) {
   const id = hashOf(code);
   const pointer = join(dist, "current-build");
@@ -40,6 +40,7 @@ export function publish({ code, files }, dist) {
   if (previous !== id && existsSync(replaced)) utimesSync(replaced, new Date(), new Date());
   removeOldBuilds(join(dist, "builds"), id);
   removeOldFiles(dist, obsolete);
+  return join(dist, "builds", id);
 }
 
 function writeEntryPoints(folder, id) {

@@ -8,5 +8,12 @@ mkdirSync(parent, { recursive: true });
 const folder = mkdtempSync(join(parent, "staging-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
 
-/** `code` holds what a command loads while it runs. `files` holds what keeps its path in `dist` from build to build. */
-export const STAGING = { code: join(folder, "code"), files: join(folder, "files") };
+/**
+ * `code` holds what a command loads while it runs. `files` holds what keeps its path in `dist` from build to build.
+ * `scratch` is not published.
+ */
+export const STAGING = {
+  code: join(folder, "code"),
+  files: join(folder, "files"),
+  scratch: join(folder, "scratch"),
+};

@@ -1,9 +1,11 @@
 #!/usr/bin/env node
 /** The `seatrial` command. */
-import { thisInvocation } from "./invocation.js";
-import { main } from "./program.js";
-import { processTerminal } from "./terminal.js";
+import { builtFile } from "../../base/package-files.js";
+import type * as Command from "./start/command-script.js";
+import { loadScript } from "./start/load-script.js";
 import { tuneV8 } from "./v8-flags.js";
 
+// V8 accepts a code cache only under the flags that it was made with, so they are set first.
 tuneV8();
-process.exitCode = await main(process.argv.slice(2), processTerminal(process, thisInvocation()));
+const { runCommand } = loadScript<typeof Command>(builtFile("scripts/command.js")).exports;
+process.exitCode = await runCommand(process.argv.slice(2));

@@ -27,7 +27,7 @@ export function cacheFolder(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): 
   return base && join(base, "seatrial");
 }
 
-/** The dependencies are not bundled, so two installations of one build can have different versions of them. */
+/** Some dependencies are not bundled, so two installations of one build can have different versions of them. */
 function buildIdentity(): string {
   const manifest = packageFile("package.json");
   const { dependencies } = JSON.parse(readFileSync(manifest, "utf8")) as { dependencies: object };

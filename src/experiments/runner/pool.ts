@@ -5,6 +5,7 @@
 import { setMaxListeners } from "node:events";
 import { Worker } from "node:worker_threads";
 import { assert, present } from "../../base/assert.js";
+import { importModule } from "../../base/import-module.js";
 import { builtFile } from "../../base/package-files.js";
 import { idleCount, keepingWorkers, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
 import { type JobKinds, JobQueue } from "./job-queue.js";
@@ -53,7 +54,7 @@ export interface JobSet<Common, Job, Result> extends WorkEstimate {
   readonly kinds?: JobKinds;
   /** The file: URL of a {@link TaskModule}. The default is that of `bundle`. */
   readonly task?: string;
-  /** The name of a task module that the build has bundled. The default is task.ts, the simulation. */
+  /** The name of a task module in app/cli/start/worker-script.ts. The default is task.ts, the simulation. */
   readonly bundle?: string;
   /**
    * Loads the task module if the jobs run in this thread (`workers` is 0). By default, the URL in `task` is
@@ -124,7 +125,7 @@ export function withEarlyWorkers<Result>(
   const most = savesWorkers === true ? Math.min(workers, USEFUL_WORKERS_MIN) : workers;
   const expectRuns: ExpectRuns = (runs) => {
     for (; started < Math.min(most, runs); started++)
-      leaveIdle(newWorker(workerHeapMiB, bundledTask()), workerHeapMiB);
+      leaveIdle(newWorker(workerHeapMiB, "simulation"), workerHeapMiB);
   };
   return keepingWorkers(() => work(expectRuns));
 }
@@ -141,8 +142,8 @@ async function runInline<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
   { workers, signal }: PoolOptions,
 ): Promise<void> {
-  const task = set.load?.() ?? (set.task === undefined ? import("./task.js") : import(set.task));
-  const runJob = jobFunction<Common, Job, Result>(await task);
+  const task = set.load?.() ?? (set.task === undefined ? import("./task.js") : importModule(set.task));
+  const runJob = jobFunction((await task) as TaskModule<Common, Job, Result>);
   // Jobs that are too short for a worker need no guard. A signal can wait for their end, and temporary files are removed.
   const guard = signal && workers === 0 ? guards.get(signal) : undefined;
   const blocking: JobContext["blocking"] = async (work) => {
@@ -261,7 +262,7 @@ function runWorker(lane: number, first: Batch): void {
     const { set, jobs } = batch;
     const index = present(jobs.take(lane), "a batch in the queue has a job");
     if (jobs.isEmpty) queue.delete(batch);
-    const shared = { common: commonOf(set, index), task: set.task ?? bundledTask(set.bundle) };
+    const shared = { common: commonOf(set, index), task: set.task ?? set.bundle ?? "simulation" };
     const sent = lastSent.get(worker);
     if (sent?.task !== shared.task || sent.common !== shared.common) worker.postMessage(shared);
     lastSent.set(worker, shared);
@@ -315,6 +316,7 @@ function runWorker(lane: number, first: Batch): void {
   batch.guard(startJob);
 }
 
+/** Worker threads cannot load TypeScript, so they use the build even when the tests run from source. */
 function newWorker(heapMiB: number | undefined, taskToPreload?: string): Worker {
   return new Worker(builtFile("workers/worker.js"), {
     workerData: taskToPreload,
@@ -322,12 +324,4 @@ function newWorker(heapMiB: number | undefined, taskToPreload?: string): Worker 
     execArgv: [],
     ...(heapMiB === undefined ? {} : { resourceLimits: { maxOldGenerationSizeMb: heapMiB } }),
   });
-}
-
-/**
- * Returns the URL of a bundled task module. Worker threads cannot load TypeScript, so they use the
- * bundle even when the tests run from source.
- */
-function bundledTask(name = "task"): string {
-  return builtFile(`workers/${name}.js`).href;
 }

@@ -6,7 +6,7 @@ import type { LivelockError } from "../../engine/simulation.js";
 /** Sent before a worker's first job, and again whenever the jobs' shared data changes. */
 export interface SharedData<Common> {
   readonly common: Common;
-  /** The file: URL of the task module. */
+  /** The name of a bundled task module, or the file: URL of another task module. */
   readonly task: string;
 }
 

@@ -1,6 +1,7 @@
-/** A worker thread of the pool. It runs one job after another until it is terminated. */
-import { parentPort, workerData } from "node:worker_threads";
+/** What a worker thread of the pool does: it runs one job after another until it is terminated. */
+import type { MessagePort } from "node:worker_threads";
 import { present } from "../../base/assert.js";
+import { importModule } from "../../base/import-module.js";
 import {
   errorText,
   inSteps,
@@ -13,32 +14,41 @@ import {
   type TaskModule,
 } from "./worker-messages.js";
 
-const pool = present(parentPort, "worker.js runs in a worker thread only");
-const loadTask = (url: string): Promise<TaskModule<unknown, unknown, unknown>> => import(url);
-let shared: SharedData<unknown> | undefined;
+type AnyTask = TaskModule<unknown, unknown, unknown>;
 
-// A worker that is started early receives the URL of a task module to preload. An error is ignored here,
-// because the first job loads the module again and reports it.
-if (typeof workerData === "string") {
-  loadTask(workerData)
-    .then((task) => task.preload?.())
-    .catch(() => undefined);
+/** Most task modules belong to higher layers, so the caller passes the functions that load them. */
+export function serveJobs(
+  pool: MessagePort,
+  taskToPreload: unknown,
+  bundled: Readonly<Record<string, () => Promise<unknown>>>,
+): void {
+  const loadTask = (task: string): Promise<AnyTask> =>
+    (bundled[task]?.() ?? importModule(task)) as Promise<AnyTask>;
+  let shared: SharedData<unknown> | undefined;
+
+  // A worker that is started early receives a task to preload. An error is ignored here, because the first job
+  // loads the module again and reports it.
+  if (typeof taskToPreload === "string") {
+    loadTask(taskToPreload)
+      .then((task) => task.preload?.())
+      .catch(() => undefined);
+  }
+
+  pool.on("message", async (message: JobRequest<unknown> | SharedData<unknown>) => {
+    if ("task" in message) {
+      shared = message;
+      return;
+    }
+    const { index, job } = message;
+    const reply = (answer: JobReply<unknown>): void => pool.postMessage(answer);
+    try {
+      const { task, common } = present(shared, "the shared data arrives before the first job");
+      const onProgress = inSteps((fraction) => pool.postMessage({ index, fraction } satisfies JobProgress));
+      const runJob = jobFunction(await loadTask(task));
+      reply({ index, result: await runJob(common, job, { ...PLAIN_CONTEXT, onProgress }) });
+    } catch (error) {
+      // Either the task threw, or its result cannot be sent to another thread.
+      reply({ index, error: errorText(error) });
+    }
+  });
 }
-
-pool.on("message", async (message: JobRequest<unknown> | SharedData<unknown>) => {
-  if ("task" in message) {
-    shared = message;
-    return;
-  }
-  const { index, job } = message;
-  const reply = (answer: JobReply<unknown>): void => pool.postMessage(answer);
-  try {
-    const { task, common } = present(shared, "the shared data arrives before the first job");
-    const onProgress = inSteps((fraction) => pool.postMessage({ index, fraction } satisfies JobProgress));
-    const runJob = jobFunction(await loadTask(task));
-    reply({ index, result: await runJob(common, job, { ...PLAIN_CONTEXT, onProgress }) });
-  } catch (error) {
-    // Either the task threw, or its result cannot be sent to another thread.
-    reply({ index, error: errorText(error) });
-  }
-});
