@@ -17,6 +17,12 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
     // A plan's integer programs are so small that optimising the solver would take several times as long as they do.
     "--wasm-tiering-budget=1000000000",
   ],
+  // Node.js 26. Waiting longer gains nothing here. A larger young generation saves 3 % more, but takes memory in each worker.
+  "14.6": [
+    "--max-inlined-bytecode-size-cumulative=300",
+    // In MiB. A worker's heap would otherwise be collected in full several times while it grows to its working size.
+    "--initial-old-space-size=128",
+  ],
 };
 
 export function tuneV8(): void {
