@@ -3,8 +3,8 @@
  *
  * Most benchmarks print both absolute values and ratios to a baseline measured in the same run. The ratios
  * are comparable between machines. `--rounds` applies only to the `workers` benchmark, which needs many
- * rounds to resolve a small difference. `--against` names a built checkout of another version, which `check`, `jobs` and
- * `studies` measure too. The benchmarks run as compiled modules from `build`.
+ * rounds to resolve a small difference. `--against` names a built checkout of another version, which `check`, `jobs`,
+ * `page-fixes` and `studies` measure too. The benchmarks run as compiled modules from `build`.
  */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
@@ -32,6 +32,7 @@ const ALL = [
   "cores",
   "plan",
   "page",
+  "page-fixes",
 ];
 /** Arguments that individual benches read themselves. */
 const BENCH_ARGUMENTS = ["small", "snapshot", "study", "comparison", "tickets", "insurer", "months"];

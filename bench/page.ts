@@ -3,10 +3,9 @@
  * nodes and 50,000 pods. The baseline is the page with no scenario loaded. It also measures the CPU time until
  * the first screen appears. Needs Chromium.
  */
-import { existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 import { packageFile } from "../src/base/package-files.js";
+import { CHROMIUM, cpuClockOf } from "./browser.js";
 import { formatNumber } from "./measure.js";
 
 const NODES_IN_CENTRE = [1_700, 1_700, 1_600];
@@ -64,12 +63,8 @@ const scenario = {
   },
 };
 
-const executablePath = (process.env.PATH ?? "")
-  .split(delimiter)
-  .map((folder) => join(folder, "chromium"))
-  .find((file) => existsSync(file));
-if (executablePath === undefined) console.log("no Chromium on the PATH: nothing is measured");
-else await measure(executablePath);
+if (CHROMIUM === undefined) console.log("no Chromium on the PATH: nothing is measured");
+else await measure(CHROMIUM);
 
 async function measure(executablePath: string): Promise<void> {
   const browser = await chromium.launch({ executablePath });
@@ -118,9 +113,7 @@ async function measure(executablePath: string): Promise<void> {
 /** Returns the CPU time that all of the browser's processes take to show the first screen in an empty tab. */
 async function openingSeconds(browser: Browser): Promise<number> {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  const session = await browser.newBrowserCDPSession();
-  const cpuSeconds = async (): Promise<number> =>
-    (await session.send("SystemInfo.getProcessInfo")).processInfo.reduce((sum, one) => sum + one.cpuTime, 0);
+  const cpuSeconds = await cpuClockOf(browser);
   const before = await cpuSeconds();
   await page.goto(packageFile("dist/seatrial.html").href);
   await page.waitForSelector(".screen-timeline svg", { timeout: 900_000 });
