@@ -233,8 +233,11 @@ export class ScenarioTrials {
       ),
     );
     if (stated) throw new BadInput([`it would only rule out, without a test, that ${stated.worse}`]);
+    // The web page reuses the runs of the candidate that the user applies, so they need its recording.
+    const recording = seed === OWN_SEED && opened.options.playback === true && { playback: true };
     // As in `seatrial run`, a control run without the failure shows which Pending pods only wait for the repair.
-    const compiled = { ...version.compiled, options: { ...version.compiled.options, controlRun: true } };
+    const options = { ...version.compiled.options, ...recording, controlRun: true };
+    const compiled = { ...version.compiled, options };
     const created: CompiledCandidate = {
       scenario: { opened, compiled, objectives: version.objectives, purpose: "verdict" },
       outcomes: new Map(),

@@ -10,6 +10,7 @@ import { type Simulation as RunSimulation, runJob } from "../../../experiments/r
 import { workerCount } from "../../../experiments/runner/worker-count.js";
 import { errorText, inSteps, PLAIN_CONTEXT } from "../../../experiments/runner/worker-messages.js";
 import * as sampling from "../../../placement/sampling/task.js";
+import { FinishedJobs } from "./finished-jobs.js";
 
 /** The page has one script for all workers, so it runs the tasks of experiments, of the check and of sampling. */
 export type Simulation = RunSimulation | trials.TrialsTask | sampling.SamplingTask;
@@ -42,6 +43,8 @@ const idleWorkers: Worker[] = [];
 /** Sets of jobs that are submitted at the same time share the workers. These wait for one, the oldest first. */
 const waiting: (() => void)[] = [];
 let busyCount = 0;
+/** A search for fixes in a study of 15 nodes keeps about a quarter of this. A desktop browser allows a worker at least 2 GiB. */
+const finishedJobs = new FinishedJobs(128 * 2 ** 20);
 
 /**
  * Sets the script that the pool's Web Workers execute, which is the same one as this worker's. If it is not
@@ -61,7 +64,11 @@ export async function runJobs(set: SimulationJobs, options: PoolOptions): Promis
   if (url === undefined || workers === 0 || isAlone || typeof Worker === "undefined") {
     for (const index of queue) {
       const onProgress = (fraction: number): void => set.onJobProgress?.(index, fraction);
-      set.onOutcome(index, await outcomeOf(set.common(index), set.jobs[index] as Run, onProgress));
+      const [simulation, run] = [set.common(index), set.jobs[index] as Run];
+      set.onOutcome(
+        index,
+        await finishedJobs.outcomeOf(simulation, run, () => outcomeOf(simulation, run, onProgress)),
+      );
     }
     return;
   }
@@ -104,14 +111,17 @@ async function runWorker(url: string, set: SimulationJobs, queue: number[]): Pro
   const worker = idleWorkers.pop() ?? new Worker(url);
   const post = (message: PoolMessage): void => worker.postMessage(message);
   let sent: Simulation | undefined;
+  const send = (simulation: Simulation, run: Run, index: number): Promise<JobOutcome<unknown>> => {
+    if (simulation !== sent) post({ kind: "simulation", simulation });
+    sent = simulation;
+    post({ kind: "job", run });
+    return nextOutcome(worker, set, index);
+  };
   let isReusable = false;
   try {
     for (let index = queue.shift(); index !== undefined; index = queue.shift()) {
-      const simulation = set.common(index);
-      if (simulation !== sent) post({ kind: "simulation", simulation });
-      sent = simulation;
-      post({ kind: "job", run: set.jobs[index] as Run });
-      const outcome = await nextOutcome(worker, set, index);
+      const [simulation, run] = [set.common(index), set.jobs[index] as Run];
+      const outcome = await finishedJobs.outcomeOf(simulation, run, () => send(simulation, run, index));
       set.onOutcome(index, outcome);
       // An exception may have left the worker in an inconsistent state. `runJobs` starts a new worker for the
       // remaining jobs.
