@@ -40,11 +40,13 @@ export class LoadResults {
       const of = `service/${name}`;
       const add = (metric: MetricName, us: number | undefined): Measurement[] =>
         us === undefined ? [] : [measurement(metric, of, us / SECOND)];
+      // The slowest step is known without the histogram, which a run without `responseTimes` leaves empty.
+      const maxUs = this.#responseMaxUs[i];
       return [
         ...add("responseTime", times.meanUs),
         ...add("responseTimeP95", times.quantileUs(0.95)),
         ...add("responseTimeP99", times.quantileUs(0.99)),
-        ...(times.meanUs === undefined ? [] : add("responseTimeMax", this.#responseMaxUs[i])),
+        ...(times.meanUs === undefined && maxUs === 0 ? [] : add("responseTimeMax", maxUs)),
       ];
     });
     return [...times, measurement("restartsByOverload", "cluster", this.#probes.restarts)];

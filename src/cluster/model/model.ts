@@ -244,7 +244,7 @@ export interface RunOptions {
   readonly pendingReasons?: boolean;
   /**
    * Set to false if nothing reads the metrics of response times, whose percentiles take most of a load step.
-   * They are still measured if an objective limits a latency.
+   * They are still measured if an objective limits a latency, and `responseTimeMax` always is.
    */
   readonly responseTimes?: boolean;
   readonly stepsMax?: number;

@@ -25,11 +25,12 @@ function runOf(options: RunOptions, spec: Mapping = {}) {
 afterEach(() => vi.restoreAllMocks());
 
 describe("a run whose response times are not read", () => {
-  it("computes no distribution of a queue, and behaves the same", () => {
+  it("computes no distribution of a queue, behaves the same, and has the same slowest response", () => {
     const whole = runOf({});
     expect(whole.times).toHaveLength(4);
     expect(whole.binsRead).toBeGreaterThan(0);
-    expect(runOf({ responseTimes: false })).toEqual({ digest: whole.digest, times: [], binsRead: 0 });
+    const times = whole.times.filter(({ metric }) => metric === "responseTimeMax");
+    expect(runOf({ responseTimes: false })).toEqual({ digest: whole.digest, times, binsRead: 0 });
   });
 
   it("still measures them for an objective", () => {

@@ -73,7 +73,7 @@ testLaw("a run without response times has exactly the same other results", {
     const fast = runOf(seed, WITH_CALLS, { responseTimes: false });
     const others = ({ metrics, ...tables }: typeof whole) => ({
       ...tables,
-      metrics: metrics.filter(({ metric }) => !metric.startsWith("responseTime")),
+      metrics: metrics.filter(({ metric }) => !/^responseTime(P\d+)?$/.test(metric)),
     });
     return {
       isDecided: fast.metrics.length < whole.metrics.length,
