@@ -20,4 +20,7 @@ export interface AssessedScenario extends Version {
 }
 
 export type AssessOptions = FollowUpOptions &
-  Pick<ChallengeOptions, "isWanted" | "unoptimised" | "onSampling" | "onFail" | "endsAtFail" | "keptSamples">;
+  Pick<
+    ChallengeOptions,
+    "isWanted" | "unoptimised" | "onSampling" | "onFail" | "endsAtFail" | "keptSamples" | "keepsOrdinaryRuns"
+  >;

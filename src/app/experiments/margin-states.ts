@@ -20,10 +20,10 @@ import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 
 type Files = OpenedScenario<ExperimentInputOptions>;
 
-type SimulateRuns = (
+/** The number of a replication selects its failure and its seed. */
+export type SimulateRuns = (
   scenario: ScenarioModel,
   replications: readonly number[],
-  worse: WorseInput | undefined,
 ) => Promise<MarginSample[]>;
 
 interface StateFiles {
@@ -51,10 +51,6 @@ export class StateSimulator implements MarginStates {
     this.#simulateRuns = simulateRuns;
   }
 
-  get runCount(): number {
-    return this.#known.size;
-  }
-
   async simulate(worse: WorseInput | undefined, replications: readonly number[]): Promise<SamplesInState[]> {
     const states = await this.#statesAt(worse && changesStates(worse.input) ? worse : undefined);
     const results: SamplesInState[] = [];
@@ -62,7 +58,7 @@ export class StateSimulator implements MarginStates {
       const keyOfRun = (replication: number): string => `${keyOf(worse)}/${index}/${replication}`;
       const missing = replications.filter((run) => !this.#known.has(keyOfRun(run))).sort((a, b) => a - b);
       if (missing.length > 0)
-        for (const sample of await this.#simulateRuns(this.#compiled(files, worse), missing, worse))
+        for (const sample of await this.#simulateRuns(this.#compiled(files, worse), missing))
           this.#known.set(keyOfRun(sample.replication), sample);
       const samples = replications.map((run) => present(this.#known.get(keyOfRun(run)), "each run is made"));
       results.push({ name, samples });

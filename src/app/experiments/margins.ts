@@ -1,120 +1,176 @@
 /** Runs the search of `seatrial run --margins` after the scenario's own runs. */
 
-import type { AssessedScenario } from "../../assessment/assessed-scenario.js";
+import type { AssessedScenario, AssessOptions } from "../../assessment/assessed-scenario.js";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import { type ChosenRun, numberedRuns } from "../../assessment/challenge/chosen-runs.js";
+import { turnsOf } from "../../assessment/challenge/failure-runs.js";
 import type { SimulateWorseInput } from "../../assessment/margins/input-margin.js";
 import { type MarginSample, samplesOf } from "../../assessment/margins/samples.js";
 import { findMargins } from "../../assessment/margins/search.js";
 import type { Margins } from "../../assessment/margins/types.js";
 import { scenarioWithWorseInput, type WorseInput } from "../../assessment/margins/worse-scenario.js";
 import { present } from "../../base/assert.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
+import type { CompactRun } from "../../base/metrics/replication.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { roundOf } from "../../cluster/under-policy.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileWith, withFields } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import { concurrently } from "../../experiments/runner/concurrency.js";
 import { scenarioPlan } from "../../experiments/runner/experiment.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import { runPlan } from "../../experiments/runner/runner.js";
+import type { PoolOptions } from "../../experiments/runner/pool.js";
+import { RunCounter } from "../../experiments/runner/run-counter.js";
+import { type RunPlanOptions, runPlan } from "../../experiments/runner/runner.js";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import type { Objective } from "../../scenario/objectives.js";
+import { isOnLatency, type Objective } from "../../scenario/objectives.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
-import { canHaveStates, keyOf, StateSimulator } from "./margin-states.js";
+import { canHaveStates, keyOf, type SimulateRuns, StateSimulator } from "./margin-states.js";
 
 /** `outcomes` are the completed runs of the unchanged scenario, and without a `challenge` no other state is tried. */
 export async function marginsOf(
   subject: AssessedScenario,
-  challenge: { readonly chosenRuns: readonly ChosenRun[] } | undefined,
-  { progressOf, ...runner }: FollowUpOptions,
+  challenge: Pick<ChallengeRecord, "chosenRuns" | "ordinaryRuns"> | undefined,
+  { progressOf, unoptimised = false, ...runner }: FollowUpOptions & Pick<AssessOptions, "unoptimised">,
 ): Promise<Margins> {
   const { opened, compiled, objectives, outcomes = [] } = subject;
-  const chosenRuns = challenge?.chosenRuns ?? [];
+  const onProgress = progressOf?.("margins");
+  const progress = new RunCounter((counts) => onProgress?.({ ...counts, resumed: 0 }));
+  const simulateRuns: SimulateRuns = (scenario, replications) =>
+    samplesFrom(
+      unoptimised ? scenario : reducedScenario(scenario, replications, objectives),
+      replications,
+      objectives,
+      {
+        ...runner,
+        onProgress: () => progress.runEnded(),
+      },
+    );
+
   const own = outcomes.flatMap((outcome) => (outcome.status === "done" ? outcome.read() : []));
-  const placed = numberedRuns(chosenRuns, separateFailuresOf(compiled.model), own.length);
-  const chosen = new Map(
-    placed.map(({ replication, metrics }) => [
-      replication,
-      chosenRuns.find(({ run }) => run.metrics === metrics),
-    ]),
-  );
+  const trials = numberedTrials(challenge, compiled.model, own.length);
+  const runsOn = (isOrdinary: true | undefined): CompactRun[] =>
+    trials.flatMap((trial) => (trial.isOrdinary === isOrdinary ? trial.run : []));
+  const states =
+    challenge && canHaveStates(subject) ? new StateSimulator(subject, runner, simulateRuns) : undefined;
+  const original = {
+    compiled,
+    spec: opened.parsed.scenario.spec,
+    objectives,
+    runs: [...own, ...runsOn(undefined)],
+    ordinaryRuns: runsOn(true),
+    states,
+  };
+  const simulate = worseInputSimulator(subject, trials, simulateRuns, runner);
+  const options = { workers: runner.workers, onEstimate: (runsLeft: number) => progress.expect(runsLeft) };
+  const found = await keepingWorkers(() => findMargins(original, simulate, options));
+  progress.end();
+  return { objectives: found, runs: progress.finished };
+}
+
+/** Numbers the runs of the challenge's trials as further rounds after the own runs. */
+function numberedTrials(
+  { chosenRuns = [], ordinaryRuns = [] }: Partial<ChallengeRecord> = {},
+  model: Model,
+  ownRunCount: number,
+): ChosenRun[] {
+  const failures = separateFailuresOf(model);
+  // The trial of a runbook's step has no turn among the failures, so its number would be that of another run.
+  const turns = new Set(turnsOf(model).map(({ name }) => name));
+  const trials = [...chosenRuns, ...ordinaryRuns.filter(({ failure }) => turns.has(failure))];
+  return numberedRuns(trials, failures, ownRunCount).map((run) => {
+    const trial = trials.find((candidate) => candidate.run.metrics === run.metrics);
+    return { ...present(trial, "each run is that of a trial"), run };
+  });
+}
+
+function worseInputSimulator(
+  { opened, compiled }: AssessedScenario,
+  trials: readonly ChosenRun[],
+  simulateRuns: SimulateRuns,
+  pool: PoolOptions,
+): SimulateWorseInput {
+  const trialsByNumber = new Map(trials.map((trial) => [trial.run.replication, trial]));
   const known = new Map<string, MarginSample>();
   // The inputs are searched at the same time, and each keeps the scenario of its latest value.
   const latest = new WeakMap<
     WorseInput["input"],
     { readonly key: string; readonly scenario: ScenarioModel }
   >();
-  const optionsFor = (worse: WorseInput | undefined) => {
-    const onProgress = progressOf?.(worse ? `margin of ${worse.input.input}` : "margins in other states");
-    return { ...runner, ...(onProgress && { onProgress, onRunning: onProgress }) };
-  };
-  const simulate: SimulateWorseInput = async (worse, replications) => {
-    const { input } = worse;
+  const placements = new Map<ChosenRun, PlacedScenario>();
+
+  const simulateOwn = async (worse: WorseInput, replications: readonly number[]): Promise<void> => {
     const key = keyOf(worse);
-    const missing = replications.filter((one) => !known.has(`${key}/${one}`)).sort((a, b) => a - b);
-    if (missing.length > 0) {
-      const before = latest.get(input);
-      const changed = before?.key === key ? before.scenario : scenarioWithWorseInput(opened, compiled, worse);
-      latest.set(input, { key, scenario: changed });
-      const options = optionsFor(worse);
-      const planned = missing.filter((one) => !chosen.has(one));
-      for (const sample of await simulateRuns(changed, planned, objectives, options))
-        known.set(`${key}/${sample.replication}`, sample);
-      for (const [replication, run] of chosen) {
-        if (run === undefined || !missing.includes(replication)) continue;
-        const scenario = onPlacement(opened, compiled, run, worse);
-        // A witness keeps all failures if no single one can stand for that of its run.
-        const turn = Math.max(0, separateFailuresOf(scenario.model).indexOf(run.failure));
-        for (const sample of await simulateRuns(scenario, [turn], objectives, options))
-          known.set(`${key}/${replication}`, sample);
-      }
-    }
-    return replications.map((one) => present(known.get(`${key}/${one}`), "each run has been simulated"));
+    const before = latest.get(worse.input);
+    const scenario = before?.key === key ? before.scenario : scenarioWithWorseInput(opened, compiled, worse);
+    latest.set(worse.input, { key, scenario });
+    for (const sample of await simulateRuns(scenario, replications))
+      known.set(`${key}/${sample.replication}`, sample);
   };
-  const states =
-    challenge && canHaveStates(subject)
-      ? new StateSimulator(subject, runner, (scenario, replications, worse) =>
-          simulateRuns(scenario, replications, objectives, optionsFor(worse)),
-        )
-      : undefined;
-  const { spec } = opened.parsed.scenario;
-  const original = { compiled, spec, objectives, runs: [...own, ...placed], states };
-  return {
-    objectives: await keepingWorkers(() => findMargins(original, simulate, runner)),
-    runs: known.size + (states?.runCount ?? 0),
+  const simulateTrial = async (worse: WorseInput, trial: ChosenRun): Promise<void> => {
+    const placed = placements.get(trial) ?? onPlacement(opened, compiled, trial);
+    placements.set(trial, placed);
+    const scenario = scenarioWithWorseInput(placed.files, placed.compiled, worse);
+    // A witness keeps all failures if no single one can stand for that of its run.
+    const turn = Math.max(0, separateFailuresOf(scenario.model).indexOf(trial.failure));
+    for (const sample of await simulateRuns(scenario, [turn]))
+      known.set(`${keyOf(worse)}/${trial.run.replication}`, sample);
   };
+
+  return async (worse, replications) => {
+    const key = keyOf(worse);
+    const missing = replications.filter((run) => !known.has(`${key}/${run}`)).sort((a, b) => a - b);
+    const missingOwn = missing.filter((run) => !trialsByNumber.has(run));
+    if (missingOwn.length > 0) await simulateOwn(worse, missingOwn);
+    const missingTrials = missing.flatMap((run) => trialsByNumber.get(run) ?? []);
+    await concurrently(missingTrials, pool, (trial) => simulateTrial(worse, trial));
+    return replications.map((run) => present(known.get(`${key}/${run}`), "each run has been simulated"));
+  };
+}
+
+/** The unchanged scenario on the placement of a trial. */
+interface PlacedScenario {
+  readonly files: OpenedScenario;
+  readonly compiled: ScenarioModel;
 }
 
 function onPlacement(
   opened: OpenedScenario,
   { model: { horizonUs, earlyEnd, failures, onlyFailure } }: ScenarioModel,
   { fields }: ChosenRun,
-  worse: WorseInput,
-): ScenarioModel {
+): PlacedScenario {
   const { compiled } = compileWith(opened, fields, horizonUs);
   const parsed = withDerivedScenario(opened.parsed, withFields(opened.parsed.scenario, fields));
   const files = { ...opened, parsed, options: { ...opened.options, seed: compiled.model.seed } };
   const model = { ...compiled.model, earlyEnd, ...(onlyFailure && !fields.failures && { failures }) };
-  return scenarioWithWorseInput(files, { ...compiled, model }, worse);
+  return { files, compiled: { ...compiled, model } };
 }
 
-/** The number of a replication selects its failure and its seed. */
-async function simulateRuns(
+/** Leaves out the paired runs and the measurements that no sample reads. */
+function reducedScenario(
   scenario: ScenarioModel,
   replications: readonly number[],
   objectives: readonly Objective[],
-  options: Parameters<typeof runPlan<"cluster", MarginSample[]>>[1],
-): Promise<MarginSample[]> {
-  const runs = replications.map((replication) => ({ policyIndex: 0, replication }));
-  const { model } = scenario;
-  const rounds = new Set(replications.map((one) => roundOf(model, one)));
-  const trial = {
+): ScenarioModel {
+  const rounds = new Set(replications.map((replication) => roundOf(scenario.model, replication)));
+  const responseTimes = objectives.some(isOnLatency);
+  return {
     ...scenario,
-    options: { ...scenario.options, runbookCredit: false },
+    options: { ...scenario.options, runbookCredit: false, controlRun: false, responseTimes },
     // A run that is alone in its round has no other to share a warm-up with.
     ...(rounds.size === replications.length && { failureVariants: 1 }),
   };
-  const plan = scenarioPlan(trial, runs, (run) => samplesOf([run], model, objectives));
+}
+
+async function samplesFrom(
+  scenario: ScenarioModel,
+  replications: readonly number[],
+  objectives: readonly Objective[],
+  options: RunPlanOptions<MarginSample[]>,
+): Promise<MarginSample[]> {
+  const runs = replications.map((replication) => ({ policyIndex: 0, replication }));
+  const plan = scenarioPlan(scenario, runs, (run) => samplesOf([run], scenario.model, objectives));
   return (await runPlan(plan, options)).flatMap((outcome) => {
     if (outcome.status === "done") return outcome.read();
     throw new BadInput([outcome.status === "failed" ? outcome.error : "the search was stopped"]);

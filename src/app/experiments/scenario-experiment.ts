@@ -194,7 +194,13 @@ export async function openScenarioExperiment(
       const keptSamples = kinds.length > 0 ? new KeptSamples() : undefined;
       const failFirst = purpose === "verdict" && failFirstOptions(options, runner);
       const assessed = isAssessed
-        ? await assessPolicies(subject, ranked, { ...runner, onSampling, keptSamples, ...failFirst })
+        ? await assessPolicies(subject, ranked, {
+            ...runner,
+            onSampling,
+            keptSamples,
+            keepsOrdinaryRuns: options.margins,
+            ...failFirst,
+          })
         : undefined;
       const fits =
         isAssessed &&

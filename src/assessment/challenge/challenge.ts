@@ -47,6 +47,8 @@ export interface ChallengeRecord {
   readonly policy: string;
   readonly findings: PlacementFindings;
   readonly chosenRuns: readonly ChosenRun[];
+  /** With `keepsOrdinaryRuns`: the other trials that could have failed the scenario. */
+  readonly ordinaryRuns?: readonly ChosenRun[];
   /** The scenario to which the fields of each witness apply. It is empty if there is no witness. */
   readonly bases: WitnessBases;
   /** Set if some of the challenge was not possible. */
@@ -113,7 +115,13 @@ export async function challengeScenario(
       sourceEntries(spec).length === 0
         ? findings.risks
         : await (await import("./traced-fixes.js")).withTracedFixes(findings.risks, opened);
-    return { ...emptyRecord, findings: { ...findings, risks }, chosenRuns, bases };
+    return {
+      ...emptyRecord,
+      findings: { ...findings, risks },
+      chosenRuns: chosenRuns.filter(({ isOrdinary }) => !isOrdinary),
+      ...(runner.keepsOrdinaryRuns && { ordinaryRuns: chosenRuns.filter(({ isOrdinary }) => isOrdinary) }),
+      bases,
+    };
   } catch (error) {
     // After an error in the user's policy file, the results of the own runs still stand. A plan has none to keep.
     if (purpose === "plan") throw error;

@@ -13,6 +13,8 @@ export interface ChosenRun {
   readonly run: CompactRun;
   /** The fields with which the scenario repeats the run. */
   readonly fields: ScenarioFields;
+  /** Set if the run went no worse than the own runs. It is then no part of the results, and only margins repeat it. */
+  readonly isOrdinary?: true | undefined;
 }
 
 export function isChosen(run: Partial<Pick<CompactRun, "facts">> | undefined): boolean {

@@ -54,6 +54,8 @@ export interface ChallengeOptions extends TrialOptions {
   readonly hasOtherMachines?: boolean;
   /** The replicas that the autoscaled workloads have had before. The history `scaleDown` starts from them. */
   readonly scaledFrom?: readonly ScaleDown[] | undefined;
+  /** Keeps the trials on new clusters that went no worse than the own runs. */
+  readonly keepsOrdinaryRuns?: boolean | undefined;
   /** Called before each sampling. There is none if the scenario's own runs have left nothing open. */
   readonly onSampling?: () => void;
   /** Called as soon as a run of the challenge fails the scenario, and for each further one that does. */
@@ -100,7 +102,10 @@ export function challengePlacements(
     const search = await finish();
     // The depth `placements` only screens the many candidates of a search, which need no advice.
     const findings = reaches(depth, "doubts") ? withFirstFixes(search) : search.findings;
-    return { ...findings, chosenRuns: purpose === "plan" ? [] : await worseRuns(search) };
+    return {
+      ...findings,
+      chosenRuns: purpose === "plan" ? [] : await worseRuns(search, options.keepsOrdinaryRuns),
+    };
   });
 }
 

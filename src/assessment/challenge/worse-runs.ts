@@ -22,13 +22,17 @@ import type { FailureTrials, TrialResult } from "./trials.js";
 import { witnessFields } from "./witness.js";
 
 /** The search must have been made for the use `everything`. This step simulates nothing. */
-export async function worseRuns({ files, byStartTime }: PlacementSearch): Promise<ChosenRun[]> {
+export async function worseRuns(
+  { files, byStartTime }: PlacementSearch,
+  keepsOrdinaryRuns = false,
+): Promise<ChosenRun[]> {
   const chosen: ChosenRun[] = [];
   for (const { simulated, trials } of byStartTime)
     for (const trial of simulated) {
-      const { placement, failure } = trial;
-      if (placement.history === "new" && (await isWorseThanOwnRuns(trial, failure.turn, trials.baselines)))
-        chosen.push(chosenRunOf(files, trial, trials));
+      if (trial.placement.history !== "new") continue;
+      const isWorse = await isWorseThanOwnRuns(trial, trial.failure.turn, trials.baselines);
+      if (isWorse) chosen.push(chosenRunOf(files, trial, trials));
+      else if (keepsOrdinaryRuns) chosen.push({ ...chosenRunOf(files, trial, trials), isOrdinary: true });
     }
   return chosen;
 }

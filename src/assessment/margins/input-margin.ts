@@ -13,6 +13,7 @@
 
 import { assert, present } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { type MarginGroup, readingOf } from "./groups.js";
 import { inputValueOf, type MarginInputRow } from "./inputs/row.js";
@@ -30,12 +31,22 @@ const ALLOWED_SECONDS_MAX = 3 * 86_400;
 const ALLOWED_SECONDS_IF_UNKNOWN = 900;
 /** The number of groups that are confirmed first. It does not depend on the workers, because it can decide which miss is found. */
 const FIRST_BATCH_SIZE = 4;
+/** A search tries two values if the harm grows in a straight line, and about six if it does not. */
+const VALUES_EXPECTED = 4;
 
 /** Returns a sample of each replication, and repeats no run that it has made. Throws `BadInput` if it cannot simulate them. */
 export type SimulateWorseInput = (
   worse: WorseInput,
   replications: readonly number[],
 ) => Promise<MarginSample[]>;
+
+/** The runs in which the margins of one objective must hold. */
+export interface MarginRuns {
+  readonly groups: readonly MarginGroup[];
+  /** They went no worse than `groups`, so they are confirmed last. */
+  readonly ordinaryGroups: readonly MarginGroup[];
+  readonly states: ObjectiveStates | undefined;
+}
 
 /** A group with the range in which its limit is expected. */
 type GroupWithRange = MarginGroup &
@@ -52,15 +63,17 @@ interface MissInGroup {
 export async function marginOf(
   input: MarginInputRow,
   { metric }: Objective,
-  groups: readonly MarginGroup[],
+  { groups, ordinaryGroups, states }: MarginRuns,
   simulate: SimulateWorseInput,
-  states?: ObjectiveStates,
 ): Promise<Margin> {
   const mayLengthen = METRICS.Scenario.find(metric)?.onlyAfterFailure === true;
   const readGroups: ReadGroups = (batch, value) =>
     readingsOf(batch, { input, value, mayLengthen }, simulate, states);
 
-  let ranked = withStates(tightestFirst(groups, input), input, states);
+  let ranked = [
+    ...withStates(tightestFirst(groups, input), input, states),
+    ...tightestFirst(ordinaryGroups, input),
+  ];
   let searched = present(ranked[0], "an input that took part can affect a run");
   const { max } = searched;
   let missed: MarginPoint | undefined;
@@ -86,6 +99,12 @@ export async function marginOf(
     missed = miss.point;
     ranked = [miss.group, ...ranked.filter((group) => group !== miss.group)];
   }
+}
+
+/** Estimates the runs of {@link marginOf}, without those in other states: a few values in one group, and one in the others. */
+export function expectedRuns(input: MarginInputRow, groups: readonly MarginGroup[]): number {
+  const [searched = 0, ...others] = tightestFirst(groups, input).map(({ samples }) => samples.length);
+  return VALUES_EXPECTED * searched + sumOf(others, (runCount) => runCount);
 }
 
 /** Leaves out the groups whose runs the input cannot change. */

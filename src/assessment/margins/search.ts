@@ -6,7 +6,8 @@
  * 1. Its runs are divided into the smallest groups that can miss it (groups.ts).
  * 2. The outages of these runs (outage.ts) show which inputs took part (inputs/table.ts). No other input gets a margin.
  * 3. Each of these inputs is raised, alone, until a group misses the objective (input-margin.ts).
- *    That includes the runs in the scenario's other states, such as the peak of its traffic (states.ts).
+ *    That includes every run that could have failed the verdict: those in the scenario's other states, such as the peak of its
+ *    traffic (states.ts), and those of the challenge on the placements of a new cluster.
  *
  * For example, the only pod of `web` recovers from the loss of its node in 354 seconds, and the objective is 420
  * (test/answers/run/margin-of-the-timers). The outage waits for the node's grace period of 50 seconds, and for the start of
@@ -15,7 +16,7 @@
 
 import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, sumOf } from "../../base/units/lists.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
@@ -29,8 +30,8 @@ import { isTested } from "../judgement/judge.js";
 import { judgeVerdicts } from "../judgement/judge-scenario.js";
 import { fails } from "../label.js";
 import { groupsOf, type MarginGroup } from "./groups.js";
-import { marginOf, type SimulateWorseInput } from "./input-margin.js";
-import { inputValueOf } from "./inputs/row.js";
+import { expectedRuns, marginOf, type SimulateWorseInput } from "./input-margin.js";
+import { inputValueOf, type MarginInputRow } from "./inputs/row.js";
 import { inputsOf } from "./inputs/table.js";
 import { outageIn } from "./outage.js";
 import { samplesOf } from "./samples.js";
@@ -43,24 +44,39 @@ export interface UnchangedScenario {
   readonly spec: ScenarioSpec;
   readonly objectives: readonly Objective[];
   readonly runs: readonly CompactRun[];
+  /** The challenge's other trials on new clusters. They went no worse than `runs`, but can with a worse input. */
+  readonly ordinaryRuns?: readonly CompactRun[];
   readonly states?: MarginStates | undefined;
+}
+
+export interface MarginSearchOptions extends Pick<PoolOptions, "workers"> {
+  /** Called at the start and after each input, with the runs that the remaining inputs are expected to take. */
+  readonly onEstimate?: (runsLeft: number) => void;
 }
 
 interface MetObjective {
   readonly objective: Objective;
   readonly groups: readonly MarginGroup[];
+  /** Those of `ordinaryRuns`, which only confirm a margin. */
+  readonly ordinaryGroups: readonly MarginGroup[];
+  readonly inputs: readonly MarginInputRow[];
 }
 
 /** The tightest margin comes first, both among the objectives and within each. */
 export async function findMargins(
   original: UnchangedScenario,
   simulate: SimulateWorseInput,
-  pool: Pick<PoolOptions, "workers"> = { workers: 0 },
+  { onEstimate, ...pool }: MarginSearchOptions = { workers: 0 },
 ): Promise<ObjectiveMargins[]> {
+  const met = metObjectives(original);
+  const runsOf = (input: MarginInputRow, { groups, ordinaryGroups }: MetObjective): number =>
+    expectedRuns(input, [...groups, ...ordinaryGroups]);
+  let runsLeft = sumOf(met, (bounded) => sumOf(bounded.inputs, (input) => runsOf(input, bounded)));
+  onEstimate?.(runsLeft);
+
   const results: ObjectiveMargins[] = [];
-  for (const { objective, groups } of metObjectives(original)) {
-    const outages = groups.flatMap((group) => group.outages);
-    const inputs = inputsOf({ ...original.compiled, spec: original.spec, outages });
+  for (const bounded of met) {
+    const { objective, groups, ordinaryGroups, inputs } = bounded;
     const { model } = original.compiled;
     // All inputs share it. If it fails, the margin of each is unknown.
     let inStates: Promise<ObjectiveStates | undefined> | undefined;
@@ -70,10 +86,13 @@ export async function findMargins(
         inStates ??= original.states && statesFor(objective, groups, model, original.states);
         const states = await inStates;
         exceptStates = states?.missed ?? [];
-        return await marginOf(input, objective, groups, simulate, states);
+        return await marginOf(input, objective, { groups, ordinaryGroups, states }, simulate);
       } catch (error) {
         if (!(error instanceof BadInput)) throw error;
         return { ...inputValueOf(input), reason: error.message.split("\n", 1).join() };
+      } finally {
+        runsLeft -= runsOf(input, bounded);
+        onEstimate?.(runsLeft);
       }
     });
     const margins = searched.filter((result): result is Margin => !("reason" in result));
@@ -91,32 +110,33 @@ function tightness(margin: Margin | undefined): number {
 }
 
 function metObjectives({
-  compiled: { model, policies },
+  compiled,
+  spec,
   objectives,
   runs,
+  ordinaryRuns = [],
 }: UnchangedScenario): MetObjective[] {
+  const { model, policies } = compiled;
   const context = objectiveContext(model, runs);
   const policyNames = policies.map(({ name }) => name);
   const allVerdicts = evaluateObjectives(objectives, policyNames, summarise(policyNames, runs).rows, context);
-  const allSamples = samplesOf(runs, model, objectives);
-  const sampleOf = (run: CompactRun) => present(allSamples[runs.indexOf(run)], "each run has a sample");
+  const allRuns = [...runs, ...ordinaryRuns];
+  const allSamples = samplesOf(allRuns, model, objectives);
+  const sampleOf = (run: CompactRun) => present(allSamples[allRuns.indexOf(run)], "each run has a sample");
 
   return [...groupedBy(allVerdicts, ({ objective }) => objective)]
     .filter(([, verdicts]) => verdicts.some(isTested) && !fails(judgeVerdicts(verdicts)))
     .map(([objective, verdicts]) => {
       const subjects = [...new Set(verdicts.map(({ of }) => of))];
-      const groups = groupsOf(objective, runs, context).map(({ failure, runs: runsOfGroup }): MarginGroup => {
-        const outages = runsOfGroup.map((run) => outageIn(run, objective.metric, subjects));
-        const services = outages.flatMap((outage) => outage.services);
-        return {
-          objective,
-          failure,
-          caches: context.caches,
-          services,
-          samples: runsOfGroup.map(sampleOf),
-          outages,
-        };
-      });
-      return { objective, groups };
+      const groupsAmong = (someRuns: readonly CompactRun[]): MarginGroup[] =>
+        groupsOf(objective, someRuns, context).map(({ failure, runs: runsOfGroup }) => {
+          const outages = runsOfGroup.map((run) => outageIn(run, objective.metric, subjects));
+          const services = outages.flatMap((outage) => outage.services);
+          const samples = runsOfGroup.map(sampleOf);
+          return { objective, failure, caches: context.caches, services, samples, outages };
+        });
+      const groups = groupsAmong(runs);
+      const inputs = inputsOf({ ...compiled, spec, outages: groups.flatMap((group) => group.outages) });
+      return { objective, groups, ordinaryGroups: groupsAmong(ordinaryRuns), inputs };
     });
 }

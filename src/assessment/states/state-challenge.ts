@@ -110,13 +110,13 @@ export async function challengeIn(
 }
 
 function runInState(
-  { failure, run, fields }: ChosenRun,
+  { run, fields, ...chosen }: ChosenRun,
   { state, inState }: Pick<BegunState, "state" | "inState">,
   written: Version,
   isOwnRun: boolean,
 ): ChosenRun {
   return {
-    failure,
+    ...chosen,
     fields: inState(fields),
     run: {
       ...run,

@@ -139,7 +139,7 @@ it("says what Ctrl-C has left out", async () => {
   expect(await eventsOf(["run", risky, "--margins"], "early", /So far/)).toMatch(
     /^err: Stopped .*, before finishing other placements and margins;/m,
   );
-  expect(await eventsOf(["run", risky, "--margins"], "late", /margin of/)).toMatch(
+  expect(await eventsOf(["run", risky, "--margins"], "late", /: margins/)).toMatch(
     /^err: Stopped .*, before finishing margins;/m,
   );
   expect(JSON.parse(workspace.read("late/manifest.json"))).toMatchObject({ complete: false });

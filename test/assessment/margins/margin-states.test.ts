@@ -26,7 +26,8 @@ describe("the states of a scenario with more traffic", () => {
     expect(Math.max(...replicas)).toBe(4);
     await states.simulate({ input, value: 2, mayLengthen: false }, [0]);
     expect(Math.max(...replicas)).toBe(8);
+    const runCount = replicas.length;
     await states.simulate(undefined, [0]);
-    expect(replicas).toHaveLength(states.runCount);
+    expect(replicas).toHaveLength(runCount);
   });
 });

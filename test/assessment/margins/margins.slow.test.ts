@@ -52,13 +52,14 @@ function run(text: string, ...flags: string[]) {
 
 async function marginsIn(
   text: string,
-  { runsMax = 8, isChallenged = false } = {},
+  { runsMax = 8, isChallenged = false, flags = [] as readonly string[] } = {},
 ): Promise<(input: InputKind) => Margin> {
   const { stdout, stderr } = await run(
     text,
     "--margins",
     "--json",
     ...(isChallenged ? [] : ["--no-challenge"]),
+    ...flags,
   );
   expect(stdout, stderr).not.toBe("");
   const { objectives, runs }: Margins = JSON.parse(stdout).answer.margins;
@@ -136,6 +137,26 @@ ${CENTRE_LOST}
     };
     expect((await marginAt("30%")).holdsAt).toBeLessThan(0.52);
     expect((await marginAt("60%")).holdsAt).toBeLessThan(0.8);
+  });
+
+  // One of the two centres has two of the three pods. The seeds put only one in centre a in the first run.
+  it.each([
+    ["a later replication", ["--seed=3", "--replications=4", "--no-challenge"]],
+    ["a placement of the challenge that is no worse at today's load", ["--seed=3"]],
+  ])("holds when the same command is repeated with it, also in %s", async (_, flags) => {
+    const file = (busy: number) =>
+      scenario(`  horizon: 15m\n  network: { entryFailover: 100s }\n${CENTRE_LOST}\n${rto("3m")}`, {
+        replicas: 3,
+        workload: `load: [{ busy: ${busy} }]`,
+      });
+    const marginWith = async (...more: string[]) =>
+      (await marginsIn(file(0.1), { runsMax: 16, isChallenged: true, flags: more }))("busy").holdsAt;
+    expectNear(await marginWith("--seed=3", "--no-challenge"), 2 / 3);
+
+    const holdsAt = await marginWith(...flags);
+    expectNear(holdsAt, 1 / 3);
+    expect((await run(file(holdsAt), ...flags)).code).toBe(0);
+    expect((await run(file(1.1 * holdsAt), ...flags)).code).toBe(1);
   });
 
   it("of a random time is a constant", async () => {
