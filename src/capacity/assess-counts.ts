@@ -8,7 +8,7 @@ import type { Replication } from "../base/metrics/replication.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import { type ExperimentResult, resultOf, scenarioOutcome } from "../experiments/runner/experiment.js";
 import type { PlanJournal } from "./plan-journal.js";
-import { isAborted, type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
+import { isAborted, measuresResponseTimes, type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 
 export interface RunBatch extends Pick<RunsToSimulate<Replication>, "until" | "repeatCommand"> {
   readonly execution: PlanHooks;
@@ -39,8 +39,10 @@ export async function assessCounts(
       readResult = () => resultOf(asRun, ended.map(scenarioOutcome), request.repeatCommand);
     },
   };
-  const withReasons = { ...compiled, options: { ...compiled.options, pendingReasons: true } };
-  const subject = { compiled: withReasons, objectives, purpose: "plan", runs } as const;
+  // Saved runs show all their metrics.
+  const responseTimes = save !== undefined || measuresResponseTimes(objectives, execution);
+  const options = { ...compiled.options, pendingReasons: true, responseTimes };
+  const subject = { compiled: { ...compiled, options }, objectives, purpose: "plan", runs } as const;
   const assessment = await assess(subject, "runs", poolOf(execution));
   if (assessment === undefined || isAborted(execution)) throw new PlanStopped(folder);
 

@@ -3,11 +3,13 @@
 import type { Reason } from "../assessment/judgement/reasons.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
+import type { FollowUpOptions } from "../experiments/execution/kind.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
 import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.js";
 import type { PoolOptions } from "../experiments/runner/pool.js";
 import type { Survival } from "../outages/survivals.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
+import { isOnLatency, type Objective } from "../scenario/objectives.js";
 import type { Evaluation } from "./bisection.js";
 import type { PlanInputs } from "./inputs.js";
 import type { PlanTotals } from "./plan-totals.js";
@@ -169,9 +171,18 @@ export interface PlanHooks extends PoolOptions {
   readonly onPhase?: (phase: string) => void;
   /** Called before each batch of simulations; it may return a callback for that batch's progress. */
   readonly onSimulating?: (label: string) => ExperimentOptions["onProgress"];
+  /**
+   * Called with the number of runs that a search still expects to make, whenever that estimate changes. All batches belong
+   * to that search until it is called with 0.
+   */
+  readonly onEstimate?: (step: string, runsLeft: number) => void;
+  /** Called as a challenge on other placements starts. It returns the function that gets its progress. */
+  readonly progressOf?: FollowUpOptions["progressOf"];
   readonly onFailedRuns?: (failed: readonly FailedScenarioRun[]) => void;
   /** Called for each result file that could not be written. */
   readonly onWriteError?: (line: string) => void;
+  /** Makes the trials measure everything, even if nothing reads it. Tests compare the two. */
+  readonly unoptimised?: boolean;
 }
 
 /** Leaves out the callbacks, some of which mean something else to the runner. */
@@ -182,6 +193,11 @@ export function poolOf({ workers, savesWorkers, workerHeapMiB, signal }: PlanHoo
     ...(workerHeapMiB !== undefined && { workerHeapMiB }),
     ...(signal && { signal }),
   };
+}
+
+/** The distributions of response times take a large part of a run under load, and only an objective on them reads them. */
+export function measuresResponseTimes(objectives: readonly Objective[], { unoptimised }: PlanHooks): boolean {
+  return unoptimised === true || objectives.some(isOnLatency);
 }
 
 export function isAborted({ signal }: PlanHooks): boolean {

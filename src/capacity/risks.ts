@@ -57,7 +57,9 @@ export async function challengePlanned(
   );
   execution.onSimulating?.("other placements");
   const version = await compileWithFailures(opened);
-  const assessed = await challengeAlone({ opened, ...version, purpose: "plan" }, depth, poolOf(execution));
+  const { progressOf } = execution;
+  const runner = { ...poolOf(execution), ...(progressOf && { progressOf }) };
+  const assessed = await challengeAlone({ opened, ...version, purpose: "plan" }, depth, runner);
   if (assessed === undefined) throw new PlanStopped(folder.path);
   const { findings, bases } = assessed;
   const found: PlanRisks = {

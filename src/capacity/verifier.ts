@@ -121,11 +121,13 @@ export class Verifier {
    */
   async verify(counts: Counts, first?: string, isQuick = false): Promise<Verification> {
     const rules = { excuses: this.#excuses, required: this.#required, effort: this.#effort };
+    const onEstimate = (runsLeft: number): void => this.#input.execution.onEstimate?.("losses", runsLeft);
     const { passed, failed, affordableSeeds } = await confirmCounts(counts, this.simulator, {
       ...rules,
       firstLoss: first,
       isQuick,
-    });
+      onEstimate,
+    }).finally(() => onEstimate(0));
     const proofs = passed
       .filter(({ lossCase }) => lossCase.seed === 0)
       .map(({ lossCase, findings }) => passingProof(lossCase, findings));

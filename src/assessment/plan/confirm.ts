@@ -10,6 +10,7 @@
  */
 
 import { assert } from "../../base/assert.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import type { RequirementsInput } from "../../scenario/schema/requirements.js";
 import { mustRecover } from "../judgement/required-recovery.js";
@@ -27,6 +28,8 @@ export interface ConfirmationRules {
   readonly isQuick: boolean;
   /** It scales the budget for other seeds. */
   readonly effort: number;
+  /** Called before each seed, with the runs that are expected if the counts pass. */
+  readonly onEstimate?: (runsLeft: number) => void;
 }
 
 export interface JudgedCase<Findings extends TriedLoss> {
@@ -56,11 +59,15 @@ export async function confirmCounts<Findings extends TriedLoss>(
   trials: LossTrials<Findings>,
   rules: ConfirmationRules,
 ): Promise<ConfirmedCounts<Findings>> {
-  const affordableSeeds = await affordableSeedsOf(counts, trials, rules.effort);
+  const cost = await costOfSeed(counts, trials);
+  const affordableSeeds = affordableSeedsOf(cost, rules.effort);
   const lastSeed = rules.isQuick ? 0 : affordableSeeds;
   const passed: JudgedCase<Findings>[] = [];
   const arrangements = new Set<string>();
   for (let seed = 0; seed <= lastSeed; seed++) {
+    const newFraction = seed === 0 ? 1 : arrangements.size / seed;
+    const runsPerSeed = cost.intactRuns + Math.ceil(newFraction * cost.lossRuns);
+    rules.onEstimate?.((lastSeed - seed + 1) * runsPerSeed);
     const intact = { counts, seed, loss: undefined };
     const { arrangement } = await trials.findings(intact);
     const cases = arrangements.has(arrangement) ? [intact] : await casesOf(intact, trials, rules.firstLoss);
@@ -108,12 +115,24 @@ async function casesOf(
   return ordered.map((loss) => ({ ...nodes, loss }));
 }
 
-/** It assumes that a run under a loss takes as many events as one without. */
-async function affordableSeedsOf(counts: Counts, trials: LossTrials, effort: number): Promise<number> {
+interface SeedCost {
+  readonly intactRuns: number;
+  /** The events of all runs without a loss. */
+  readonly intactSteps: number;
+  readonly lossRuns: number;
+}
+
+async function costOfSeed(counts: Counts, trials: LossTrials): Promise<SeedCost> {
   const { steps, replications } = await trials.findings({ counts, seed: 0, loss: undefined });
   const losses = await trials.losses({ counts, seed: 0 });
-  const runsPerSeed = losses.reduce((sum, { rounds }) => sum + rounds, replications);
-  const withinEvents = (effort * OTHER_SEEDS_EVENTS_MAX * replications) / (Math.max(1, steps) * runsPerSeed);
-  const withinRuns = RUNS_MAX / replications - 1;
+  return { intactRuns: replications, intactSteps: steps, lossRuns: sumOf(losses, ({ rounds }) => rounds) };
+}
+
+/** It assumes that a run under a loss takes as many events as one without. */
+function affordableSeedsOf({ intactRuns, intactSteps, lossRuns }: SeedCost, effort: number): number {
+  const runsPerSeed = intactRuns + lossRuns;
+  const withinEvents =
+    (effort * OTHER_SEEDS_EVENTS_MAX * intactRuns) / (Math.max(1, intactSteps) * runsPerSeed);
+  const withinRuns = RUNS_MAX / intactRuns - 1;
   return Math.floor(Math.max(0, Math.min(withinRuns, withinEvents)));
 }

@@ -15,6 +15,7 @@
 import type { Risk } from "../../assessment/challenge/risks.js";
 import { assert, present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
+import { sumOf } from "../../base/units/lists.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { controlPlanePricePerHour, externalPricePerHour } from "../../cluster/model/prices.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -120,8 +121,10 @@ export class DesignSearch {
       const [next, ...others] = entries
         .filter(({ known }) => known.result !== "fails" && known.price < below)
         .sort((a, b) => a.known.price - b.known.price);
-      if (next === undefined || next.known.result === "passes")
+      if (next === undefined || next.known.result === "passes") {
+        this.#runner.estimate(0);
         return { best: next?.known, all: entries.map(({ known }) => known) };
+      }
       waiting = others.slice(0, WAITING_MAX).map(({ known }) => known.design);
       next.known = this.unlessRefuted((await next.steps.next()).value);
     }
@@ -134,12 +137,12 @@ export class DesignSearch {
 
   /** The reference for {@link cheapest}: it simulates the design, whatever arithmetic and the other designs show. */
   async simulated(design: Design, bounds: Bounds, last: TrialStage): Promise<RatedDesign> {
-    return finished(this.#steps(design, bounds, last));
+    return this.#finished(this.#steps(design, bounds, last));
   }
 
   /** Takes a changed design through all stages. It starts with the nodes of `base`, and can get more. */
   confirmed(design: Design, base: RatedDesign, bounds: Bounds): Promise<RatedDesign> {
-    return finished(this.#steps(design, bounds, LAST_STAGE, () => [], base.nodes));
+    return this.#finished(this.#steps(design, bounds, LAST_STAGE, () => [], base.nodes));
   }
 
   /** Repeats trials with a changed design on the nodes of `base`. Returns the new ones for each, with their runs. */
@@ -212,6 +215,13 @@ export class DesignSearch {
       if (error instanceof BadInput) return known;
       throw error;
     }
+  }
+
+  async #finished(steps: AsyncGenerator<RatedDesign, RatedDesign>): Promise<RatedDesign> {
+    let step = await steps.next();
+    while (!step.done) step = await steps.next();
+    this.#runner.estimate(0);
+    return step.value;
   }
 
   /** `waiting` returns the designs whose turn is next. Without it, no shortcut is taken. */
@@ -301,11 +311,22 @@ export class DesignSearch {
         return known;
       }
       if (known.untried.length > 0) {
+        this.#runner.estimate(this.#runsToPass(attempt, last));
         const own = waiting ? this.#nextCases(attempt) : this.#untried(attempt);
         await this.#run(attempt, await this.#filled(own, waiting ?? [], bounds));
       } else if (known.misses.length > 0 || attempt.stages.length > STAGES.indexOf(last)) return known;
       else await this.#beginStage(attempt);
     }
+  }
+
+  /** The search ends after these runs if the design passes, which is the best estimate that it has. */
+  #runsToPass(attempt: SizeAttempt, last: TrialStage): number {
+    const { scenario, stages } = attempt;
+    const laterStages = STAGES.slice(stages.length, STAGES.indexOf(last) + 1);
+    return (
+      sumOf(this.#untried(attempt), ({ rounds }) => rounds.length) +
+      sumOf(laterStages, (stage) => this.#runner.expectedRuns({ scenario, goal: this.goal, stage }))
+    );
   }
 
   #nextCases(attempt: SizeAttempt): TrialCase[] {
@@ -422,13 +443,6 @@ export class DesignSearch {
 function rejectingFailure({ misses, untried }: RatedDesign, bounds: Bounds): string | undefined {
   return lastingMisses(misses, bounds).find(({ failure }) => !untried.some(({ name }) => name === failure))
     ?.failure;
-}
-
-async function finished(steps: AsyncGenerator<RatedDesign, RatedDesign>): Promise<RatedDesign> {
-  for (;;) {
-    const { value, done } = await steps.next();
-    if (done) return value;
-  }
 }
 
 function open(design: Design, price: number): RatedDesign {

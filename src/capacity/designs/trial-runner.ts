@@ -11,7 +11,7 @@ import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
-import { sumOf } from "../../base/units/lists.js";
+import { groupedBy, sumOf } from "../../base/units/lists.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
 import { entityNumber } from "../../engine/random.js";
@@ -23,7 +23,7 @@ import { type EndedRun, heldRun, planRuns, type RunIndex } from "../../experimen
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import { isAborted, type PlanHooks, PlanStopped, poolOf } from "../plan-options.js";
+import { isAborted, measuresResponseTimes, type PlanHooks, PlanStopped, poolOf } from "../plan-options.js";
 import { withScenario } from "../variant.js";
 import type { DesignBasis } from "./basis.js";
 import { needsIn } from "./fixes.js";
@@ -88,6 +88,8 @@ export class TrialRunner {
   readonly #folder: string;
   readonly #journal: Journal<StoredTrial>;
   readonly #ended: ReadonlyMap<number, EndedRun<StoredTrial>>;
+  /** The number of failures in each group, in the latest design that has had the group. */
+  readonly #groupSizes = new Map<TrialGroup, number>([["none", 1]]);
   #compiled: { readonly scenario: Scenario; readonly key: string; readonly compiled: ScenarioModel }[] = [];
 
   constructor(basis: DesignBasis, execution: PlanHooks, folder: string, journal: Journal<StoredTrial>) {
@@ -100,22 +102,43 @@ export class TrialRunner {
 
   /** Returns one case for each failure of the stage. Throws `BadInput` if the scenario is invalid. */
   async casesOf(staged: StagedScenario): Promise<TrialCase[]> {
-    const { scenario, goal, stage } = staged;
-    const rounds = roundsIn(stage, this.#basis, goal);
-    const redundant: TrialStage = usesEachFailure(scenario, this.#basis, goal) ? "asWritten" : "othersAgain";
-    if (rounds.length === 0 || stage === redundant) return [];
+    const { goal, stage } = staged;
+    const rounds = this.#roundsOf(staged);
+    if (rounds.length === 0) return [];
     const groups: readonly TrialGroup[] = STAGE_RUNS[stage].groups;
     const { model } = await this.#compile(staged);
-    const due = model.failures
+    const tested = model.failures
       .map((failure) => ({
         failure: classifyFailure(failure, model.topology),
         losesHome: this.#basis.home.every((centre) =>
           lostCentresOf(failure, model.topology).includes(centre),
         ),
       }))
-      .filter(({ failure }) => isAmong(goal.tested, failure) && groups.includes(groupOf(failure)));
+      .filter(({ failure }) => isAmong(goal.tested, failure));
+    for (const [group, failures] of groupedBy(tested, ({ failure }) => groupOf(failure)))
+      this.#groupSizes.set(group, failures.length);
+    const due = tested.filter(({ failure }) => groups.includes(groupOf(failure)));
     const all = groups.includes("none") ? [{ failure: NO_FAILURE, losesHome: false }, ...due] : due;
     return all.map((tried) => ({ ...staged, ...tried, rounds }));
+  }
+
+  /** Estimates the runs of a stage without compiling it. Until a design has lost its machines, each of today's counts. */
+  expectedRuns(staged: StagedScenario): number {
+    const machineCount = testsMachines(staged.goal) ? this.#basis.model.topology.nodes.length : 0;
+    const sizeOf = (group: TrialGroup): number =>
+      this.#groupSizes.get(group) ?? (group === "machines" ? machineCount : 0);
+    return this.#roundsOf(staged).length * sumOf<TrialGroup>(STAGE_RUNS[staged.stage].groups, sizeOf);
+  }
+
+  /** Reports the runs that the search for a design still expects, or 0 at its end. */
+  estimate(runsLeft: number): void {
+    this.#execution.onEstimate?.("designs", runsLeft);
+  }
+
+  /** Returns none for a stage that the scenario does not need. */
+  #roundsOf({ scenario, goal, stage }: StagedScenario): RunIndex[] {
+    const redundant: TrialStage = usesEachFailure(scenario, this.#basis, goal) ? "asWritten" : "othersAgain";
+    return stage === redundant ? [] : roundsIn(stage, this.#basis, goal);
   }
 
   /**
@@ -140,7 +163,9 @@ export class TrialRunner {
       const failureVariants = batch.filter(({ scenario }) => scenario === trialCase.scenario).length;
       const model = await this.#modelOf(trialCase);
       // Only the search for fixes asks which step of a runbook ended an outage.
-      const options = { ...model.options, runbookCredit: retrials !== undefined };
+      const runbookCredit = retrials !== undefined;
+      const responseTimes = measuresResponseTimes(trialCase.goal.objectives, this.#execution);
+      const options = { ...model.options, runbookCredit, responseTimes };
       models.set(trialCase, { ...model, options, failureVariants });
     }
     const simulated = new Map(
@@ -215,8 +240,7 @@ export class TrialRunner {
     const seed = (stage === "newSeed" || stage === "othersNewSeed") && { seed: `${today.seed}-1` };
     const scope = {
       isComparedWithClusters: tested.includes("anyCluster"),
-      omitsMachines:
-        !groups.includes("machines") || !(tested.includes("anyNode") || tested.includes("anyRack")),
+      omitsMachines: !groups.includes("machines") || !testsMachines(goal),
     };
     const key = JSON.stringify([replications, seed, scope, stage === "asWritten"]);
     const known = this.#compiled.find((entry) => entry.scenario === scenario && entry.key === key);
@@ -239,6 +263,10 @@ function roundsIn(stage: TrialStage, basis: DesignBasis, { objectives, places }:
   // One run can rule a design out only if every objective applies to the worst run.
   const first = objectives.every(({ runsFraction }) => runsFraction === 1) ? 1 : all.length;
   return { first: all.slice(0, first), further: all.slice(first), all }[STAGE_RUNS[stage].runs];
+}
+
+function testsMachines({ tested }: Goal): boolean {
+  return tested.includes("anyNode") || tested.includes("anyRack");
 }
 
 function groupOf({ classes }: ClassifiedFailure): TrialGroup {

@@ -33,8 +33,9 @@ import {
   type StudyOptions,
   wholeNumber,
 } from "../options.js";
+import { planProgress } from "../plan-progress.js";
 import type { Run } from "../program.js";
-import { type ProgressDisplay, withProgress } from "../progress.js";
+import { withProgress } from "../progress.js";
 import { quietPeriod } from "../quiet-period.js";
 import { drainedOption, surviveOption } from "../survive-option.js";
 import type { Terminal } from "../terminal.js";
@@ -256,7 +257,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
           onFailedRuns: (failed) => reportFailures(failed, terminal),
           onSetAside: terminal.err,
           onWriteError: (line) => terminal.err(line),
-          ...(flags.quiet === true ? {} : simulationProgress(display)),
+          ...(flags.quiet === true ? {} : planProgress(display)),
           ...(isSilent ? {} : searchOutput(terminal, flags.simulate !== false)),
         };
         return await (layouts === true ? planLayouts : planNodes)(file, options, execution, terminal);
@@ -327,10 +328,6 @@ async function planLayouts(
 
 function printsText({ quiet, json }: Pick<Flags, "quiet" | "json">): boolean {
   return quiet !== true && json !== true;
-}
-
-function simulationProgress(display: ProgressDisplay): Partial<PlanHooks> {
-  return { onPhase: (phase) => display.begin(phase), onSimulating: (label) => display.progressOf(label) };
 }
 
 /** A search that takes longer than this prints each improvement. A quicker one prints only its result. */
