@@ -51,6 +51,13 @@ import { cheapestVerified } from "./verified-search.js";
 /** In a plan by month, the cheapest nodes for today are only context, and get this part of the search budget. */
 const CONTEXT_EFFORT = 0.05;
 
+/** See `CapacityExecution`. */
+interface AnswerOptions {
+  readonly onFirstAnswer: (plan: MultiPoolPlan) => void;
+  readonly onMainPlan: (plan: MultiPoolPlan) => void;
+  readonly hasSecondPlan: boolean;
+}
+
 /**
  * Finds the cheapest node counts for several pools. For each simulation that fails, a scenario that
  * reproduces the failure is written to the results folder.
@@ -59,10 +66,7 @@ export async function planMultiPool(
   opened: OpenedScenario<PlanOptions>,
   folder: PlanFolder,
   execution: PlanHooks,
-  {
-    onMainPlan,
-    hasSecondPlan,
-  }: { readonly onMainPlan: (plan: MultiPoolPlan) => void; readonly hasSecondPlan: boolean },
+  { onFirstAnswer, onMainPlan, hasSecondPlan }: AnswerOptions,
 ): Promise<MultiPoolPlan> {
   const { options } = opened;
   const { name } = opened.parsed.scenario.metadata;
@@ -206,7 +210,9 @@ export async function planMultiPool(
   if (simulator && options.challenge !== false) folder.enter("challenge");
   const asConfigured = chosen && found.planned ? await withRisks(found, chosen, timeline, context) : found;
   const basis = { setup, planner, timeline, supply, simulator };
-  const plan = hasSecondPlan ? await withSecondPlan(asConfigured, basis, context) : asConfigured;
+  const plan = hasSecondPlan
+    ? await withSecondPlan(asConfigured, basis, context, onFirstAnswer)
+    : asConfigured;
   if (!planRange || plan.report.byMonth === undefined || isStopped()) return plan;
   folder.enter("range");
   onMainPlan(plan);

@@ -38,6 +38,8 @@ export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
 };
 
 export interface CapacityExecution extends PlanHooks {
+  /** Called with the plan for the manifests as they are, before the search for a second answer. Its verdict is final. */
+  readonly onFirstAnswer?: (plan: CapacityPlan) => void;
   /** With `range`: called with the plan for the given growth, before the others are made and its files are written. */
   readonly onMainPlan?: (plan: CapacityPlan) => void;
   /** Set by a caller that reads only the plan for the manifests as they are. */
@@ -116,6 +118,7 @@ async function planIn(
   const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() =>
     isMultiPool
       ? planMultiPool(opened, folder, execution, {
+          onFirstAnswer: (first) => execution.onFirstAnswer?.(withVersion(first)),
           onMainPlan: (main) => execution.onMainPlan?.(withVersion(main)),
           hasSecondPlan: !execution.skipsSecondPlan,
         })

@@ -1,10 +1,11 @@
-/** `seatrial plan` prints its answer before it turns to the side questions of `--layouts` and `--range`. */
-import { join } from "node:path";
+/** `seatrial plan` prints its answer before it turns to the second answer, or to the side questions of `--layouts` and `--range`. */
+import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
 import { planCapacity } from "../../../src/app/experiments/plan.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
 import { CITY, rpo, scenarioOfCompany } from "../../capacity/designs/support.js";
+import { nodePool, sizedWorkload, writeScenario } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();
@@ -55,6 +56,29 @@ it.each([
 it.each([LAYOUTS, RANGE])("plan %s prints one document with --json", async (flags) => {
   const { lines } = await outputAround("", `${flags} --json`);
   expect(lines).toEqual([workspace.read("out/plan.json").trim()]);
+});
+
+it("states the verdict on standard error before it searches for a second answer", async () => {
+  const pools = { a: [nodePool("app", 1, { price: 1 })] };
+  const file = writeScenario(workspace, pools, [sizedWorkload("web", 12, 1), sizedWorkload("big", 1, 3)]);
+  const errors: string[] = [];
+  let early: string[] = [];
+  let output = "";
+  const flags = ["--no-simulate", "--workers=0", "--out", join(workspace.folder, "second")];
+  await main(["plan", resolve(workspace.folder, file), ...flags], {
+    out: () => {},
+    styled: (styled) => {
+      output += styled.map(plainText).join(" ").replace(/\s+/g, " ");
+    },
+    err: (text) => errors.push(text),
+    status: (text) => {
+      if (text.includes("changes that save")) early = [...errors];
+    },
+    width: 80,
+  });
+  const [, label, answer] = /^Verdict \((\w+)\): (.*7 x app.*) Still/.exec(early.at(-1) ?? "") ?? [];
+  expect(output.startsWith(`${label} ${answer}`), `${errors}\n${output}`).toBe(true);
+  expect(output).toMatch(/4 nodes .* would do/);
 });
 
 it("prints nothing with --quiet", async () => {

@@ -7,6 +7,7 @@ import { planFails } from "../../../assessment/exit-code.js";
 import { withDisplayNames } from "../../../base/display-names.js";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanHooks, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
+import { planAnswer } from "../../../report/plan/answer.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
 import {
   bestSoFarLine,
@@ -19,6 +20,7 @@ import {
 } from "../../../report/terminal/plan.js";
 import { planCapacity, planJson } from "../../experiments/plan.js";
 import { EXIT } from "../exit.js";
+import { soFarLine } from "../experiment.js";
 import { reportFailures } from "../failed-runs.js";
 import { interruptible } from "../interrupt.js";
 import { openReport } from "../open-page.js";
@@ -279,6 +281,11 @@ async function planNodes(
   let remainingLines = planLines;
   const found = await planCapacity(file, options, {
     ...execution,
+    onFirstAnswer: (first) => {
+      if (!printsText(options)) return;
+      const { verdict } = planAnswer(first);
+      terminal.err(soFarLine({ verdict, isFinal: true, pending: ["a plan with changed manifests"] }));
+    },
     onMainPlan: (main) => {
       if (printsText(options))
         terminal.styled(withDisplayNames(main.displayNames, () => mainPlanLines(main, terminal.program)));
