@@ -4,6 +4,7 @@ import type { AssessedScenario, AssessOptions } from "../../assessment/assessed-
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import { type ChosenRun, numberedRuns } from "../../assessment/challenge/chosen-runs.js";
 import { turnsOf } from "../../assessment/challenge/failure-runs.js";
+import { restTimesOf } from "../../assessment/challenge/trial-length.js";
 import type { SimulateWorseInput } from "../../assessment/margins/input-margin.js";
 import { type MarginSample, samplesOf } from "../../assessment/margins/samples.js";
 import { findMargins } from "../../assessment/margins/search.js";
@@ -147,7 +148,7 @@ function onPlacement(
   return { files, compiled: { ...compiled, model } };
 }
 
-/** Leaves out the paired runs and the measurements that no sample reads. */
+/** Leaves out what no sample reads: some paired runs, the distributions of response times, and the time after a recovery. */
 function reducedScenario(
   scenario: ScenarioModel,
   replications: readonly number[],
@@ -155,9 +156,10 @@ function reducedScenario(
 ): ScenarioModel {
   const rounds = new Set(replications.map((replication) => roundOf(scenario.model, replication)));
   const responseTimes = objectives.some(isOnLatency);
+  const endsAtRest = restTimesOf({ compiled: scenario, objectives });
   return {
     ...scenario,
-    options: { ...scenario.options, runbookCredit: false, controlRun: false, responseTimes },
+    options: { ...scenario.options, runbookCredit: false, controlRun: false, responseTimes, endsAtRest },
     // A run that is alone in its round has no other to share a warm-up with.
     ...(rounds.size === replications.length && { failureVariants: 1 }),
   };

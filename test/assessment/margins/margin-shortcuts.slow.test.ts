@@ -5,6 +5,7 @@ import { scenarioPlan } from "../../../src/experiments/runner/experiment.js";
 import { type RunProgress, runPlan } from "../../../src/experiments/runner/runner.js";
 import { planRuns } from "../../../src/experiments/runner/runs.js";
 import { app } from "../../outages/company.js";
+import { countWork } from "../../work/count-work.js";
 import { openedOf, rto, specOf } from "../challenge/support.js";
 
 const WEB = "deployment/default/web";
@@ -14,7 +15,7 @@ const LOSS = { name: "a-lost", kind: "power", scope: { centre: "a" }, at: "3m" }
 /** The RTO leaves time for the lost pod's replacement, so only the slow responses until then limit the load. */
 const SPEC = specOf(
   app("web", 2, { pod: LIMITED }),
-  { horizon: "40m", failures: [LOSS], objectives: [rto(WEB, { atMost: "20m" })] },
+  { horizon: "1h", failures: [LOSS], objectives: [rto(WEB, { atMost: "20m" })] },
   { load: [{ busy: "30%" }] },
   { a: 1, b: 1 },
 );
@@ -34,7 +35,10 @@ async function search(unoptimised: boolean) {
     steps.push(reports);
     return (progress: RunProgress) => void reports.push(progress);
   };
-  return { margins: await marginsOf(subject, undefined, { workers: 0, unoptimised, progressOf }), steps };
+  const { result, clusterEvents } = await countWork(() =>
+    marginsOf(subject, undefined, { workers: 0, unoptimised, progressOf }),
+  );
+  return { margins: result, clusterEvents, steps };
 }
 
 let fast: Awaited<ReturnType<typeof search>>;
@@ -45,7 +49,9 @@ beforeAll(async () => {
 it("finds the same margins as with whole runs, also where an overload is the limit", async () => {
   const busy = fast.margins.objectives[0]?.margins.find(({ input }) => input === "busy");
   expect(busy?.missedAt).toBeLessThan(0.6);
-  expect(fast.margins).toEqual((await search(true)).margins);
+  const whole = await search(true);
+  expect(fast.margins).toEqual(whole.margins);
+  expect(fast.clusterEvents).toBeLessThan(whole.clusterEvents);
 });
 
 it("counts each run once, against an estimate of the whole search", () => {
