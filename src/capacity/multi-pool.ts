@@ -175,6 +175,28 @@ export async function planMultiPool(
   const isFeasible = searched.byMonth
     ? searched.byMonth.obstacle === undefined
     : search.counts !== null && searched.settled;
+  const chosen = isFeasible && !isStopped() ? chosenOf(searched, setup, timeline) : undefined;
+  const unexplained: MultiPoolPlan = {
+    kind: "multiPool",
+    isFeasible,
+    folder: folder.path,
+    report: searched,
+    inputs: inputsOf(setup.opened, setup.task.now, setup.model.seed),
+    trials: planner.trials(),
+    unapplied: await unappliedObjectivesOf(setup.opened, setup.cluster.survive),
+    terms: setup.model.terms,
+    planned: chosen && (await unlessInvalid(plannedOf(chosen, folder.path), execution)),
+  };
+  const context = { opened, folder, execution };
+  const challenged = async (plan: MultiPoolPlan): Promise<MultiPoolPlan> => {
+    if (simulator && options.challenge !== false) folder.enter("challenge");
+    return chosen && plan.planned ? withRisks(plan, chosen, timeline, context) : plan;
+  };
+  // The months were challenged as they were confirmed, so their verdict need not wait for the explanations.
+  if (isMonthly && unexplained.planned) {
+    const first = await challenged(unexplained);
+    if (!isStopped()) onFirstAnswer(first);
+  }
   const rules = new RemovableRules(setup.model, setup.policy.without);
   const hasRules = isFeasible && !isStopped() && rules.all.length > 0;
   if (hasRules) folder.enter("ruleCosts");
@@ -186,11 +208,8 @@ export async function planMultiPool(
   const hasFile = isFeasible && !isStopped();
   const breakdown = hasFile ? explained(report, scaled, timeline, rules) : undefined;
   const drain = breakdown && drainSavingOf({ ...solved, report, breakdown });
-  const chosen = hasFile ? chosenOf(report, setup, timeline) : undefined;
   const found: MultiPoolPlan = {
-    kind: "multiPool",
-    isFeasible,
-    folder: folder.path,
+    ...unexplained,
     report: {
       ...report,
       ...(breakdown && { breakdown }),
@@ -200,18 +219,13 @@ export async function planMultiPool(
       ...(hasFile && unevenZonesIn(report, scaled, timeline)),
       ...(hasFile && { headroomAfterLoss: plannedHeadroom(report, scaled, timeline) }),
     },
-    inputs: inputsOf(setup.opened, setup.task.now, setup.model.seed),
     trials: planner.trials(),
-    unapplied: await unappliedObjectivesOf(setup.opened, setup.cluster.survive),
-    terms: setup.model.terms,
-    planned: chosen && (await unlessInvalid(plannedOf(chosen, folder.path), execution)),
+    planned: hasFile ? unexplained.planned : undefined,
   };
-  const context = { opened, folder, execution };
-  if (simulator && options.challenge !== false) folder.enter("challenge");
-  const asConfigured = chosen && found.planned ? await withRisks(found, chosen, timeline, context) : found;
+  const asConfigured = await challenged(found);
   const basis = { setup, planner, timeline, supply, simulator };
   const plan = hasSecondPlan
-    ? await withSecondPlan(asConfigured, basis, context, onFirstAnswer)
+    ? await withSecondPlan(asConfigured, basis, context, isMonthly ? undefined : onFirstAnswer)
     : asConfigured;
   if (!planRange || plan.report.byMonth === undefined || isStopped()) return plan;
   folder.enter("range");

@@ -38,7 +38,10 @@ export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
 };
 
 export interface CapacityExecution extends PlanHooks {
-  /** Called with the plan for the manifests as they are, before the search for a second answer. Its verdict is final. */
+  /**
+   * Called before the search for a second answer, with the plan for the manifests as they are. Its verdict is final. A plan by
+   * month calls it in any case, and before it is explained.
+   */
   readonly onFirstAnswer?: (plan: CapacityPlan) => void;
   /** With `range`: called with the plan for the given growth, before the others are made and its files are written. */
   readonly onMainPlan?: (plan: CapacityPlan) => void;

@@ -77,7 +77,7 @@ export async function withSecondPlan(
   given: MultiPoolPlan,
   basis: FirstPlanBasis,
   context: ChallengeContext,
-  onFirstAnswer: (plan: MultiPoolPlan) => void,
+  onFirstAnswer?: (plan: MultiPoolPlan) => void,
 ): Promise<MultiPoolPlan> {
   const { plan, byMonth } = given.report;
   const peak = byMonth?.months.find(({ month }) => month === byMonth.peak);
@@ -88,7 +88,7 @@ export async function withSecondPlan(
   const sized = { ...inMonth(month, { ...basis, timeline: byMonth && basis.timeline }), counts };
   const excess = await excessOf(sized, given.report.ruleCosts);
   if (excess === undefined) return given;
-  onFirstAnswer(given);
+  onFirstAnswer?.(given);
   context.folder.enter("secondAnswer");
   context.execution.onPhase?.("Searching for changes that save nodes");
   const withExcess = (more: Partial<Excess>): MultiPoolPlan => ({

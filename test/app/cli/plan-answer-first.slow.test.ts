@@ -2,7 +2,8 @@
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
-import { planCapacity } from "../../../src/app/experiments/plan.js";
+import { planCapacity, planVerdict } from "../../../src/app/experiments/plan.js";
+import type { CapacityPlan } from "../../../src/capacity/plan-capacity.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
 import { CITY, rpo, scenarioOfCompany } from "../../capacity/designs/support.js";
 import { nodePool, sizedWorkload, writeScenario } from "../../small-scenario.js";
@@ -79,6 +80,18 @@ it("states the verdict on standard error before it searches for a second answer"
   const [, label, answer] = /^Verdict \((\w+)\): (.*7 x app.*) Still/.exec(early.at(-1) ?? "") ?? [];
   expect(output.startsWith(`${label} ${answer}`), `${errors}\n${output}`).toBe(true);
   expect(output).toMatch(/4 nodes .* would do/);
+});
+
+it("knows the verdict of a plan by month before it explains the plan", async () => {
+  const early: CapacityPlan[] = [];
+  const options = { growth: 0.2, months: 2, replications: 1, out: join(workspace.folder, "months") };
+  const plan = await planCapacity(FILE, options, { workers: 0, onFirstAnswer: (first) => early.push(first) });
+  const verdictOf = (one: CapacityPlan) => {
+    const { status, challenged, headline } = planVerdict(one);
+    return { status, challenged, headline };
+  };
+  expect(early.map(verdictOf)).toEqual([verdictOf(plan)]);
+  expect([...early, plan].map(({ report }) => "breakdown" in report)).toEqual([false, true]);
 });
 
 it("prints nothing with --quiet", async () => {

@@ -284,7 +284,7 @@ async function planNodes(
     onFirstAnswer: (first) => {
       if (!printsText(options)) return;
       const { verdict } = planAnswer(first);
-      terminal.err(soFarLine({ verdict, isFinal: true, pending: ["a plan with changed manifests"] }));
+      terminal.err(soFarLine({ verdict, isFinal: true, pending: ["the details"] }));
     },
     onMainPlan: (main) => {
       if (printsText(options))
