@@ -94,6 +94,7 @@ describe("a cluster", () => {
         declare readonly recorder: never;
         declare readonly actors: never;
         declare readonly earlyEnd: never;
+        declare readonly rest: never;
         readonly network = this.provide("network", new NetworkState(this.core));
 
         protected createStore(): ClusterStore {

@@ -1,22 +1,23 @@
 /**
- * Counts the runs of one challenge, and estimates how many it will take.
+ * Estimates how many runs one challenge will take.
  *
  * A search does not know its length, because each trial decides whether another follows. It does know its passes (passes.ts), so
  * each that is left counts with the mean length of those that have ended. A doubt or a state adds its passes when it is reached.
  */
 
+import { RunCounter } from "../../experiments/runner/run-counter.js";
 import type { RunProgress } from "../../experiments/runner/runner.js";
 
 /** The estimate starts as if these had ended already. The first real passes often have no run at all. */
 const USUAL = { passes: 4, runs: 8 };
 
 export class SearchProgress {
-  readonly #onProgress: (progress: RunProgress) => void;
-  readonly #runs = { begun: 0, finished: 0 };
+  readonly #counter: RunCounter;
+  #begunRuns = 0;
   readonly #passes = { open: 0, ended: USUAL.passes, endedRuns: USUAL.runs };
 
   constructor(onProgress: (progress: RunProgress) => void) {
-    this.#onProgress = onProgress;
+    this.#counter = new RunCounter((counts) => onProgress({ ...counts, resumed: 0 }));
   }
 
   expectPasses(count: number): void {
@@ -35,19 +36,16 @@ export class SearchProgress {
   }
 
   runsBegan(count: number): void {
-    this.#runs.begun += count;
+    this.#begunRuns += count;
   }
 
   runEnded(): void {
     const { open, ended, endedRuns } = this.#passes;
-    const finished = ++this.#runs.finished;
-    // Only `end` reports that nothing is left.
-    const total = Math.max(finished + 1, this.#runs.begun + Math.round((open * endedRuns) / ended));
-    this.#onProgress({ finished, total, resumed: 0 });
+    this.#counter.expect(this.#begunRuns - this.#counter.finished + Math.round((open * endedRuns) / ended));
+    this.#counter.runEnded();
   }
 
   end(): void {
-    const { finished } = this.#runs;
-    if (finished > 0) this.#onProgress({ finished, total: finished, resumed: 0 });
+    this.#counter.end();
   }
 }
