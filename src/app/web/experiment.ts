@@ -100,15 +100,15 @@ async function run(
   return { ...evaluation, ...displayNamesIn(experiment.head), folder: { ...folder, files } };
 }
 
-/** A search does not know its length, so it counts the runs that have ended. */
+/** It counts the runs that have ended. Each step estimates its own end, but the search for fixes does not know its steps. */
 function followUpProgress(
   onProgress: EngineOptions["onProgress"],
 ): Pick<FollowUpOptions, "onPending" | "progressOf"> {
   let [part, runs] = ["", 0];
-  const show = (): void =>
+  const show = (fraction = 0): void =>
     onProgress(
       `${PART_TEXTS[part] ?? `Simulating ${part}`}${runs > 0 ? `: ${counted(runs, "run")} finished` : ""}`,
-      0,
+      part === PENDING.fixes ? 0 : fraction,
     );
   return {
     onPending: ([first]) => {
@@ -118,11 +118,11 @@ function followUpProgress(
     },
     progressOf: () => {
       let reported = 0;
-      return ({ finished }) => {
+      return ({ finished, total }) => {
         if (finished <= reported) return;
         runs += finished - reported;
         reported = finished;
-        show();
+        show(finished / total);
       };
     },
   };
