@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 
 export interface CommandTime {
   readonly cpuUs: number;
-  /** The CPU time until the first output. */
+  /** The CPU time until the first output, or the first line of standard error that states the verdict. */
   readonly answerUs: number;
   readonly wallUs: number;
   /** The largest resident set. */
@@ -20,6 +20,11 @@ const REPORT_CPU_TIME = `
   if (isMainThread) {
     const write = process.stdout.write.bind(process.stdout);
     process.stdout.write = (...parts) => ((answer ??= process.cpuUsage()), write(...parts));
+    const writeError = process.stderr.write.bind(process.stderr);
+    process.stderr.write = (text, ...rest) => {
+      if (String(text).startsWith("Verdict")) answer ??= process.cpuUsage();
+      return writeError(text, ...rest);
+    };
     process.on("exit", () => writeSync(3, JSON.stringify([process.resourceUsage(), answer ?? process.cpuUsage()])));
   }`;
 

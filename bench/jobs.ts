@@ -20,6 +20,10 @@ try {
   measure("design search", ["plan", "docs/examples/designs.yaml", "--layouts"]);
   if (existsSync(JOBS)) {
     measure("tickets study", LONG_JOBS.tickets);
+    measure("with --try-fixes", [...LONG_JOBS.tickets, "--try-fixes"]);
+    // With these nodes, the study passes, so that every objective has margins.
+    measure("with --margins", [...LONG_JOBS.tickets, "--margins", "--nodes", "far/nodes=7"]);
+    measure("its layouts", ["plan", `${JOBS}/tickets/scenario.yaml`, "--layouts"]);
     measureInsurer();
   } else console.log(`The ticket shop and the insurer are skipped, because ${JOBS} is missing.`);
 } finally {
