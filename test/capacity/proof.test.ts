@@ -222,7 +222,7 @@ describe("the simulations of one set of counts", () => {
   ) {
     const verifier = new Verifier(
       plannerOf(),
-      partly<SimulatorSetup>({ opened: { parsed: { scenario: { spec: {} } } } }),
+      partly<SimulatorSetup>({ opened: { parsed: { scenario: { spec: {} } } }, execution: {} }),
     );
     const cases = new Set<string>();
     Object.assign(verifier.simulator, {

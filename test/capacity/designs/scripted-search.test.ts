@@ -64,6 +64,8 @@ function scripted(script: Script) {
     });
   };
   const runner = partly<TrialRunner>({
+    expectedRuns: () => 0,
+    estimate: () => {},
     casesOf: async (staged) =>
       ["a", "b"].map((name) =>
         partly({ ...staged, failure: { name, classes: ["anyNode"] }, rounds: [{}, {}] }),
