@@ -4,7 +4,8 @@
  * A cluster is at rest if its Services answer all requests, its queues are steady, and no runbook or store has work ahead. If
  * nothing in its model has a time of its own (model/stays-at-rest.ts), it stays so until a failure. That is used twice:
  * - A run that is at rest when its first failure begins is its own control run. Without the failure, it would stay as it is.
- * - A trial that is at rest again after its failures can end, if nothing reads the remainder (`RunOptions.endsAtRest`).
+ * - A trial that is at rest again after its failures can end, if nothing reads the remainder (`RunOptions.endsAtRest`), and
+ *   no timer is left that would run out in it.
  *
  * For example, a node fails at 5m in a run of two hours. Its pods are replaced at 11m. The outage is blamed on the failure without
  * a second simulation, and a trial ends at 20m, when the time to settle has passed.
@@ -39,12 +40,28 @@ const QUIET_BEFORE_FAILURE_US = 10 * SECOND;
 /** A container that keeps crashing is restarted within this time, and each restart is a change. */
 const QUIET_AFTER_FAILURE_US = RESTART_MAX_US + MINUTE;
 
+/**
+ * The events that a cluster at rest has again and again, and that only look at its state. Any other is a timer that can still
+ * change something, such as a toleration or a pod's shutdown. One that its owner has abandoned counts too, which only costs time.
+ */
+const ROUTINE_EVENTS: ReadonlySet<EventName> = new Set([
+  "actor",
+  "controller-elector-tick",
+  "load-step",
+  "metrics-scrape",
+  "monitor-pass",
+  "pod-gc",
+  "scheduler-elector-tick",
+  "scheduler-flush",
+]);
+
 export class Rest {
   /** The time of the first failure, if the cluster was at rest then, with all its pods Ready. */
   untilUs: Micros | undefined;
   /** Whether {@link runUntilAtRest} has ended the run. */
   hasEndedRun = false;
   readonly #parts: RestingParts;
+  readonly #horizonUs: Micros;
   readonly #settling: EarlyEnd | undefined;
   #hasFailureBegun = false;
   /** The last write to the API, or change of a request path. */
@@ -53,6 +70,7 @@ export class Rest {
   constructor(parts: RestingParts, model: Model, { endsAtRest }: RunOptions) {
     const { sim, store, traffic, actors } = parts;
     this.#parts = parts;
+    this.#horizonUs = model.horizonUs;
     this.#settling = endsAtRest && new EarlyEnd(sim, endsAtRest, actors, model);
     const noteChange = (): void => {
       this.#changedUs = sim.now;
@@ -83,7 +101,8 @@ export class Rest {
     if (!this.#settling.isSettled) return false;
     const quietAtUs = this.#changedUs + QUIET_AFTER_FAILURE_US;
     if (sim.now < quietAtUs && quietAtUs < endUs) sim.run(quietAtUs);
-    this.hasEndedRun = sim.now < endUs && this.#isAtRest(QUIET_AFTER_FAILURE_US);
+    const hasTimers = sim.nextTimeBesides(ROUTINE_EVENTS) <= this.#horizonUs;
+    this.hasEndedRun = sim.now < endUs && !hasTimers && this.#isAtRest(QUIET_AFTER_FAILURE_US);
     return this.hasEndedRun;
   }
 

@@ -127,6 +127,11 @@ export class Simulation<Name extends string> {
     return this.#list.nextTimeExcept(ignored);
   }
 
+  /** Returns the time of the earliest event of any other kind, in any part, or Infinity. */
+  nextTimeBesides(names: ReadonlySet<Name>): Micros {
+    return this.nextTimeExcept((kind) => names.has(this.#names[kind] as Name));
+  }
+
   /** Removes all scheduled events, and returns them in order. The run cannot continue afterwards. */
   drain(): { readonly name: Name; readonly atUs: Micros }[] {
     return Array.from({ length: this.#list.size }, () => {

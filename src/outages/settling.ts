@@ -18,6 +18,7 @@ import { ownTargets } from "../cluster/cluster-set/member-model.js";
 import type { EntryPointModel, HealthCheck } from "../cluster/entry-points/rules/model.js";
 import { nodesOf } from "../cluster/failures/failure-targets.js";
 import { longestBootUs, repairOf } from "../cluster/failures/node-repairs.js";
+import { containersTerminationUs } from "../cluster/kubelets/termination-time.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import {
   MAX_WAIT_FOR_UNMOUNT_US,
@@ -33,6 +34,7 @@ import { longestReroutingUs } from "../cluster/network/convergence.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { quantile } from "../engine/variates.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
+import { gracePeriodUs } from "../kube/api/pods.js";
 import { unreachableToleratedUs } from "../kube/rules/taint-eviction.js";
 import { managedBy, podSpecOf, subjectOf } from "../kube/rules/workload-kinds.js";
 
@@ -56,8 +58,10 @@ export function settlingUs(model: Model, failure?: Pick<FailureModel, "targets" 
   const reroutingUs = longest([longestReroutingUs(model.topology.routing)]);
   // The storage fails over while the pods wait for their eviction.
   const storageUs = model.storage ? placedFailoverUs(model, model.storage) + MOUNT_RETRY_MAX_US : 0;
+  // A drained pod is replaced, or gives up its role, only once it has stopped.
+  const stoppingUs = slowest((one) => podTimesOf(one).stopUs);
   const replacementUs =
-    Math.max(detectionUs + evictionUs, slowest(providerRepairUs), reroutingUs, storageUs) +
+    Math.max(detectionUs + evictionUs, slowest(providerRepairUs), reroutingUs, storageUs, stoppingUs) +
     slowest(newNodeUs) +
     providerWaitUs(model, failure?.targets) +
     slowest((one) => podTimesOf(one).startUs) +
@@ -154,7 +158,7 @@ function taintingUs(
 }
 
 /** A snapshot has thousands of pods, and a failure for each node. */
-const POD_TIMES = new WeakMap<Model, { readonly evictionUs: Micros; readonly startUs: Micros }>();
+const POD_TIMES = new WeakMap<Model, Readonly<Record<"evictionUs" | "stopUs" | "startUs", Micros>>>();
 
 function podTimesOf(model: Model) {
   const known = POD_TIMES.get(model);
@@ -162,6 +166,7 @@ function podTimesOf(model: Model) {
   const pods = model.objects.filter((object) => podSpecOf(object) !== undefined);
   const times = {
     evictionUs: longest(pods.map(evictionAndDetachUs)),
+    stopUs: longest(pods.map((object) => stopUs(model, object))),
     startUs: longest(pods.map((object) => restartUs(model, object))),
   };
   POD_TIMES.set(model, times);
@@ -172,6 +177,12 @@ function evictionAndDetachUs(object: KubernetesObject): Micros {
   const { tolerations = [], volumes = [] } = podSpecOf(object) ?? {};
   const hasClaim = volumes.some((one) => one.claimName ?? one.ephemeral ?? one.volumeClaimTemplate);
   return unreachableToleratedUs(tolerations) + (hasClaim ? MAX_WAIT_FOR_UNMOUNT_US : 0);
+}
+
+function stopUs({ kubelet }: Model, object: KubernetesObject): Micros {
+  const spec = podSpecOf(object);
+  const { terminationUs } = kubelet.timings?.get(subjectOf(object)) ?? kubelet;
+  return spec ? containersTerminationUs(spec.containers, gracePeriodUs(spec), longestUs(terminationUs)) : 0;
 }
 
 /** Providers repair single nodes only. */

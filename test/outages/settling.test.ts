@@ -29,6 +29,18 @@ describe("the time to settle", () => {
     expect(settlingUs(scenarioOf({ pod: tolerating() }, []).model)).toBe(15 * MINUTE);
   });
 
+  it("includes a shutdown that takes longer than an eviction, as far as its grace period allows", () => {
+    const minutesWith = (terminationGracePeriodSeconds: number): number => {
+      const lifecycle = { preStop: { sleep: { seconds: terminationGracePeriodSeconds } } };
+      const containers = [{ name: "app", image: "app:1", lifecycle }];
+      return (
+        settlingUs(scenarioOf({ pod: { containers, terminationGracePeriodSeconds } }, []).model) / MINUTE
+      );
+    };
+    expect(minutesWith(60)).toBe(15);
+    expect(minutesWith(1800)).toBeGreaterThan(30);
+  });
+
   const readinessProbe = { tcpSocket: { port: 80 }, initialDelaySeconds: 1200 };
   const slowStart = { containers: [{ name: "app", image: "app:1", readinessProbe }] };
   it.each<[string, Setup, object, number]>([

@@ -1,7 +1,9 @@
 import { expect, it } from "vitest";
 import { PlacedVersions } from "../../../src/assessment/challenge/placed-versions.js";
 import { restTimesOf } from "../../../src/assessment/challenge/trial-length.js";
+import { present } from "../../../src/base/assert.js";
 import { MINUTE } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
 import { app } from "../../outages/company.js";
 import { openedOf, rto, specOf } from "./support.js";
 
@@ -47,6 +49,31 @@ it.each([
 ])("keeps its length with %s", async (_, more, workload) => {
   expect(await endMinutesOf(more, workload)).toBeUndefined();
 });
+
+it.each([
+  [300, true],
+  [3600, undefined],
+])(
+  "ends a run whose pods tolerate a node that is not ready for %is: %s",
+  async (tolerationSeconds, hasEnded) => {
+    // Such pods keep serving, so only their timers show that something is still to come.
+    const toleration = {
+      key: "node.kubernetes.io/not-ready",
+      operator: "Exists",
+      effect: "NoExecute",
+      tolerationSeconds,
+    };
+    const fields = { horizon: "2h", failures: [{ ...LOSS, kind: "notReady" }], objectives: [rto(WEB)] };
+    const { version } = await openedOf(
+      specOf(app("web", 6, { pod: { tolerations: [toleration] } }), fields),
+      false,
+    );
+    const { model, policies } = version.compiled;
+    const endsAtRest = present(restTimesOf(version), "the trial may end early");
+    const run = simulate(model, present(policies[0], "there is a policy"), 0, { endsAtRest });
+    expect(run.facts?.hasEndedAtRest).toBe(hasEnded);
+  },
+);
 
 it("compiles each placement to the model that the whole compiler gives", async () => {
   const DB = "statefulset/default/db";
