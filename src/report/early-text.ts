@@ -2,8 +2,8 @@
 
 import type { CertainFail } from "../assessment/challenge/certain-fail.js";
 import { preciseValueText } from "../base/metrics/metric-text.js";
-import { capitalised, nameText } from "../base/words.js";
-import type { FailureOutcome } from "../outages/types.js";
+import { capitalised, listText, nameText } from "../base/words.js";
+import { type FailureOutcome, REQUIREMENTS } from "../outages/types.js";
 import { shownOutcome } from "./failure-groups.js";
 import { missClause } from "./miss-text.js";
 import { NOT_MEASURED, resultCell, rtoCell, storeCell, storeNames } from "./recovery-text.js";
@@ -17,7 +17,12 @@ export function failureRowText(outcome: FailureOutcome): string {
     ...(rtoCell(row) === NOT_MEASURED ? [] : [`RTO of ${nameText(row.of)} ${rtoCell(row)}`]),
     ...(store ? [`RPO of ${storeNames(outcome.stores).get(store.store)} ${storeCell(store, outcome)}`] : []),
   ];
-  const parts = [figures.join(", "), resultCell(outcome)].filter((part) => part !== "");
+  // A bare "missed" would seem to be about the figures.
+  const result = resultCell(outcome);
+  const missed = outcome.missed.map((name) => (name === REQUIREMENTS ? "a requirement" : name));
+  const parts = [figures.join(", "), result === "missed" ? `${listText(missed)} missed` : result].filter(
+    (part) => part !== "",
+  );
   return `${outcome.failure}: ${parts.join("; ")}`;
 }
 

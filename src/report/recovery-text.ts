@@ -199,7 +199,7 @@ export function soFar(text: string, isUnsearched: boolean | undefined): string {
   return isUnsearched ? `${text} so far` : text;
 }
 
-export const UNSEARCHED_NOTE = "So far: not searched for risks after the FAIL.";
+export const UNSEARCHED_NOTE = '"so far" means not searched for risks after the FAIL';
 
 export function isMetSoFar({ result, isUnsearched, atRisk }: RecoveryRow): boolean {
   return result === "met" && isUnsearched === true && !atRisk;

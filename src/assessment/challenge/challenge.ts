@@ -96,17 +96,9 @@ export async function challengeScenario(
   // After a later error in a policy file, no run of the challenge counts, so none is certain to.
   const listener = onFail !== undefined && policy.file === undefined && { onFail: noteFail };
   const options = { ...runner, ...listener, depth, purpose, isWanted, known, progress };
-  const unsearched = { ...emptyRecord, findings: { ...emptyRecord.findings, searches: [] } };
   try {
     const challenge = await challengeInAllStates(opened, version, options);
-    if (challenge === undefined)
-      return (
-        failingRun && {
-          ...unsearched,
-          chosenRuns: [failingRun],
-          omission: missingChallenge({ cause: "stopped" }),
-        }
-      );
+    if (challenge === undefined) return failingRun && recordStoppedAt(failingRun, emptyRecord);
     progress?.end();
     const { chosenRuns, ...findings } = challenge;
     const hasWitness = [...findings.risks, ...findings.untried, ...(findings.deciding ?? [])].length > 0;
@@ -130,7 +122,7 @@ export async function challengeScenario(
       policy: policy.name,
       error: policyErrorOf(error, policy),
     });
-    return { ...unsearched, omission };
+    return { ...emptyRecord, findings: { ...emptyRecord.findings, searches: [] }, omission };
   }
 }
 
@@ -168,6 +160,19 @@ function recordWithoutFindings(version: Version, { name: policy }: PolicyModel):
     chosenRuns: [],
     bases: {},
     ...(lacksFixedTimes(version) && { omission: missingChallenge({ cause: "randomTimes" }) }),
+  };
+}
+
+function recordStoppedAt(
+  failingRun: ChosenRun,
+  { policy, findings, bases }: ChallengeRecord,
+): ChallengeRecord {
+  return {
+    policy,
+    findings: { ...findings, searches: [{ policy, hasEndedAtFail: true }] },
+    chosenRuns: [failingRun],
+    bases,
+    omission: missingChallenge({ cause: "stopped" }),
   };
 }
 

@@ -232,12 +232,15 @@ function judgeRow({ row, workloads }: RowWithBackends, subject: FailureToJudge):
     bounds.filter(({ objective }) => !isWorstUncovered(objective.metric, rowVerdicts)),
   );
   const isSearched = didOccur && wasSearched(search, bounds, verdicts, facts.recovery !== undefined);
+  // The requirements are judged later, and apply to every row.
+  const hasMetSomething =
+    result.result === "met" || (result.result === "none" && facts.recovery !== undefined);
   return {
     ...measured,
     ...result,
     ...(!isCovered && { isUncovered: true }),
     ...(isSearched && { isSearched }),
-    ...(didOccur && search && !isSearched && result.result !== "missed" && { isUnsearched: true }),
+    ...(didOccur && search && !isSearched && hasMetSomething && { isUnsearched: true }),
   };
 }
 

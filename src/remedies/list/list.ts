@@ -22,7 +22,8 @@ export function adviceFor(diagnosis: Diagnosed, causes: RunCauses = []): string 
   return partsOf(diagnosis, wordsOf(diagnosis, causes))
     .map(textOf)
     .filter((text) => text !== "")
-    .join("; also, ");
+    .join("; also, ")
+    .replaceAll("also, also ", "also ");
 }
 
 /** Returns the fixes of the advice, and then those of the other links of the chain and of the cause itself. */

@@ -222,7 +222,7 @@ function notesOf(rows: readonly RecoveryRow[]): string[] {
       rows.some(({ rto }) => rto?.course === "untilRepair" && rto.needsRestore),
       "No recovery: the damaged data is not restored.",
     ],
-    [rows.some(isMetSoFar), UNSEARCHED_NOTE],
+    [rows.some(isMetSoFar), `${UNSEARCHED_NOTE}.`],
     [rows.some(({ wasDown }) => wasDown), "Was down: the Service was already down before the failure."],
     [rows.every(({ store }) => store === null), "There is no RPO, because the scenario describes no data."],
   ] as const;

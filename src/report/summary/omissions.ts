@@ -25,8 +25,9 @@ export function withLabel<Result extends Answer>(
 }
 
 function needsSentence({ cause }: Reason<"unchallenged">, { judgement }: Answer, { status }: Label): boolean {
-  // A WARN for the missing challenge has its own sentence.
-  if (judgement.reasons.some(({ kind }) => kind === "unchallenged")) return false;
+  // A WARN for the missing challenge has its own sentence, but a FAIL outranks it.
+  if (judgement.reasons.some(({ kind }) => kind === "unchallenged"))
+    return status === "fail" && cause === "stopped";
   // Without a label, a single run or an interrupted command claims nothing that needs a reservation.
   return status !== "none" || (cause !== "oneReplication" && cause !== "stopped");
 }

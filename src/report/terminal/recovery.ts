@@ -108,8 +108,11 @@ export function recoverySection(
   const result = hasObjectives || hasRequirements || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
   const runs = failures.map(({ runs: all, sampledRuns = 0 }) => all - sampledRuns);
   const isUnsearched = (failures.length > 1 ? failures : first.rows).some(isMetSoFar);
+  const hasEndedAtFail = objectives.some((objective) => objective.isUnsearched);
   const scope = [
-    isUnsearched && result.length > 0 ? UNSEARCHED_NOTE : "",
+    isUnsearched && result.length > 0
+      ? `${UNSEARCHED_NOTE}${hasEndedAtFail ? " (--fail-on-risk)" : ""}.`
+      : "",
     explanation.decides === undefined ? horizonText(failures) : "",
     failures.length > 1 ? "" : incident || `This is${whenText(first)}.`,
     stepsText(failures),
