@@ -8,7 +8,8 @@ import { type Course, coursesOf, stageCourses } from "../data/run-courses.js";
 import type { FailureResults } from "../data/run-failures.js";
 import { aftermathSentences } from "../disaster-text.js";
 import { assumedSentences } from "../summary/closing-text.js";
-import { tableRemarks } from "../summary/prose.js";
+import { assumptionsText, tableRemarks } from "../summary/prose.js";
+import type { Summary } from "../summary/types.js";
 import { uncoveredNotes } from "../uncovered-text.js";
 import type { SourcedInputs } from "./inputs.js";
 import { type LoadRow, loadRows } from "./load.js";
@@ -47,7 +48,11 @@ export function predictionOf(
   const failures = summary.recovery?.failures ?? [];
   const { rows = [], placeholders = [] } = sourcedInputs ?? {};
   const { sentences, reasons, notes } = summary.opening;
-  const caveats = [summary.unchallenged ?? [], assumedSentences(summary, 0)].flat();
+  const caveats = [
+    summary.unchallenged ?? [],
+    assumedSentences(summary, 0),
+    decidingSentences(summary),
+  ].flat();
   const flags = [summary.improvements && "--try-fixes", summary.margins && "--margins"];
   return {
     detail: [...new Set([...sentences.slice(1), ...reasons, ...notes, ...caveats])].join(" "),
@@ -69,6 +74,15 @@ export function predictionOf(
     hash,
     command: [parts.command(), ...flags].filter(Boolean).join(" "),
   };
+}
+
+/** As many as the terminal's first screen has. The last section lists all. */
+const DECIDING_MAX = 4;
+
+/** People act on a PASS, and many read only the first page. */
+function decidingSentences({ verdict, assumptions }: Summary): string[] {
+  const deciding = assumptions.filter(({ decidesResult }) => decidesResult).slice(0, DECIDING_MAX);
+  return verdict.status === "pass" && deciding.length > 0 ? [assumptionsText({ assumptions: deciding })] : [];
 }
 
 /** A reviewer asks for the disaster and its runbook, even if a smaller failure is nearer to its objective. */
