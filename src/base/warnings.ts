@@ -101,7 +101,7 @@ const ROWS = {
   unsimulatedField: unsimulated("An unknown or unsupported field or setting that may affect the results."),
   unreachedCall: unsimulated("No request reaches a caller that has an objective."),
   differentDrill: unsimulated(
-    "A drill has missed an objective, or differs from the model for no known reason.",
+    "A drill has missed an objective or differs from the model for no known reason, or `init` could not read an objective.",
   ),
   optimisticSetting: unsimulated("The scenario states a better setting than the manifests have."),
   autoscalerWithoutLoad: {

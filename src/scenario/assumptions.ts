@@ -53,7 +53,7 @@ export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problem
     const { text, field, placeholder, unexplained, missed } = entry;
     const entryPath = ["assumptions", index];
     if (unexplained || missed) {
-      // A drill has shown something that the model does not reproduce. That is a problem, and no value that was chosen.
+      // A drill or a table has something that the model does not reproduce. That is a problem, and no value that was chosen.
       const warning = { message: text, warning: "differentDrill" } as const;
       addProblem(place, entryPath, { ...warning, ...(missed && { isMiss: true }) }, problems);
     } else if (placeholder === undefined) {

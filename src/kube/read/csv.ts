@@ -168,7 +168,7 @@ interface CsvOptions {
 /** Returns the line that comes closest to a header, and the required columns that it lacks. */
 export function missingColumns(text: string, required: readonly string[], options: CsvOptions = {}) {
   const { header, missing } = findHeader(withoutFence(text).split(/\r\n|\n|\r/), required, options);
-  return { line: header.line, names: header.names, missing };
+  return { line: header.line, names: header.names, separator: header.separator, missing };
 }
 
 /** Returns the rows below the header. The header must contain the `required` columns, in any order. */
@@ -352,7 +352,10 @@ interface CsvRecord {
 const CELL_LINES_MAX = 50;
 
 /** Yields the records of the text. A record spans several lines if a quoted cell contains line breaks. */
-function* recordsOf(lines: readonly string[], separator: string): Generator<CsvRecord, void, undefined> {
+export function* recordsOf(
+  lines: readonly string[],
+  separator: string,
+): Generator<CsvRecord, void, undefined> {
   const csv = new CsvLines(lines, separator);
   for (let index = 0; index < lines.length; index++) {
     const line = index + 1;

@@ -136,7 +136,7 @@ const assumption = z.strictObject({
   decidesResult: optional(flag, "If `true`, the summary states it beside the verdict.", false),
   unexplained: optional(
     flag,
-    "If `true`, `text` is something that a drill has shown and the model lacks, so that no result is a PASS.",
+    "If `true`, `text` is something that the model lacks, such as a finding of a drill or an objective that `init` could not read, so that no result is a PASS.",
     false,
   ),
   missed: optional(

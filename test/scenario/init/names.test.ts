@@ -3,7 +3,7 @@ import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { named } from "../../../src/scenario/init/name.js";
 import { parseSites } from "../../../src/scenario/init/study/sites.js";
-import { usualProfileOf } from "../../../src/scenario/init/table/databases.js";
+import { storeIn } from "../../../src/scenario/init/table/databases.js";
 import { readTables } from "../../../src/scenario/init/table/table.js";
 
 function read(column: string, ...rows: readonly string[]) {
@@ -82,6 +82,17 @@ describe("A row without a profile", () => {
     ["Redis缓存", "redis-sentinel"],
     ["kafka", "kafka"],
     ...[
+      "订单库",
+      "消息队列",
+      "Kundedatabase",
+      "Kunddatabas",
+      "Kundendatenbank",
+      "Baza danych",
+      "База данных",
+      "БД клиентов",
+      "顧客データベース",
+    ].map((name) => [name, "patroni"] as const),
+    ...[
       "postgres-exporter",
       "redis-commander",
       "db-migrator",
@@ -89,13 +100,18 @@ describe("A row without a profile", () => {
       "数据库监控",
       "Orders (PostgreSQL)",
       "vault",
+      "仓库",
+      "库存",
+      "知识库",
+      "代码库",
+      "База знаний",
       "feedback",
     ].map((name) => [name, undefined] as const),
-  ])("named %s gets the profile %s", (name, profile) => expect(usualProfileOf(name)).toBe(profile));
+  ])("named %s gets the profile %s", (name, profile) => expect(storeIn(name)?.profile).toBe(profile));
 
   it("is no store if it says so, and keeps a stated profile", () => {
     const { table } = read("profile", "postgres;", "redis;stateless", "mysql;galera");
-    expect(table.map(({ profile, isProfileGuessed }) => [profile, isProfileGuessed])).toEqual([
+    expect(table.map(({ profile, guessedFrom }) => [profile, guessedFrom !== undefined])).toEqual([
       ["patroni", true],
       ["", false],
       ["galera", false],
@@ -111,6 +127,7 @@ describe("An objective in a cell", () => {
     ["RPO (node or centre)", "≤ 1h 30m", { localRpo: 5400e6 }],
     ["RTO (h)", "0:15:00", { rto: 900e6 }],
     ["RTO", "n/a", {}],
+    ["RTO (мин)", "15", { rto: 900e6 }],
   ])("below %s is read from %s", (header, cell, objectives) =>
     expect(read(header, `web;${cell}`)).toMatchObject({ table: [{ objectives }], messages: [] }),
   );

@@ -2,7 +2,9 @@ import { describe, expect, it } from "vitest";
 import { boundsAny } from "../../../src/base/objective-subjects.js";
 import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
 import { summaryRow } from "../../../src/experiments/statistics/summary.js";
+import { rpoBounds, unmeasuredRpos } from "../../../src/scenario/init/study/own-objectives.js";
 import { untestedColumns } from "../../../src/scenario/init/study/questions.js";
+import type { Store } from "../../../src/scenario/init/study/stores.js";
 import type { TableService } from "../../../src/scenario/init/table/table.js";
 import { partly } from "../../hand-made.js";
 import { studyOf, THREE_CENTRES } from "./generated-study.js";
@@ -51,7 +53,11 @@ describe("A study of a table with objectives", () => {
 
   it("says beside the verdict that an RPO has no store, and that a cell is no duration", () => {
     const untested = expect.stringMatching(/RPO of help .*not tested/);
-    expect(warnings).toEqual([expect.stringContaining("Gold"), untested]);
+    expect(warnings).toEqual([
+      expect.stringContaining("Gold"),
+      untested,
+      expect.stringMatching(/so orders must .*4m.*Local RTO/),
+    ]);
     expect(compiled.assumptions).toContainEqual(
       expect.objectContaining({ text: expect.stringContaining("applies to web"), decidesResult: true }),
     );
@@ -85,6 +91,35 @@ describe("A study of a table with objectives", () => {
       untestedColumns([{ name: "x", centres: [...centres] }], [partly<TableService>({ objectives })]),
     ).toEqual([expect.stringContaining(word)]),
   );
+});
+
+describe("The RPO of a stateless row", () => {
+  const WITH_PRIMARY = partly<Store["application"]>({ serves: "primary", members: [] });
+  const stores = [partly<Store>({ of: "statefulset/db", isCache: false, application: WITH_PRIMARY })];
+  const callees = new Map([
+    ["deployment/a", ["deployment/b"]],
+    ["deployment/b", ["statefulset/db"]],
+  ]);
+
+  it.each([
+    [0, 300, { atMostUs: 0, replaces: true, sources: ["a"] }],
+    [300, 60, { atMostUs: 60, replaces: true, sources: ["b"] }],
+    [300, undefined, { atMostUs: 300, replaces: true, sources: ["a"] }],
+    [undefined, 300, { atMostUs: 300, replaces: false, sources: ["b"] }],
+  ])("of %s passes through a row with %s", (a, b, bound) => {
+    const table = Object.entries({ a, b }).map(([name, rpo]) =>
+      partly<TableService>({ name, key: name, profile: "", objectives: rpo === undefined ? {} : { rpo } }),
+    );
+    expect(rpoBounds(table, "rpo", stores, callees)).toMatchObject([bound]);
+    expect(unmeasuredRpos(table, stores, callees)).toEqual([]);
+  });
+});
+
+it("prevents a PASS while a cell that may be a duration is unread", () => {
+  const { compiled } = studyOf("city=a,b", "name,replicas,cpu,memory,RTO\nweb,2,1,1Gi,15 mionaid");
+  expect(compiled.unmodelled).toMatchObject([
+    { message: expect.stringMatching(/mionaid.*web.*spec.objectives/) },
+  ]);
 });
 
 describe("An objective with exceptions", () => {

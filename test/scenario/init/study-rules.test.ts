@@ -273,11 +273,8 @@ describe("The stores of a study", () => {
 
   it("are missed with a warning if their row has no profile", () => {
     const table = [
-      { name: "web", label: "web", profile: "" },
-      { name: "kafka", label: "kafka", profile: "" },
-      { name: "kafka-exporter", label: "kafka-exporter", profile: "" },
-      { name: "redis", label: "redis", profile: "", isDeclaredStateless: true },
-      { name: "mysql", label: "mysql", profile: "galera" },
+      { name: "web", mayBeStore: false },
+      { name: "kafka", mayBeStore: true },
     ];
     expect(statelessRows(partly<ClusterFacts>({ table }))).toEqual([
       expect.stringContaining("treats kafka as stateless"),

@@ -158,6 +158,23 @@ describe("a column of technologies", () => {
     ["Application", "Apache Kafka", "kafka"],
     ["Engine", "MariaDB (Galera)", "galera"],
     ["Technology", "Oracle 19c", "patroni"],
+    ...[
+      "Oracle RAC",
+      "PostgreSQL (RDS)",
+      "Postgres Pro",
+      "MS SQL 2019",
+      "达梦",
+      "TiDB",
+      "SAP HANA",
+      "IBM MQ",
+      "PostgreSQL + PgBouncer",
+      "Oracle (2 node)",
+    ].map((cell) => ["Technology", cell, "patroni"]),
+    ["Technology", "MySQL 8.0 主从半同步", "mysql-replication"],
+    ["Technology", "Redis Cluster 7 with TLS", "redis-cluster"],
+    ["Technology", "Java + MySQL client", ""],
+    ["Technology", "Oracle WebLogic", ""],
+    ["Technology", "RabbitMQ (Erlang)", "rabbitmq"],
     ["Technology", "Kafka Connect", ""],
     ["Technology", '"Redis, Kafka"', ""],
     ["Database", "PostgreSQL", ""],
@@ -172,7 +189,7 @@ describe("a column of technologies", () => {
     const { warnings } = read(withAmounts("name,Technology", "a,Java", "b,Redis", "c,SAP", "d,-"));
     expect(warnings).toEqual([
       expect.stringMatching(/^t:3: .*"Redis".*redis-sentinel/),
-      expect.stringMatching(/^t:4: .*"SAP"/),
+      expect.stringMatching(/^t:4: .*"SAP".* c is taken as stateless/),
     ]);
   });
 
@@ -185,6 +202,68 @@ describe("a column of technologies", () => {
     const { rows, errors, warnings } = read("name,Technology,replicas,cpu,memory\na,Redis,2-4,1,1Gi");
     expect([rows[0]?.profile, errors, warnings]).toEqual(["", [], [expect.stringMatching(/"Redis".*range/)]]);
   });
+});
+
+describe("a row without a profile", () => {
+  it.each([
+    ["x,,,5m", "rpo", false],
+    ["x,Zope,,5m", "rpo", false],
+    ["x,Java,,5m", undefined, false],
+    ["x,stateless,,5m", undefined, false],
+    ["x,,z,5m", undefined, false],
+    ["x,,,", undefined, true],
+    ["postgres-exporter,,,5m", undefined, true],
+    ["订单库,,,", "name", false],
+    ["订单库,Java,,", undefined, false],
+    ["订单库,,z,", undefined, true],
+  ])(
+    "that is called and has the cells %s is a store by its %s, or may be one: %s",
+    (row, guessedFrom, mayBeStore) => {
+      const { rows } = read(
+        withAmounts("name,Technology,calls,RPO", `web,,${row.split(",")[0]},0`, row, "z,,,"),
+      );
+      expect(rows.slice(0, 2)).toMatchObject([
+        { profile: "", mayBeStore: false },
+        { guessedFrom, mayBeStore },
+      ]);
+    },
+  );
+
+  it("may be a store if its name says so, despite a range of replicas", () =>
+    expect(read("name,replicas,cpu,memory\nkafka,2-4,1,1Gi").rows).toMatchObject([
+      { profile: "", mayBeStore: true },
+    ]));
+});
+
+describe("two columns for one objective", () => {
+  it.each([
+    ["服务名称,副本数,资源,,同城灾备,,异地灾备,", "服务名称,副本数,CPU,内存,RTO,RPO,RTO,RPO"],
+    ["服务名称,副本数,资源,,同城灾备,,异地灾备,", ",,CPU,内存,RTO,RPO,RTO,RPO"],
+    ["name,pods,cpu,memory,High availability,,DR,", "name,pods,cpu,memory,RTO,RPO,RTO,RPO"],
+    ["name,pods,cpu,memory,HA,,Disaster recovery,", ",,,,RTO,RPO,RTO,RPO"],
+  ])("are told apart by %s above %s", (upper, lower) =>
+    expect(read(`Title\n${upper}\n${lower}\na,3,1,1Gi,5s,0,2h,1m`)).toMatchObject({
+      rows: [{ objectives: { localRto: 5e6, localRpo: 0, rto: 7200e6, rpo: 60e6 } }],
+      errors: [],
+      warnings: [],
+    }),
+  );
+
+  it("give the stricter value otherwise", () =>
+    expect(read(withAmounts("name,RTO,RTO (min)", "a,1h,5", "b,1m,5", "c,,5"))).toMatchObject({
+      rows: [300e6, 60e6, 300e6].map((rto) => ({ objectives: { rto } })),
+      errors: [],
+      warnings: [expect.stringContaining("Local RTO")],
+    }));
+});
+
+it.each([
+  ["Start-up (mm:ss)", "01:30", []],
+  ["Start-up (min)", "1:30", []],
+  ["Start-up", "1:30", [expect.stringContaining("mm:ss")]],
+])("reads a start-up time with one colon only if its header says how: %s", (header, cell, expected) => {
+  const { rows, errors } = read(withAmounts(`name,${header}`, `a,${cell}`));
+  expect([errors, rows[0]?.startupUs === 90e6]).toEqual([expected, expected.length === 0]);
 });
 
 describe("a column of environments", () => {
@@ -210,6 +289,9 @@ describe("a column of environments", () => {
   });
 
   it("leaves all rows if their names differ", () => {
-    expect(read(withAmounts("name,env", "a,prod", "a-test,test")).names).toEqual(["a", "a-test"]);
+    expect(read(withAmounts("name,env", "a,prod", "a-test,test"))).toMatchObject({
+      names: ["a", "a-test"],
+      warnings: [expect.stringMatching(/"prod".*--environment/)],
+    });
   });
 });

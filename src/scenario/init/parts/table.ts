@@ -45,13 +45,13 @@ export function tablePart(facts: ClusterFacts): Contribution {
 }
 
 function guessedProfiles(table: readonly TableService[]): Contribution {
-  const rows = table.filter(({ isProfileGuessed }) => isProfileGuessed);
+  const rows = table.filter(({ guessedFrom }) => guessedFrom !== undefined);
   if (rows.length === 0) return {};
   return {
     spec: { applications: { rules: rows.map((row) => ({ of: workloadOf(row), profile: row.profile })) } },
-    comments: { "applications.rules": "REPLACE: a profile that is guessed from the name of its row" },
+    comments: { "applications.rules": "REPLACE: a profile that is guessed from its row" },
     assumptions: rows.map((row) => ({
-      text: `${row.name} is a store with the profile ${row.profile}, guessed from its name (if it holds no data, write stateless in a column "profile")`,
+      text: `${row.name} is a store with the profile ${row.profile}, guessed from ${row.guessedFrom === "name" ? "its name" : "its RPO and its calls"} (if it holds no data, write stateless in a column "profile")`,
       field: `applications.rules[${workloadOf(row)}].profile`,
       placeholder: row.profile,
     })),

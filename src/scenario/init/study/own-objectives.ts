@@ -2,17 +2,18 @@
  * Turns the RTOs and RPOs in a table's rows into objectives on workloads and stores.
  *
  * An RTO is measured at requests, so a row with its own RTO gets users, also if it is otherwise only called (users.ts). An RPO is
- * measured at a store. That of a stateless row therefore bounds the stores that the row needs, directly or through rows
- * without an RPO. Of several bounds, the strictest counts. The study's general objective leaves a store out only if all its callers have their own.
+ * measured at a store. That of a stateless row therefore bounds all stores that the row needs, whatever the RPO of the rows
+ * between them. Of several bounds, the strictest counts. The study's general objective leaves a store out only if the store has
+ * its own RPO, or if no request reaches it from a first row without one.
  *
  * For example, `reports` may lose a day of data, and calls `warehouse` and `orders-db`. `orders` has no RPO, and calls `orders-db`
  * too. `warehouse` may then lose a day, and `orders-db` must still meet the study's RPO.
  */
 import type { Micros } from "../../../base/units/time.js";
 import { listText } from "../../../base/words.js";
-import type { Contribution } from "../part.js";
+import type { Guess } from "../part.js";
 import { workloadOf } from "../parts/table.js";
-import { hasUnreadObjective, type ObjectiveColumn } from "../table/objectives.js";
+import type { ObjectiveColumn } from "../table/columns.js";
 import type { TableService } from "../table/table.js";
 import { hasWriteLog, type Store } from "./stores.js";
 
@@ -44,11 +45,10 @@ export function rpoBounds(
   const withoutOwn = reached(
     entriesOf(callees).filter((of) => !hasOwn(of)),
     callees,
-    (of) => !hasOwn(of),
   );
   const callers = stated
     .filter(({ of }) => !isStore(of))
-    .map((one) => ({ ...one, needs: reached([one.of], callees, (of) => !hasOwn(of)) }));
+    .map((one) => ({ ...one, needs: reached([one.of], callees) }));
   return stores.filter(hasWriteLog).flatMap((store): OwnBound | [] => {
     const workloads = workloadsOf(store);
     const own = stated.filter(({ of }) => workloads.includes(of));
@@ -74,7 +74,7 @@ export function unmeasuredRpos(
   const rows = (["rpo", "localRpo"] as const).flatMap((column) => {
     const stated = statedIn(table, column);
     return stated.filter((row) => {
-      const needs = reached([row.of], callees, (of) => stated.every((one) => one.of !== of));
+      const needs = reached([row.of], callees);
       const isBounded = (store: Store): boolean =>
         workloadsOf(store).some((of) => (store.isCache ? of === row.of : needs.has(of)));
       return !stores.filter(hasWriteLog).some(isBounded);
@@ -84,17 +84,34 @@ export function unmeasuredRpos(
   return rows.length === 0
     ? []
     : [
-        `the RPO of ${names} is not tested, because an RPO needs a store with a primary: the row itself, or one that it calls`,
+        `the RPO of ${names} is not tested, because its calls reach no store with a primary; list its database in the column "calls", or give the row a profile`,
       ];
 }
 
-/** The warning of `init` is soon gone, and the objective that was meant may be stricter than the study's. */
-export function unreadObjectives(table: readonly TableService[]): Contribution {
-  const names = table.flatMap(({ name, cells, objectives }) =>
-    hasUnreadObjective(cells, objectives) ? name : [],
+/**
+ * The warning of `init` is soon gone, and the objective that was meant may be stricter than the study's. A class such as "Gold" is
+ * stated beside the verdict. What may be a duration prevents a PASS.
+ */
+export function unreadObjectives(table: readonly TableService[]): Guess[] {
+  const cells = table.flatMap(({ name, unreadObjectives }) =>
+    unreadObjectives.map((one) => ({ name, ...one })),
   );
-  const text = `the study's objective applies to ${listText(names)}, for which the table has no duration`;
-  return { assumptions: names.length === 0 ? [] : [{ text, field: "objectives[0]", decidesResult: true }] };
+  const unclear = cells.flatMap(({ name, text, header, isUnclear }) =>
+    isUnclear ? `${header} ${JSON.stringify(text)} of ${name}` : [],
+  );
+  const classes = [...new Set(cells.flatMap(({ name, isUnclear }) => (isUnclear ? [] : name)))];
+  const field = "objectives[0]";
+  const ofUnclear: Guess = {
+    text: `the table's ${listText(unclear)} could not be read, and may be stricter than the study's; correct the table and run init again, or set it in spec.objectives and delete this line`,
+    field,
+    unexplained: true,
+  };
+  const ofClasses: Guess = {
+    text: `the study's objective applies to ${listText(classes)}, for which the table has no duration`,
+    field,
+    decidesResult: true,
+  };
+  return [...(unclear.length > 0 ? [ofUnclear] : []), ...(classes.length > 0 ? [ofClasses] : [])];
 }
 
 function statedIn(table: readonly TableService[], column: ObjectiveColumn) {
@@ -115,16 +132,13 @@ function entriesOf(callees: Callees): string[] {
   const below = reached(
     callers.filter((of) => !called.has(of)),
     callees,
-    () => true,
   );
   return callers.filter((of) => !called.has(of) || !below.has(of));
 }
 
-/** Follows the calls of `starts`, and of each further workload that `passes` accepts. */
-function reached(starts: readonly string[], callees: Callees, passes: (of: string) => boolean): Set<string> {
+/** Returns `starts`, and all that they call directly or indirectly. */
+function reached(starts: readonly string[], callees: Callees): Set<string> {
   const found = new Set(starts);
-  for (const caller of found)
-    if (starts.includes(caller) || passes(caller))
-      for (const callee of callees.get(caller) ?? []) found.add(callee);
+  for (const caller of found) for (const callee of callees.get(caller) ?? []) found.add(callee);
   return found;
 }

@@ -1,5 +1,6 @@
 /** The failures that a study tries, and the objectives for them. */
-import { formatDuration, MINUTE, type Micros } from "../../../base/units/time.js";
+import { assert } from "../../../base/assert.js";
+import { formatDuration, MINUTE, type Micros, parseDuration } from "../../../base/units/time.js";
 import { listText, nameText } from "../../../base/words.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
@@ -163,6 +164,21 @@ export function untestedColumns(sites: readonly Site[], table: readonly TableSer
   return centresOf(sites).length === 2 && isStated("ordinary")
     ? ["the table's local objectives cover only a node, because the loss of one of two centres is a disaster"]
     : [];
+}
+
+/** A row that may be down for days after a disaster must still meet the study's RTO for a node, which its author may not expect. */
+export function looseRtos(sites: readonly Site[], table: readonly TableService[]): string[] {
+  const { rto } = BOUNDS.ordinary;
+  const boundUs = parseDuration(rto);
+  assert(boundUs !== undefined, "the study's RTO is a duration");
+  const names = table.flatMap(({ name, objectives }) =>
+    objectives.localRto === undefined && objectives.rto !== undefined && objectives.rto > boundUs ? name : [],
+  );
+  if (names.length === 0 || failuresOf(sites).disaster.length === 0) return [];
+  const failures = centresOf(sites).length > 2 ? "a node, a link or a centre" : "a node";
+  return [
+    `the table's RTO covers only a disaster, so ${listText(names)} must recover from the loss of ${failures} within the study's ${rto}; to allow more, fill in a column "Local RTO"`,
+  ];
 }
 
 function failuresOf(sites: readonly Site[]): Record<keyof typeof BOUNDS, Failures> {

@@ -4,7 +4,7 @@ import { listText, nameText } from "../../../base/words.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import { imageName, isDataStoreName } from "../../applications/data-stores.js";
+import { imageName } from "../../applications/data-stores.js";
 import { settingsOf } from "../../applications/detect.js";
 import { standaloneApplication } from "../../applications/single-stores.js";
 import { unrecognised } from "../../applications/unrecognised.js";
@@ -14,7 +14,7 @@ import type { ApplicationSettings, ApplicationsInput } from "../../schema/applic
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
 import { workloadOf } from "../parts/table.js";
-import { USUAL_PROFILES, usualProfileOf } from "../table/databases.js";
+import { USUAL_PROFILES } from "../table/databases.js";
 import type { TableService } from "../table/table.js";
 import { itemPaths, MARK, marked } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
@@ -56,14 +56,12 @@ export function guessedRules({ applications }: ClusterFacts, stated: readonly Ru
   });
 }
 
-/** A row without a profile is a Deployment, which survives every disaster. These have a range of replicas, or an unusual product. */
+/** A row without a profile is a Deployment, which survives every disaster. */
 export function statelessRows({ table = [] }: ClusterFacts): string[] {
-  const names = table.flatMap(({ name, label, profile, isDeclaredStateless }) =>
-    profile === "" && !isDeclaredStateless && (isDataStoreName(name) || usualProfileOf(label)) ? name : [],
-  );
+  const names = table.flatMap(({ name, mayBeStore }) => (mayBeStore ? name : []));
   if (names.length === 0) return [];
   return [
-    `the study treats ${listText(names)} as stateless; give a database or broker its product in a column "profile"`,
+    `the study treats ${listText(names, Infinity)} as stateless, without an RPO; in a column "profile", write "database", a product or "stateless"`,
   ];
 }
 
@@ -170,14 +168,12 @@ export function profileMarks(
   { spec, comments = {} }: Contribution,
   table: readonly TableService[],
 ): Contribution {
-  const guessed = table.filter(({ isProfileGuessed }) => isProfileGuessed).map(workloadOf);
+  const guessed = table.filter(({ guessedFrom }) => guessedFrom !== undefined).map(workloadOf);
   const lines = itemPaths("applications.rules", spec?.applications?.rules ?? [], ({ of }) =>
     guessed.includes(String(of)),
   );
   const commentOf = (line: string): string =>
-    [`${MARK}the profile, which is guessed from the name`, comments[line]?.replace(MARK, "")]
-      .filter(Boolean)
-      .join("; ");
+    [`${MARK}the profile, which is guessed`, comments[line]?.replace(MARK, "")].filter(Boolean).join("; ");
   return { comments: Object.fromEntries(lines.map((line) => [line, commentOf(line)])) };
 }
 

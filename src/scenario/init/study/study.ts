@@ -30,7 +30,7 @@ import { actors, runbookUs, runbookWarnings } from "./actors.js";
 import { furtherQuestions, type Question } from "./alternatives.js";
 import { infrastructure, otherZoneWarnings } from "./infrastructure.js";
 import { unmeasuredRpos, unreadObjectives } from "./own-objectives.js";
-import { failures, objectives, untestedColumns } from "./questions.js";
+import { failures, looseRtos, objectives, untestedColumns } from "./questions.js";
 import { studyRunbooks } from "./recovery.js";
 import { centresOf, type Site } from "./sites.js";
 import { guessedRules, profileMarks, statelessRows, storeData, storeRules, studyStores } from "./stores.js";
@@ -106,7 +106,15 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
   const callees = calleesIn(facts, model);
   const stateless = statelessRows(facts);
   const untested = [...untestedColumns(sites, table), ...unmeasuredRpos(table, stores, callees)];
+  // The first screen has room for only the first few.
+  const doubts: Guess[] = [
+    // An assumption on the whole list would mark the objectives as generated.
+    ...untested.map((text): Guess => ({ text, field: "objectives[0]", decidesResult: true })),
+    ...stateless.map((text): Guess => ({ text, field: "workload.manifests", decidesResult: true })),
+    ...unreadObjectives(table),
+  ];
   const study = combined([
+    { assumptions: doubts },
     users(facts, model, sites),
     {
       ...cluster,
@@ -121,10 +129,6 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     ),
     actors(runbooks),
     objectives(sites, stores, table, callees),
-    { assumptions: stateless.map((text) => ({ text, field: "workload.manifests", decidesResult: true })) },
-    unreadObjectives(table),
-    // An assumption on the whole list would mark the objectives as generated.
-    { assumptions: untested.map((text) => ({ text, field: "objectives[0]", decidesResult: true })) },
     ...sites.map(({ displayNames }) => displayNamesPart(displayNames)),
     failures(facts, sites, model, Math.max(0, ...runbooks.map(runbookUs))),
     {
@@ -149,7 +153,7 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     warnings: [
       ...otherZoneWarnings(facts),
       ...warnings,
-      ...[...stateless, ...untested].map((text) => `warning: ${text}`),
+      ...[...stateless, ...untested, ...looseRtos(sites, table)].map((text) => `warning: ${text}`),
       ...runbookWarnings(runbooks, stores),
     ],
   };

@@ -56,7 +56,7 @@ const GLOSSARY: readonly (readonly [english: string, chinese: string])[] = [
   ["disaster", "灾难 災難 灾备 災備 容灾 容災 异地 異地"],
   ["site", "站点 站點"],
   // In "two sites, three centres", 同城 (same city) stands for the loss of one centre.
-  ["local", "本地 同城 高可用"],
+  ["local", "本地 同城 高可用 同城灾备 同城災備 同城容灾 同城容災 同城双活 本地灾备 本地容灾"],
   ["node", "节点 節點"],
   ["centre", "中心 数据中心 机房 機房"],
   ["zone", "可用区 可用區"],

@@ -4,6 +4,7 @@
  */
 import { halfWidth } from "../../../kube/read/chinese-cells.js";
 import { withEnglishWords } from "./chinese-words.js";
+import { TIME_UNITS } from "./time-units.js";
 
 export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
 
@@ -30,13 +31,6 @@ const OF_OBJECTIVE =
   "recovery|time|point|objective|target|required|max(?:imum)?|for|of|in|an?|any|or|and|loss";
 const OF_DISASTER = new RegExp(`^(?:${OF_OBJECTIVE}|disaster|dr|site|region|city)$`);
 const OF_NODE_OR_CENTRE = new RegExp(`^(?:${OF_OBJECTIVE}|local|ha|node|cent(?:re|er)|zone|az)$`);
-/** In seconds. */
-const OBJECTIVE_UNITS = [
-  [/^(?:s|secs?|seconds?)$/, 1],
-  [/^(?:m|mins?|minutes?)$/, 60],
-  [/^(?:h|hrs?|hours?)$/, 3600],
-  [/^(?:d|days?)$/, 86_400],
-] as const;
 
 export const COLUMNS = {
   name: {
@@ -75,7 +69,7 @@ export const COLUMNS = {
   /** In seconds. */
   startup: {
     names: /^(?:startup|start|boot)$/,
-    fillers: /^(?:up|time|duration|in)$/,
+    fillers: /^(?:up|time|duration|in|mm|ss)$/,
     units: [
       [/^ms$/, 0.001],
       [/^(?:s|secs?|seconds?)$/, 1],
@@ -96,17 +90,32 @@ export const COLUMNS = {
     ],
   },
   /** The objectives for a disaster. They come first, so that "RTO" alone is one of them. */
-  rto: { names: /^rto$/, fillers: OF_DISASTER, units: OBJECTIVE_UNITS },
-  rpo: { names: /^rpo$/, fillers: OF_DISASTER, units: OBJECTIVE_UNITS },
+  rto: { names: /^rto$/, fillers: OF_DISASTER, units: TIME_UNITS },
+  rpo: { names: /^rpo$/, fillers: OF_DISASTER, units: TIME_UNITS },
   /** The objectives for the loss of a node or a centre, as in "Local RTO" or "RTO (node or centre)". */
-  localRto: { names: /^rto$/, fillers: OF_NODE_OR_CENTRE, units: OBJECTIVE_UNITS },
-  localRpo: { names: /^rpo$/, fillers: OF_NODE_OR_CENTRE, units: OBJECTIVE_UNITS },
+  localRto: { names: /^rto$/, fillers: OF_NODE_OR_CENTRE, units: TIME_UNITS },
+  localRpo: { names: /^rpo$/, fillers: OF_NODE_OR_CENTRE, units: TIME_UNITS },
   /** What the output calls a service whose name column holds its Kubernetes name. */
   displayName: { names: /^display(?:name)?$/, fillers: /^(?:name|service|app|application)$/ },
   environment: { names: /^(?:environment|env)$/, fillers: /^(?:name|deployment)$/ },
 } satisfies Record<string, Column>;
 
 export type ColumnName = keyof typeof COLUMNS;
+
+export const OBJECTIVE_COLUMNS = ["rto", "rpo", "localRto", "localRpo"] as const;
+
+export type ObjectiveColumn = (typeof OBJECTIVE_COLUMNS)[number];
+
+export function isObjectiveColumn(column: string): boolean {
+  return OBJECTIVE_COLUMNS.some((name) => name === column);
+}
+
+/** Whether a cell above the headers of objectives, such as "High availability", is about the loss of a node or a centre. */
+export function isLocalGroup(text: string): boolean {
+  const has = (pattern: RegExp): boolean => wordsOf(text).some((word) => pattern.test(word));
+  if (has(/^(?:local|ha)$/)) return true;
+  return has(/^(?:availability|node|cent(?:re|er)|zone|az)$/) && !has(/^(?:disaster|dr|site|region|remote)$/);
+}
 
 /** Returns the column of each header cell, or "" if it is unknown. `layout.ts` corrects this by the cells below. */
 export function columnNames(cells: readonly string[]): string[] {
@@ -143,6 +152,11 @@ export function isTechnologyHeader(header: string): boolean {
   return fits(wordsOf(header), TECHNOLOGY);
 }
 
+/** Unlike "Type" or "Product", such a header leaves no doubt, even if none of its cells is known. */
+export function saysTechnology(header: string): boolean {
+  return isTechnologyHeader(header) && wordsOf(header).some((word) => word.startsWith("tech"));
+}
+
 function fits(words: readonly string[], column: Column): boolean {
   return words.some((word) => column.names.test(word)) && words.every((word) => knows(column, word));
 }
@@ -163,5 +177,5 @@ function wordsOf(text: string): string[] {
   const spaced = withEnglishWords(halfWidth(text).replace(REQUEST_AND_LIMIT, " request "))
     .replace(/([a-z]{2})([A-Z])/g, "$1 $2")
     .replace(/\bp\. ?a\b/i, "pa");
-  return spaced.toLowerCase().match(/[\p{L}\d]+|%/gu) ?? [];
+  return spaced.toLowerCase().match(/[\p{L}\p{M}\d]+|%/gu) ?? [];
 }

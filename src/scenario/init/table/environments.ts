@@ -27,9 +27,15 @@ export function withOneEnvironment(
 ): string | undefined {
   const known = environmentsIn(text);
   const asked = known.filter((name) => name === wanted?.toLowerCase());
-  if (known.length < 2 || (asked.length === 0 && !repeatsServices(text))) return text;
+  if (known.length < 2) return text;
   const rows = uncheckedRows(text, { columnNames });
   const at = { file, line: rows[0]?.header.line ?? 1, path: "" };
+  if (asked.length === 0 && !repeatsServices(text)) {
+    const example = known.find(isProduction) ?? known[0];
+    const message = `the rows of ${listText(known, 6)} are all read, as one cluster; to read only those of one, such as "${example}", pass it to --environment`;
+    problems.add({ ...at, message, severity: "warning", warning: "otherCommand", isTolerated: true });
+    return text;
+  }
   const [chosen, rival] = wanted === undefined ? known.filter(isProduction) : asked;
   if (chosen === undefined || rival !== undefined) {
     const message = `expected the rows of one environment, found ${listText(known, 6)}: choose one with --environment, or delete the other rows`;

@@ -11,7 +11,14 @@
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { hasChinese } from "./chinese-words.js";
-import { columnNames, isApplicationHeader, isTechnologyHeader, REQUIRED_COLUMNS } from "./columns.js";
+import {
+  columnNames,
+  isApplicationHeader,
+  isObjectiveColumn,
+  isTechnologyHeader,
+  REQUIRED_COLUMNS,
+  saysTechnology,
+} from "./columns.js";
 import { isBlank, plainCell } from "./plain-cells.js";
 import { technologyOf } from "./technologies.js";
 
@@ -63,7 +70,7 @@ function chooseProfile(all: readonly TableColumn[]): void {
     .filter((one) =>
       isApplicationHeader(one.header)
         ? hasTwoNames && isMostlyKnown(one)
-        : isTechnologyHeader(one.header) && knownCount(one) > 0,
+        : saysTechnology(one.header) || (isTechnologyHeader(one.header) && knownCount(one) > 0),
     )
     .sort((a, b) => knownCount(b) - knownCount(a));
   if (best !== undefined) best.column = "profile";
@@ -94,12 +101,13 @@ function isUnique({ cells }: TableColumn): boolean {
   return new Set(filled).size === filled.length && filled.length >= Math.max(1, cells.length - 1);
 }
 
-/** A Chinese header gives way to an English one for the same column. */
+/** A Chinese header gives way to an English one for the same column. Two objectives can differ, so both are read. */
 function isTranslation({ header, column }: TableColumn, all: readonly TableColumn[]): boolean {
+  if (isObjectiveColumn(column)) return false;
   return hasChinese(header) && all.some((other) => other.column === column && !hasChinese(other.header));
 }
 
-/** `environments.ts` has left the rows of several, so the column decides nothing. */
+/** `environments.ts` has left the rows of several and has said so, so the column decides nothing. */
 function hasSeveralEnvironments({ column, cells }: TableColumn): boolean {
   return column === "environment" && new Set(cells.filter(Boolean)).size > 1;
 }

@@ -26,7 +26,7 @@ function workloadOf(row: TableService): Mapping {
   const { name, namespace, replicas, profile, pool } = row;
   const isStateful = profile !== "";
   // A guessed profile is only in scenario.yaml, where the user can change it.
-  const isAnnotated = isStateful && !row.isProfileGuessed;
+  const isAnnotated = isStateful && row.guessedFrom === undefined;
   const labels = { app: name };
   const requests = { cpu: formatQuantity(fromMilli(row.millicores)), memory: memoryText(row.memoryBytes) };
   // Without a probe, a pod would get requests before its start-up time has passed.
@@ -77,8 +77,8 @@ function memoryText(bytes: number): string {
   return /^\d{7,}$/.test(exact) ? `${Number((bytes / 2 ** 20).toFixed(3))}Mi` : exact;
 }
 
-function serviceOf({ name, namespace, profile, isProfileGuessed }: TableService): Mapping {
-  const stated = isProfileGuessed ? undefined : BUILT_IN_PROFILES.find((one) => one.name === profile);
+function serviceOf({ name, namespace, profile, guessedFrom }: TableService): Mapping {
+  const stated = guessedFrom ? undefined : BUILT_IN_PROFILES.find((one) => one.name === profile);
   const { election, primaryLabel = [] } = stated?.rule ?? {};
   // Patroni and operators label the primary for its Service. The clients of other applications find it themselves.
   const role = election === "lease" || election === "operator" ? primaryLabel.slice(0, 1) : [];

@@ -6,9 +6,8 @@ import { parseDuration, SECOND } from "../../../base/units/time.js";
 import { halfWidth, withLatinTimeUnits } from "../../../kube/read/chinese-cells.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
 import { headerOf, NOT_GIVEN, type WarnOfRow } from "./cells.js";
-import { COLUMNS, type ColumnName, unitIn } from "./columns.js";
+import { COLUMNS, type ColumnName, OBJECTIVE_COLUMNS, unitIn } from "./columns.js";
 
-const OBJECTIVES = ["rto", "rpo", "localRto", "localRpo"] as const;
 const DOES_NOT_APPLY = /^(?:[无無－/／]|不涉及|不适用|暂无|——)$/;
 
 export function isBlank(text: string): boolean {
@@ -36,7 +35,7 @@ export function plainCell(column: string, text: string, header: string): string 
     case "growth":
       return halfWidth(text).replace(/^(每?(?:月|季度?|年))(.+)/, "$2 $1");
     case "startup":
-      return durationText(halfWidth(text)) ?? halfWidth(text);
+      return plainStartup(halfWidth(text), header);
     case "rto":
     case "rpo":
     case "localRto":
@@ -58,6 +57,12 @@ function plainCount(text: string): string {
 /** A spreadsheet shows four hours as 4:00. In a start-up time, or under "RTO (min)", that is more likely 4 minutes. */
 const HOURS_AND_MINUTES = /^\d+:[0-5]\d(?= ?[ap]m$|$)/i;
 
+function plainStartup(text: string, header: string): string {
+  const isInMinutes = /mm:ss/i.test(header) || unitIn(header, COLUMNS.startup) === 60;
+  const isShort = isInMinutes && /^\d\d?:\d\d$/.test(text);
+  return durationText(isShort ? `0:${text.padStart(5, "0")}` : text) ?? text;
+}
+
 function plainObjective(text: string, header: string): string {
   const isInMinutes = (unitIn(header, COLUMNS.localRto) || unitIn(header, COLUMNS.rto) || 3600) < 3600;
   return durationText(isInMinutes ? text : text.replace(HOURS_AND_MINUTES, "$&:00")) ?? text;
@@ -76,7 +81,7 @@ function durationText(text: string): string | undefined {
 }
 
 export function warnOfShortTimes(cells: CsvRow, warn: WarnOfRow): void {
-  for (const column of OBJECTIVES) {
+  for (const column of OBJECTIVE_COLUMNS) {
     const written = halfWidth(cells.writtenText(column));
     if (HOURS_AND_MINUTES.test(written) && cells.optionalText(column) !== written)
       warn(`times with one colon in "${headerOf(cells, column)}" are read as hours and minutes`);

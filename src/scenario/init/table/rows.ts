@@ -5,7 +5,15 @@ import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
 import { type Named, named } from "../name.js";
 import { given, headerOf, percentIn, type WarnOfRow } from "./cells.js";
-import { COLUMNS, type ColumnName, REQUEST_AND_LIMIT, REQUIRED_COLUMNS, unitIn } from "./columns.js";
+import {
+  COLUMNS,
+  type ColumnName,
+  columnNames,
+  isObjectiveColumn,
+  REQUEST_AND_LIMIT,
+  REQUIRED_COLUMNS,
+  unitIn,
+} from "./columns.js";
 import { headingsAmong } from "./headings.js";
 import { howToChoose, layoutOf, uncheckedRows } from "./layout.js";
 import { objectivesIn, type RowObjectives } from "./objectives.js";
@@ -15,7 +23,7 @@ import { profileIn } from "./technologies.js";
 import { totalsAmong } from "./totals.js";
 
 /** An optional text is "" if the row does not have it. */
-export interface ServiceRow extends Replicas {
+export interface ServiceRow extends Replicas, RowObjectives {
   readonly cells: CsvRow;
   readonly name: string;
   /** The name as people write it. */
@@ -31,7 +39,6 @@ export interface ServiceRow extends Replicas {
   readonly pool: string;
   /** `months` is the period of the rate, if the table states it. */
   readonly growth: { readonly percent: number; readonly months: number | undefined } | undefined;
-  readonly objectives: RowObjectives;
 }
 
 export function readRows(text: string, file: string, problems: Problems): ServiceRow[] {
@@ -92,10 +99,17 @@ function checkColumns(rows: readonly CsvRow[], file: string, problems: Problems)
   for (const [index, column] of columns.entries()) {
     const name = names[index];
     const first = columns.indexOf(column);
-    if (column !== "" && first < index) {
-      const message = `expected one column for ${column}, got "${names[first]}" and "${name}": ${howToChoose(column)}`;
+    const both = `"${names[first]}" and "${name}"`;
+    if (isObjectiveColumn(column) && first < index) {
+      const metric = column.slice(-3).toUpperCase();
+      const message = `the columns ${both} set the same objective, so the stricter value counts; "${metric}" is for a disaster, and "Local ${metric}" for a node or a centre`;
+      problems.add({ file, line, path: "", message, severity: "warning", warning: "otherCommand" });
+    } else if (column !== "" && first < index) {
+      const message = `expected one column for ${column}, got ${both}: ${howToChoose(column)}`;
       problems.add({ file, line, path: "", message, severity: "error" });
     }
+    // environments.ts says which rows are read.
+    if (columnNames([name ?? ""])[0] === "environment") continue;
     if (column !== "" || (name === "" && rows.every((row) => row.textAt(index) === ""))) continue;
     const message = `the column ${name ? JSON.stringify(name) : index + 1} is not used${hint}`;
     hint = "";
@@ -133,7 +147,7 @@ function readRow(cells: CsvRow, warn: WarnOfRow): ServiceRow {
     profile: profileIn(cells, replicas.autoscaler !== undefined, warn),
     pool: nameIn(cells, "pool").name,
     growth: growthIn(cells),
-    objectives: objectivesIn(cells, warn),
+    ...objectivesIn(cells, warn),
   };
 }
 
@@ -182,7 +196,8 @@ function startupIn(cells: CsvRow): Micros | undefined {
   const text = given(cells, "startup").toLowerCase();
   if (text === "") return undefined;
   if (/^\d+m ?\d+s$/.test(text)) return parseDuration(text.replace(" ", ""));
-  const { amount, unit } = measured(cells, "startup", 'a time such as "45s" or "2 min"');
+  const orHeader = text.includes(":") ? ', or the header "Start-up (mm:ss)"' : "";
+  const { amount, unit } = measured(cells, "startup", `a time such as "45s" or "2 min"${orHeader}`);
   if (unit === undefined && amount > 0)
     cells.problem("startup", 'expected a unit, in the cell ("45s") or in the header ("Start-up (s)")');
   return Math.round(amount * (unit ?? 0) * SECOND);

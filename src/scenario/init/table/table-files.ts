@@ -13,10 +13,11 @@ import type { TextFile } from "../../../kube/read/texts.js";
 import { isWorkbook } from "../../../kube/read/workbooks.js";
 import { columnNames, REQUIRED_COLUMNS } from "./columns.js";
 import { environmentsIn, withOneEnvironment } from "./environments.js";
+import { withJoinedHeader } from "./two-row-header.js";
 
 export const SERVICES: TableKind = {
   content: "the columns name, replicas, cpu and memory",
-  missingCount: (text) => serviceHeaderOf(text).missing.length,
+  missingCount: (text) => serviceHeaderOf(withJoinedHeader(text.slice(0, HEAD_LENGTH))).missing.length,
 };
 
 export function serviceHeaderOf(text: string): ReturnType<typeof missingColumns> {
@@ -55,7 +56,7 @@ export function openTables(
   const { environment, referenced } = choices;
   const files = paths.flatMap((path) => {
     const text = tableText(from.readFile(path) ?? "", path, SERVICES, problems, choices);
-    return text === undefined ? [] : { path, text };
+    return text === undefined ? [] : { path, text: withJoinedHeader(text) };
   });
   if (environment !== undefined && referenced === undefined && !problems.hasErrors) {
     const known = [...new Set(files.flatMap(({ text }) => environmentsIn(text)))];

@@ -13,18 +13,14 @@ import { nameOf } from "../../evidence/service-graph.js";
 import { hashedName, named, spellingOf } from "../name.js";
 import { given } from "./cells.js";
 import { REQUIRED_COLUMNS } from "./columns.js";
-import { usualProfileOf } from "./databases.js";
+import { kindOf, type RowKind, warnOfUnknownTechnologies } from "./row-kinds.js";
 import { nameIn, readRows, type ServiceRow, STEMS } from "./rows.js";
 import { serviceHeaderOf } from "./table-files.js";
 
-export interface TableService extends Omit<ServiceRow, "calls"> {
+export interface TableService extends Omit<ServiceRow, "calls">, RowKind {
   /** `namespace/name` */
   readonly key: string;
   readonly isNamespaceAssumed: boolean;
-  /** True if `profile` is the usual one for the row's name. */
-  readonly isProfileGuessed: boolean;
-  /** True if the row says that it is no store. */
-  readonly isDeclaredStateless: boolean;
   /** The row's entries of `spec.displayNames`. */
   readonly displayNames: DisplayNames;
   readonly calls: readonly { readonly to: string; readonly fraction?: string }[];
@@ -55,13 +51,17 @@ export function readTables(
     ...rows.map(({ key }) => key),
     ...deployed.filter(({ kind }) => kind === "Service").map(nameOf),
   ];
-  return rows.map((row) => ({
+  const linked = rows.map((row) => ({ row, calls: callsOf(row, services, rows) }));
+  const called = new Set(linked.flatMap(({ calls }) => calls.map(({ to }) => to)));
+  const table = linked.map(({ row, calls }) => ({
     ...row,
-    ...profileOf(row),
+    ...kindOf(row, { isCalled: called.has(row.key), isCaller: calls.length > 0 }),
     displayNames: displayNamesOf(row),
-    calls: callsOf(row, services, rows),
+    calls,
     poolLabel: poolLabelOf(row, objects),
   }));
+  warnOfUnknownTechnologies(table, problems);
+  return table;
 }
 
 /** Different texts can give one name, as "C API" and "C++ API" do. Those that are not that name then get their hash. */
@@ -77,19 +77,6 @@ function withDistinctNames<Row extends ServiceRow>(rows: readonly Row[]): Row[] 
       ? { ...row, name: hashedName(text, STEMS.name) }
       : row;
   });
-}
-
-/** An application has a fixed number of members, so a row with a range of replicas is none. */
-function profileOf({
-  cells,
-  label,
-  profile,
-  autoscaler,
-}: ServiceRow): Pick<TableService, "profile" | "isProfileGuessed" | "isDeclaredStateless"> {
-  const isDeclaredStateless = /^(?:stateless|无状态)$/i.test(given(cells, "profile"));
-  const isOpen = profile === "" && autoscaler === undefined && !isDeclaredStateless;
-  const guess = isOpen ? (usualProfileOf(given(cells, "name")) ?? usualProfileOf(label)) : undefined;
-  return { profile: guess ?? profile, isProfileGuessed: guess !== undefined, isDeclaredStateless };
 }
 
 function displayNamesOf({ name, namespace, label, cells }: ServiceRow): DisplayNames {
@@ -122,7 +109,11 @@ function rowsOf(file: string, text: string, hasManifests: boolean, problems: Pro
       warning: "otherCommand",
       isTolerated: true,
     });
-  else problems.add({ ...at, message, severity: "error" });
+  else {
+    const advice =
+      "if a column has that under another header, rename it (cpu and memory are those of one pod)";
+    problems.add({ ...at, message: `${message}; ${advice}`, severity: "error" });
+  }
   return [];
 }
 

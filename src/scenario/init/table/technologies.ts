@@ -4,23 +4,24 @@ import type { CsvRow } from "../../../kube/read/csv.js";
 import { BUILT_IN_PROFILES } from "../../applications/registry.js";
 import { given, headerOf, type WarnOfRow } from "./cells.js";
 import { columnNames } from "./columns.js";
-import { USUAL_PROFILES, usualProfileOf } from "./databases.js";
+import { isTool, storeIn } from "./databases.js";
 
 /** Languages, frameworks and web servers. With one of them, a database in the same cell is only what the service uses. */
-const WITHOUT_PROFILE = new RegExp(
+const RUNTIME = new RegExp(
   `^(?:${[
-    "java|jvm|jdk|kotlin|scala|spring(?:boot|cloud)?|quarkus|micronaut|dubbo|tomcat|jboss|wildfly",
+    "java|jvm|(?:open)?jdk|kotlin|scala|spring(?:boot|cloud)?|quarkus|micronaut|dubbo|tomcat|jboss|wildfly|weblogic|websphere",
     "node(?:js)?|javascript|typescript|js|react|angular|vue(?:js)?|nextjs|nestjs|express",
     "python|django|flask|fastapi|go|golang|rust|ruby|rails|php|laravel|symfony|perl|elixir|erlang",
-    "net|dotnet|c#|c\\+\\+|nginx|openresty|httpd|haproxy|envoy|traefik",
+    "net|dotnet|c#|c\\+\\+|nginx|openresty|httpd|iis|envoy|traefik",
   ].join("|")})\\d*$`,
 );
+/** Phrases about a store that have the word of a runtime. */
+const DETAILS = /\d[ -]?nodes?\b|(?:single|multi)[ -]node|(?<=sql server.*)express/gi;
 
 /** The profiles that are named after the software which replicates a database. */
 const REPLICATORS = ["patroni", "cloudnativepg", "repmgr", "galera"];
-
-/** Words that leave the product as it is. */
-const EDITION = /^(?:v?\d+[a-z]?|x|apache|hashicorp|server|database|db|ha|cluster|数据库)$/;
+/** Beside another store, these only coordinate it. */
+const COORDINATORS = ["etcd", "zookeeper", "consul"];
 
 interface Technology {
   /** A built-in profile or `stateless`. It is "" for a language, in which a database can be written too. */
@@ -36,13 +37,15 @@ export function profileIn(cells: CsvRow, hasRange: boolean, warn: WarnOfRow): st
   const { profile, isUsual = false } = technologyOf(text) ?? {};
   if (profile === "" || profile === "stateless") return "";
   const isStated = columnNames([header])[0] === "profile";
-  if (profile === undefined) {
-    const known = BUILT_IN_PROFILES.map(({ name }) => name);
-    const choices = closestOf(text.toLowerCase(), known) ?? known.toSorted().join(", ");
-    if (isStated) cells.problem("profile", `expected an application profile (${choices})`);
-    else warn(`"${text}" in "${header}" has no application profile, so it is not used`);
+  const known = BUILT_IN_PROFILES.map(({ name }) => name);
+  const closest = closestOf(text.toLowerCase(), known);
+  const isMisspelled = isUsual && text.includes("-") && closest !== undefined;
+  if (isStated && (profile === undefined || isMisspelled)) {
+    cells.problem("profile", `expected an application profile (${closest ?? known.toSorted().join(", ")})`);
     return "";
   }
+  // row-kinds.ts decides what such a row is, and says so.
+  if (profile === undefined) return "";
   if (hasRange) {
     const reason = "a range of replicas, because an application has a fixed number of members";
     if (isStated) cells.problem("profile", `expected no profile for ${reason}`);
@@ -51,36 +54,51 @@ export function profileIn(cells: CsvRow, hasRange: boolean, warn: WarnOfRow): st
   }
   if (!isUsual) return profile;
   // "Database" leaves it to the name to say which one.
-  const usual = USUAL_PROFILES.has(productOf(text))
-    ? profile
-    : (usualProfileOf(given(cells, "name")) ?? profile);
+  const ofName = storeIn(given(cells, "name"));
+  const usual = ofName?.isProduct && !storeIn(text)?.isProduct ? ofName.profile : profile;
   warn(`"${text}" gets the usual profile ${usual}; write another profile if it is replicated differently`);
   return usual;
 }
 
 /** Returns undefined for any other text, also for a companion such as "Kafka Connect". */
 export function technologyOf(cell: string): Technology | undefined {
-  const [words, product] = [wordsOf(cell), productOf(cell)];
   if (/^(?:stateless|无状态)$/i.test(cell)) return { profile: "stateless", isUsual: false };
-  if (words.some((word) => WITHOUT_PROFILE.test(word))) return { profile: "", isUsual: false };
-  // "Redis Cluster" is a profile, and in "PostgreSQL (Patroni)" the second word is.
-  const names = [
-    ...(words.includes("cluster") ? [`${product}-cluster`] : []),
-    product,
-    ...words.filter((word) => REPLICATORS.includes(word)),
-  ];
-  const named = names.find((name) => BUILT_IN_PROFILES.some((profile) => profile.name === name));
-  if (named !== undefined) return { profile: named, isUsual: false };
-  const usual = product.includes("-") ? undefined : usualProfileOf(cell);
-  return usual === undefined ? undefined : { profile: usual, isUsual: true };
+  const runtime = { profile: "", isUsual: false };
+  // In "RabbitMQ (Erlang)", the brackets say what the store is written in.
+  if (hasRuntime(cell.replace(/\(.*?\)/g, " ")) || /^(?:haproxy|memcached)[\s\d.]*$/i.test(cell))
+    return runtime;
+  const stores = cell.split(/[,+/;、&]/).flatMap((item) => storeOf(item.trim()) ?? []);
+  if (stores.length === 0) return hasRuntime(cell) ? runtime : undefined;
+  const replicator = wordsOf(cell).find((word) => REPLICATORS.includes(word));
+  if (replicator !== undefined) return { profile: replicator, isUsual: false };
+  const main = stores.filter(({ profile }) => !COORDINATORS.includes(profile));
+  // A list of different stores says what a service uses.
+  return new Set(main.map(({ profile }) => profile)).size > 1 ? undefined : (main[0] ?? stores[0]);
 }
 
-function productOf(cell: string): string {
-  const words = wordsOf(cell).filter((word) => !EDITION.test(word));
-  return words.map((word) => word.replace(/\d+$/, "")).join("-");
+/** Of the profiles whose words the text has, the longest is meant: "Redis Cluster 7" is `redis-cluster`. */
+function storeOf(text: string): Technology | undefined {
+  if (isTool(text.replace(/\(.*/s, ""))) return undefined;
+  const words = wordsOf(text).map((word) => word.replace(/\d+$/, ""));
+  const [named] = BUILT_IN_PROFILES.map(({ name }) => name)
+    .filter((name) => name.split("-").every((word) => words.includes(word)))
+    .sort((a, b) => b.length - a.length);
+  const usual = storeIn(text) ?? storeIn(text.replaceAll(/[()]/g, " "));
+  const isCoordinator = COORDINATORS.includes(named ?? "") && usual?.isProduct && usual.profile !== named;
+  if (named !== undefined && !isCoordinator) return { profile: named, isUsual: false };
+  return usual && { profile: usual.profile, isUsual: true };
+}
+
+function hasRuntime(text: string): boolean {
+  return wordsOf(text).some((word) => RUNTIME.test(word));
 }
 
 function wordsOf(cell: string): readonly string[] {
-  const text = cell.toLowerCase().replace("集群", " cluster ").replace("哨兵", " sentinel ");
-  return text.match(/[a-z\d]+(?:#|\+\+)?|\p{Script=Han}+/gu) ?? [];
+  const text = cell
+    .replace(DETAILS, " ")
+    .toLowerCase()
+    .replace(/^es(?![a-z\d])/, "elasticsearch")
+    .replace("集群", " cluster ")
+    .replace("哨兵", " sentinel ");
+  return text.match(/[a-z\d]+(?:#|\+\+)?/g) ?? [];
 }

@@ -1,0 +1,69 @@
+/**
+ * Decides whether a row without a profile is a store. No list of words has every language and product, so the row's place
+ * among the calls counts too: a store is called, and calls nothing.
+ *
+ * For example, `orders` calls `ledger` and `tax`, which call nothing and have no technology. `ledger` has an RPO, so it holds
+ * data, and is a store. Nothing says what `tax` is. It is taken as stateless, and the study says so.
+ */
+import { groupedBy } from "../../../base/units/lists.js";
+import { listText } from "../../../base/words.js";
+import type { Problems } from "../../../kube/read/problems.js";
+import { given, headerOf } from "./cells.js";
+import { GENERAL_PROFILE, isCompanion, storeIn } from "./databases.js";
+import type { ServiceRow } from "./rows.js";
+import { technologyOf } from "./technologies.js";
+
+export interface RowKind {
+  /** It is "" for a stateless row. */
+  readonly profile: string;
+  /** What the profile is guessed from, unless the row has its own. */
+  readonly guessedFrom: "name" | "rpo" | undefined;
+  /** True if the row is taken as stateless, although it may be a store. */
+  readonly mayBeStore: boolean;
+}
+
+interface Calls {
+  readonly isCalled: boolean;
+  readonly isCaller: boolean;
+}
+
+export function kindOf(row: ServiceRow, { isCalled, isCaller }: Calls): RowKind {
+  const { cells, profile, objectives } = row;
+  const text = given(cells, "profile");
+  const technology = technologyOf(text);
+  const asWritten = { profile, guessedFrom: undefined, mayBeStore: false };
+  if (profile !== "" || technology?.profile === "stateless") return asWritten;
+  const names = [given(cells, "name"), row.label];
+  const hasRuntime = technology?.profile === "";
+  const mayHoldData = !isCaller && !hasRuntime;
+  const guesses = names.flatMap((name) => storeIn(name) ?? []);
+  const store = guesses.find(({ isVague }) => mayHoldData || !isVague);
+  // An application has a fixed number of members, so a row with a range of replicas is none.
+  if (row.autoscaler !== undefined)
+    return { ...asWritten, mayBeStore: Boolean(store ?? technology?.profile) };
+  if (store !== undefined) return { ...asWritten, profile: store.profile, guessedFrom: "name" };
+  const hasRpo = objectives.rpo !== undefined || objectives.localRpo !== undefined;
+  if (mayHoldData && isCalled && hasRpo && ![...names, text].some(isCompanion))
+    return { ...asWritten, profile: GENERAL_PROFILE, guessedFrom: "rpo" };
+  // A store can call another, as ClickHouse calls ZooKeeper.
+  const isNamedLikeStore = guesses.length > 0 && !hasRuntime;
+  return { ...asWritten, mayBeStore: isNamedLikeStore || (mayHoldData && (isCalled || text !== "")) };
+}
+
+export function warnOfUnknownTechnologies(
+  rows: readonly Pick<ServiceRow, "cells" | "label" | "profile">[],
+  problems: Problems,
+): void {
+  const unknown = rows.filter(({ cells, profile }) => {
+    const text = given(cells, "profile");
+    return cells.ok && profile === "" && text !== "" && technologyOf(text) === undefined;
+  });
+  for (const [text, alike] of groupedBy(unknown, ({ cells }) => given(cells, "profile"))) {
+    const cells = alike[0]?.cells;
+    if (cells === undefined) continue;
+    const subject = `${listText(alike.map(({ label }) => label))} ${alike.length === 1 ? "is" : "are"}`;
+    const message = `"${text}" in "${headerOf(cells, "profile")}" is no known store or runtime, so ${subject} taken as stateless; write "database" or a profile for a store, and "stateless" for any other`;
+    const { file, line } = cells;
+    problems.add({ file, line, path: "", message, severity: "warning", warning: "otherCommand" });
+  }
+}
