@@ -84,7 +84,7 @@ export function writeStudy(workspace: Workspace, folder: string): string {
     assumptions: [
       { text: "2m to decide", field: "actors[].after", placeholder: "2m" },
       { text: "45s to fence", field: "actors[].do[fence].duration", placeholder: "45s" },
-      { text: MARKUP, field: "data" },
+      { text: MARKUP, field: "data", decidesResult: true },
     ],
   };
   workspace.write(`${folder}/apps.yaml`, objects.map((one) => stringify(one)).join("---\n"));

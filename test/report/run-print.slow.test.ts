@@ -44,7 +44,7 @@ describe.skipIf(NO_BROWSER)("the printed report of a run", { timeout: 300_000 },
     ];
     expect(text).toMatch(new RegExp(parts.map(({ source }) => source).join(".*")));
     expect(text.slice(0, text.indexOf(".") + 1)).toMatchSnapshot();
-    expect(text).toContain(MARKUP);
+    expect(text.slice(0, text.indexOf("The system"))).toContain(MARKUP);
     expect(text).not.toMatch(/click|Show all|Map and replay|DORA|ISO|NIST/);
   });
 });

@@ -79,10 +79,10 @@ export function predictionOf(
 /** As many as the terminal's first screen has. The last section lists all. */
 const DECIDING_MAX = 4;
 
-/** People act on a PASS, and many read only the first page. */
+/** People act on objectives that are met, and many read only the first page. */
 function decidingSentences({ verdict, assumptions }: Summary): string[] {
   const deciding = assumptions.filter(({ decidesResult }) => decidesResult).slice(0, DECIDING_MAX);
-  return verdict.status === "pass" && deciding.length > 0 ? [assumptionsText({ assumptions: deciding })] : [];
+  return verdict.status !== "fail" && deciding.length > 0 ? [assumptionsText({ assumptions: deciding })] : [];
 }
 
 /** A reviewer asks for the disaster and its runbook, even if a smaller failure is nearer to its objective. */
