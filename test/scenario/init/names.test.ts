@@ -124,6 +124,7 @@ describe("An objective in a cell", () => {
     ["RTO", "4 hours", { rto: 14_400e6 }],
     ["RPO", "0", { rpo: 0 }],
     ["Local RTO (min)", "1,5", { localRto: 90e6 }],
+    ["RTO wymagane", "15 min", { rto: 900e6 }],
     ["RPO (node or centre)", "≤ 1h 30m", { localRpo: 5400e6 }],
     ["RTO (h)", "0:15:00", { rto: 900e6 }],
     ["RTO", "n/a", {}],

@@ -119,10 +119,11 @@ export function isLocalGroup(text: string): boolean {
 
 /** Returns the column of each header cell, or "" if it is unknown. `layout.ts` corrects this by the cells below. */
 export function columnNames(cells: readonly string[]): string[] {
-  const names = cells.map((cell) => {
+  const known = cells.map((cell) => {
     const words = wordsOf(cell);
     return Object.entries(COLUMNS).find(([, column]) => fits(words, column))?.[0] ?? "";
   });
+  const names = known.map((name, index) => name || objectiveAmongUnknownWords(cells[index] ?? "", known));
   // Without a column for today's replicas, a workload starts at its minimum.
   const start = ["replicas", "minReplicas", "range"].find((name) => names.includes(name));
   // Of an average and a peak, the peak decides whether the pods carry the load.
@@ -134,6 +135,21 @@ export function columnNames(cells: readonly string[]): string[] {
     if (name === start) return "replicas";
     return name === "busy" && index !== busy ? "" : name;
   });
+}
+
+/** The words of a column that records what was reached, or remarks on it. */
+const NO_OBJECTIVE =
+  /^(?:actual|achieved|measured|tested|test|last|result|gap|met|notes?|comments?|ist)$|实际|实测/;
+
+/**
+ * The abbreviations are the same in every language, as in "RTO wymagane". To ignore the only such column would replace a
+ * stricter objective with the study's.
+ */
+function objectiveAmongUnknownWords(header: string, known: readonly string[]): string {
+  const words = wordsOf(header);
+  const [metric = "", other] = ["rto", "rpo"].filter((name) => words.includes(name));
+  const isObjective = other === undefined && !words.some((word) => NO_OBJECTIVE.test(word));
+  return isObjective && !known.includes(metric) ? metric : "";
 }
 
 /** Such a column can hold the name of a service, its group or its product. */
