@@ -18,8 +18,9 @@ describe("a run with the file's own failures", () => {
     expect(atRiskOf(result)).toMatchObject({ "service/default/web": true });
   });
 
-  it("still searches for the other objectives", async () => {
-    const result = await resultOf(luckyWith({ objectives: [rto("deployment/default/solo"), rto(WEB)] }));
+  it("still searches for the other objectives with failOnRisk", async () => {
+    const spec = luckyWith({ objectives: [rto("deployment/default/solo"), rto(WEB)] });
+    const result = await resultOf(spec, { failOnRisk: true });
     expect(result.answer.placements?.risks.map(({ of }) => of)).toEqual([WEB]);
     expect(atRiskOf(result)).toEqual({ "service/default/web": false, "service/default/solo": null });
   });
