@@ -1,5 +1,5 @@
 /**
- * Keeps text from becoming a formula when a CSV file is opened in a spreadsheet. Such a cell gets a leading
+ * The cells of the CSV files that Seatrial writes. Text that would become a formula in a spreadsheet gets a leading
  * apostrophe, as OWASP recommends against CSV injection. A negative number stays as it is.
  */
 
@@ -14,4 +14,15 @@ export function asTextCell(text: string): string {
 /** Undoes {@link asTextCell}. */
 export function fromTextCell(cell: string): string {
   return cell.startsWith("'") && asTextCell(cell.slice(1)) === cell ? cell.slice(1) : cell;
+}
+
+const CELL = /((?:"[^"]*"|[^,])*),/g;
+
+/** Splits one record of the CSV that Seatrial writes. The cells keep their quotes. */
+export function writtenCells(record: string): string[] {
+  return Array.from(`${record},`.matchAll(CELL), ([, cell = ""]) => cell);
+}
+
+export function unquoted(cell: string): string {
+  return /^".*"$/s.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell;
 }

@@ -22,6 +22,9 @@ type Display = (text: string) => string;
 
 let display: Display | undefined;
 
+/** A table sets the same names for each of its rows. */
+const displays = new WeakMap<DisplayNames, Display>();
+
 /** Returns the text as the reader gets it. A second call changes nothing more. */
 export function displayed(text: string): string {
   return display === undefined ? text : display(text);
@@ -40,7 +43,8 @@ export function withDisplayNames<Result>(names: DisplayNames | undefined, layOut
 
 /** For a page, which lays out its text again at any time. */
 export function setDisplayNames(names: DisplayNames | undefined): void {
-  display = names && displayOf(names);
+  if (names !== undefined && !displays.has(names)) displays.set(names, displayOf(names));
+  display = names && displays.get(names);
 }
 
 /** Returns the display name of a Service, a workload or a place, or "" if it has none. */
@@ -133,7 +137,7 @@ function shownByWord(names: DisplayNames): Map<string, string> {
 }
 
 /** The longest comes first, so that no text is taken for its beginning. */
-function anyOf(texts: readonly string[]): string {
+export function anyOf(texts: readonly string[]): string {
   return texts
     .toSorted((a, b) => b.length - a.length)
     .map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&"))

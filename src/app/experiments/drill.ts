@@ -18,6 +18,7 @@ import { compileAndValidate, openScenario, resultsFolder } from "../../experimen
 import { inputsHash, inputsOfScenario } from "../../experiments/input/provenance.js";
 import type { Table } from "../../experiments/results/columns.js";
 import { csvChunks } from "../../experiments/results/csv.js";
+import { withDisplayColumn } from "../../experiments/results/display-column.js";
 import { FileRecord } from "../../experiments/results/file-record.js";
 import {
   type Claim,
@@ -75,7 +76,7 @@ export async function writeSheet(
   const sheet = sheetOf(await predict(valid, exercise, options));
   const command = commandLine(["drill", file, "--measured", path, ...sameRunsFlags(options)]);
   write(folder, claim, [
-    csvFile(sheetTable(sheet)),
+    sheetFile(sheet, valid.compiled.model.displayNames),
     {
       path: SHEET_PAGE,
       text: htmlWithDisplayNames(sheetHtml(sheet, command, VERSION), valid.compiled.model.displayNames),
@@ -137,7 +138,7 @@ export async function compareDrill(
   const verdict = verdictOf(statusOf(comparison.judgement), verdictSentences(comparison));
   const page = recordHtml(comparison, { verdict, records, hash: inputsHash(predicted), version: VERSION });
   write(folder, claim, [
-    csvFile(stagesTable(comparison)),
+    csvFile(stagesTable(comparison), model.displayNames),
     { path: CALIBRATED_FILE, text },
     { path: RECORD_PAGE, text: htmlWithDisplayNames(page, model.displayNames) },
   ]);
@@ -151,8 +152,14 @@ async function open(file: string, options: DrillOptions) {
   return { opened, valid, folder: resultsFolder(options, valid.compiled.model.name, "-drill") };
 }
 
-function csvFile(table: Table): TextFile {
-  return { path: table.file, text: [...csvChunks(table)].join("") };
+/** Without a byte order mark, Excel reads the display names in the code page of the system. */
+function sheetFile(sheet: Sheet, names: DisplayNames | undefined): TextFile {
+  const { path, text } = csvFile(sheetTable(sheet), names);
+  return { path, text: names !== undefined && /\P{ASCII}/u.test(text) ? `\uFEFF${text}` : text };
+}
+
+function csvFile(table: Table, names: DisplayNames | undefined): TextFile {
+  return { path: table.file, text: [...csvChunks(withDisplayColumn(table, names))].join("") };
 }
 
 function write(folder: string, claim: Claim, files: readonly TextFile[]): void {

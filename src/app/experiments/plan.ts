@@ -44,7 +44,7 @@ function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
     [PLAN_FILES.report]: [...reportFile(planReport(plan), plan.displayNames).chunks].join(""),
     [PLAN_FILES.months]: isOfPools && plan.report.byMonth && monthsCsv(plan, plan.report.byMonth),
     [PLAN_FILES.orders]: isOfPools && plan.report.byMonth && ordersCsv(plan, plan.report.byMonth),
-    [PLAN_FILES.usage]: isOfPools && plan.report.usage && usageCsv(plan.report.usage),
+    [PLAN_FILES.usage]: isOfPools && plan.report.usage && usageCsv(plan.report.usage, plan.displayNames),
     [PLAN_FILES.tenants]: plan.hasTenantsFile && plan.report.tenants && tenantsCsv(plan, plan.report.tenants),
     [PLAN_FILES.planned]: plan.planned && plannedComment(plan, plan.planned) + plan.planned.text,
   };

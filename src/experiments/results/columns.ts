@@ -14,7 +14,14 @@ export interface Table {
    * formatted as CSV.
    */
   readonly rows: Iterable<readonly TableCell[] | string>;
+  /** The texts that say what a row is about, if no column has just its subject. `displayName` repeats those that have a name. */
+  readonly about?: (cell: CellOf) => readonly string[];
+  /** The column that `displayName` follows, in a table that people fill in. */
+  readonly displayNameAfter?: string;
 }
+
+/** Returns the text of a row in one column. */
+export type CellOf = (column: string) => string;
 
 export const METRIC_COLUMNS = ["metric", "of", "value", "unit", "censored"] as const;
 

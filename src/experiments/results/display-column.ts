@@ -1,32 +1,48 @@
 /** Adds the display names to the tables of a result. The other columns keep the Kubernetes names. */
 import { stringify } from "csv-stringify/sync";
-import { asTextCell } from "../../base/csv-text.js";
-import { type DisplayNames, displayNameOf } from "../../base/display-names.js";
-import type { Table } from "./columns.js";
+import { asTextCell, unquoted, writtenCells } from "../../base/csv-text.js";
+import { type DisplayNames, displayed, displayNameOf, withDisplayNames } from "../../base/display-names.js";
+import type { CellOf, Table, TableCell } from "./columns.js";
 
 /** The first of these that a table has says what its rows are about. Each comes with the kind that its cells leave out. */
 const SUBJECT_COLUMNS = [
   ["of", ""],
   ["workload", ""],
   ["centre", "centre/"],
+  ["zone", "centre/"],
 ] as const;
 const RECORD = /((?:"[^"]*"|[^"\n])*)\n/g;
-const CELL = /(?:^|,)((?:"[^"]*"|[^",])*)/g;
 
-/** The column `displayName` comes last, and only if the scenario has display names. */
+/** The column `displayName` is added only if the scenario has display names. It comes last, unless the table has a place for it. */
 export function withDisplayColumn(table: Table, names: DisplayNames | undefined): Table {
-  const found = SUBJECT_COLUMNS.find(([column]) => table.header.includes(column));
-  if (names === undefined || found === undefined) return table;
-  const [column, kind] = found;
-  const index = table.header.indexOf(column);
-  const nameOf = (cell: unknown): string => displayNameOf(`${kind}${cell}`, names);
+  const nameOf = names && namer(table, names);
+  if (nameOf === undefined) return table;
+  const { header, displayNameAfter } = table;
+  const index = displayNameAfter === undefined ? header.length : header.indexOf(displayNameAfter) + 1;
+  const nameIn = (cells: readonly TableCell[]): string =>
+    nameOf((column) => String(cells[header.indexOf(column)] ?? ""));
   const extended = (_: string, record: string): string => {
-    const name = nameOf([...record.matchAll(CELL)][index]?.[1]);
-    return `${record},${name === "" ? "\n" : stringify([[asTextCell(name)]])}`;
+    const cells = writtenCells(record);
+    const name = nameIn(cells.map(unquoted));
+    const cell = name === "" ? "" : stringify([[asTextCell(name)]], { eof: false });
+    return `${cells.toSpliced(index, 0, cell).join()}\n`;
   };
   function* rows() {
     for (const row of table.rows)
-      yield typeof row === "string" ? row.replace(RECORD, extended) : [...row, nameOf(row[index])];
+      yield typeof row === "string" ? row.replace(RECORD, extended) : row.toSpliced(index, 0, nameIn(row));
   }
-  return { ...table, header: [...table.header, "displayName"], rows: rows() };
+  return { ...table, header: header.toSpliced(index, 0, "displayName"), rows: rows() };
+}
+
+/** Returns undefined if the rows name nothing that can have a display name. */
+function namer({ header, about }: Table, names: DisplayNames): ((cell: CellOf) => string) | undefined {
+  if (about !== undefined) {
+    const shownOf = (text: string): string | [] => {
+      const shown = displayed(text);
+      return shown === text ? [] : shown;
+    };
+    return (cell) => withDisplayNames(names, () => about(cell).flatMap(shownOf).join("; "));
+  }
+  const [column, kind] = SUBJECT_COLUMNS.find(([one]) => header.includes(one)) ?? [];
+  return column && ((cell) => displayNameOf(`${kind}${cell(column)}`, names));
 }

@@ -19,7 +19,10 @@ interface RunTable extends Omit<Table, "rows"> {
  * Yields the rows of one run at a time, each prefixed with its policy and replication. A last column `cluster` is left
  * out unless the scenario has several clusters.
  */
-export function byRuns(replications: readonly WritableRun[], { file, header, rowsOf }: RunTable): Table {
+export function byRuns(
+  replications: readonly WritableRun[],
+  { file, header, rowsOf, about }: RunTable,
+): Table {
   const isCut = header.at(-1) === "cluster" && replications[0]?.clusters === undefined;
   function* rows(): Table["rows"] {
     for (const run of replications) {
@@ -29,7 +32,7 @@ export function byRuns(replications: readonly WritableRun[], { file, header, row
           yield [run.policy, run.replication, ...(isCut ? row.slice(0, -1) : row)];
     }
   }
-  return { file, header: isCut ? header.slice(0, -1) : header, rows: rows() };
+  return { file, header: isCut ? header.slice(0, -1) : header, rows: rows(), ...(about && { about }) };
 }
 
 export function* chunksOf({ csv }: RenderedRun, file: string): Iterable<string> {

@@ -4,6 +4,7 @@ import type { Ranking } from "../../base/metrics/ranking.js";
 import type { StageSpan, UserSpan } from "../../base/metrics/recovery-breakdown.js";
 import { STAGES } from "../../base/metrics/replication.js";
 import { outcomeOfStep } from "../../base/metrics/runbooks.js";
+import { nameText } from "../../base/words.js";
 import { isAudited } from "../../cluster/isolation/is-audited.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -217,6 +218,7 @@ function runbookTables(replications: readonly WritableRun[]): Table[] {
         "cluster",
         "outcome",
       ],
+      about: (cell) => [cell("step") || cell("runbook")],
       rowsOf: ({ runbooks = [] }) =>
         runbooks.flatMap(({ actor, sinceUs, triggeredUs, steps, endUs }, execution) => [
           [actor, execution, "when", null, seconds(sinceUs), seconds(triggeredUs), null, null, null],
@@ -488,6 +490,7 @@ function eventsTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: EVENTS_FILE,
     header: ["policy", "replication", "timeSeconds", "kind", "subject", "detail", "cluster"],
+    about: (cell) => [nameText(cell("subject"))],
     rowsOf: (run) =>
       run.events.map((event) => [
         seconds(event.atUs),

@@ -5,14 +5,16 @@ import { counted } from "../../base/text-table.js";
 import type { Commitment } from "../../capacity/months/costs.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
 import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
+import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { workersIn } from "../../capacity/pools.js";
 import { runningCostOf } from "../plan/budget.js";
 import { type Money, moneyOf } from "../plan/money.js";
 import { limitText, monthName, orderMonth, totalOf } from "../plan/months.js";
 import { purchasesOf } from "../plan/purchases.js";
 import { unitOf } from "../plan/resources.js";
-import { type CsvCell, csvText } from "./csv.js";
+import type { CsvCell } from "./csv.js";
 import type { PlanFigures } from "./plan.js";
+import { planCsv } from "./plan-csv.js";
 import { chartsOf, isCostKnown, limitingPools } from "./plan-months-charts.js";
 import { dateOf } from "./plan-orders.js";
 import type { LargeNumber } from "./report.js";
@@ -23,7 +25,10 @@ export function monthsFigures(found: MultiPoolPlan, plan: MonthlyPlan): PlanFigu
 }
 
 /** One row for each month, and one column for each pool that ever has nodes. Month 0 is today. */
-export function monthsCsv(found: MultiPoolPlan, plan: MonthlyPlan): string {
+export function monthsCsv(
+  found: MultiPoolPlan & Pick<CapacityPlan, "displayNames">,
+  plan: MonthlyPlan,
+): string {
   const { report, terms } = found;
   const money = moneyOf(report);
   const { months, resource } = plan;
@@ -56,10 +61,11 @@ export function monthsCsv(found: MultiPoolPlan, plan: MonthlyPlan): string {
     ],
     ["runningCost", (month) => runningCostOf(plan, month, money) ?? null],
   ];
-  return csvText([
-    columns.map(([name]) => name),
-    ...months.map((month) => columns.map(([, cell]) => cell(month))),
-  ]);
+  return planCsv(
+    [columns.map(([name]) => name), ...months.map((month) => columns.map(([, cell]) => cell(month)))],
+    found.displayNames,
+    (cell) => [cell("limitedBy")],
+  );
 }
 
 function isInTerm({ month: first, termMonths }: Commitment, month: number): boolean {

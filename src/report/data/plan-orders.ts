@@ -3,9 +3,12 @@
 import { isoMonthText } from "../../base/units/calendar.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
+import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import { centreOfPool } from "../../placement/pools/counts.js";
 import { moneyOf } from "../plan/money.js";
 import { neededFor } from "../plan/month-tables.js";
-import { type CsvCell, csvText } from "./csv.js";
+import type { CsvCell } from "./csv.js";
+import { planCsv } from "./plan-csv.js";
 
 const COLUMNS = [
   "orderByMonth",
@@ -30,7 +33,10 @@ type Row = Partial<Record<(typeof COLUMNS)[number], CsvCell | undefined>> & {
 };
 
 /** One row for each pool's purchase or growth, and one for each commitment. `price` is what signing it costs in all. */
-export function ordersCsv({ report, terms }: MultiPoolPlan, plan: MonthlyPlan): string {
+export function ordersCsv(
+  { report, terms, displayNames }: MultiPoolPlan & Pick<CapacityPlan, "displayNames">,
+  plan: MonthlyPlan,
+): string {
   const money = moneyOf(report);
   const poolOf = (pool: string | undefined) => report.pools.find(({ name }) => name === pool);
   const monthly = (hourly: number): number | undefined => (money.isMonthly ? money.shown(hourly) : undefined);
@@ -76,7 +82,8 @@ export function ordersCsv({ report, terms }: MultiPoolPlan, plan: MonthlyPlan): 
       const dates = { orderByDate: dateOf(plan, row.orderByMonth), date: dateOf(plan, row.month) };
       return { ...row, ...dates, currency: report.currency };
     });
-  return csvText([[...COLUMNS], ...rows.map((row) => COLUMNS.map((column) => row[column] ?? null))]);
+  const cells = rows.map((row) => COLUMNS.map((column) => row[column] ?? null));
+  return planCsv([COLUMNS, ...cells], displayNames, (cell) => cell("pool").split(" ").map(centreOfPool));
 }
 
 export function dateOf({ start }: MonthlyPlan, month: number | undefined): CsvCell {

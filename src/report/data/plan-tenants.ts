@@ -5,7 +5,8 @@ import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { TenantCost } from "../../capacity/tenant-costs.js";
 import { moneyOf, pricesOfPlan } from "../plan/money.js";
 import { shownTenantCosts } from "../plan/tenants.js";
-import { type CsvCell, csvText } from "./csv.js";
+import type { CsvCell } from "./csv.js";
+import { planCsv } from "./plan-csv.js";
 import { dateOf } from "./plan-orders.js";
 
 const COLUMNS = [
@@ -40,7 +41,8 @@ export function tenantsCsv(plan: CapacityPlan, tenants: readonly TenantCost[]): 
       }),
     ),
   );
-  return csvText([[...COLUMNS], ...rows.map((row) => COLUMNS.map((column) => row[column] ?? null))]);
+  const cells = rows.map((row) => COLUMNS.map((column) => row[column] ?? null));
+  return planCsv([COLUMNS, ...cells], plan.displayNames, (cell) => [cell("namespace"), cell("pool")]);
 }
 
 function rowOf({ namespace, pool, requests, requestCost, idleCost }: TenantCost): TenantRow {

@@ -1,10 +1,11 @@
 /** Writes `usage.csv`, which has the request, the use and the saving of each measured workload. */
+import type { DisplayNames } from "../../base/display-names.js";
 import { RESOURCES, type UsageReport } from "../../capacity/measured-use.js";
-import { csvText } from "./csv.js";
+import { planCsv } from "./plan-csv.js";
 
 const FIELDS = ["Request", "Use", "Peak", "Planned", "Saving"];
 
-export function usageCsv({ workloads }: UsageReport): string {
+export function usageCsv({ workloads }: UsageReport, displayNames?: DisplayNames): string {
   const names = (resource: string, unit: string): string[] => [
     ...FIELDS.map((field) => resource + field + unit),
     `${resource}Samples`,
@@ -19,8 +20,9 @@ export function usageCsv({ workloads }: UsageReport): string {
     });
     return [one.workload, one.kind, one.pods, ...cells];
   });
-  return csvText([
-    ["workload", "kind", "pods", ...names("cpu", "Cores"), ...names("memory", "Bytes")],
-    ...rows,
-  ]);
+  return planCsv(
+    [["workload", "kind", "pods", ...names("cpu", "Cores"), ...names("memory", "Bytes")], ...rows],
+    displayNames,
+    (cell) => [cell("workload")],
+  );
 }

@@ -1,5 +1,6 @@
 /** The CSV files of `seatrial plan --layouts`. Together they have every figure of its screen. */
 
+import { nameText } from "../../base/words.js";
 import { isMissed, missesIn, recoverySeconds, valuesOf } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
@@ -8,7 +9,8 @@ import type { DesignTrial } from "../../capacity/designs/trial.js";
 import { countsText } from "../../capacity/search/space.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import { slowestService } from "../added-latency.js";
-import { type CsvCell, csvText } from "../data/csv.js";
+import type { CsvCell } from "../data/csv.js";
+import { planCsv } from "../data/plan-csv.js";
 import { storeTexts } from "./changes.js";
 import { recoveryIn, writeLatencyOf } from "./figures.js";
 import { stricterOf } from "./improvement.js";
@@ -56,7 +58,11 @@ const REASONS_MAX = 4;
 
 export function designsCsv(plan: DesignPlan): string {
   const rows = plan.designs.map((rated) => designRow(rated, plan));
-  return csvText([Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row))]);
+  const cells = [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row))];
+  return planCsv(cells, plan.basis.model.displayNames, (cell) => [
+    ...["etcd", "stores", "nodes", "addedNodes", "why"].map(cell),
+    nameText(cell("slowestService")),
+  ]);
 }
 
 const TRIAL_COLUMNS = [
@@ -76,7 +82,9 @@ export function trialsCsv(plan: DesignPlan): string {
       return objectiveCells(trial, plan).map((objective) => [...cells, ...objective]);
     });
   });
-  return csvText([TRIAL_COLUMNS, ...rows]);
+  return planCsv([TRIAL_COLUMNS, ...rows], plan.basis.model.displayNames, (cell) =>
+    ["name", "failure", "objective"].map(cell),
+  );
 }
 
 /** A trial that no objective applies to still gets a row. */
@@ -125,5 +133,6 @@ export function alternativesCsv(plan: DesignPlan): string {
     assessment: otherCapacity.best,
     value: otherCapacity.best.nodes?.capacity ?? otherCapacity.fraction,
   };
-  return csvText([ALTERNATIVE_COLUMNS, ...forObjectives, ...rowOf("capacity", null, forCapacity)]);
+  const cells = [ALTERNATIVE_COLUMNS, ...forObjectives, ...rowOf("capacity", null, forCapacity)];
+  return planCsv(cells, plan.basis.model.displayNames, (cell) => ["objective", "name", "nodes"].map(cell));
 }

@@ -120,11 +120,17 @@ export function expectedTotalUs({ stage }: Total, { expectation, objectives }: P
   return printedTimes(expectation, objectives)(hasLength ? counterpartId(stage) : stage.id).endUs;
 }
 
-export function missText({ of, objective, worst, unit }: ObjectiveMeasurement): string {
+export function missText(miss: ObjectiveMeasurement): string {
+  const { metric, name, bound, measured } = missParts(miss);
+  return `A drill missed the ${metric} objective of ${name} (${measured} against ${bound})`;
+}
+
+export function missParts({ of, objective, worst, unit }: ObjectiveMeasurement) {
   const { value, censored } = present(worst, "a measured miss has a value");
   const measured =
     value < Infinity ? `${censored ? "at least " : ""}${valueText(value, unit)}` : "no recovery";
-  return `A drill missed the ${METRIC_NAMES[objective.metric] ?? objective.metric} objective of ${nameText(of)} (${measured} against ${valueText(objective.atMost ?? 0, unit)})`;
+  const metric = METRIC_NAMES[objective.metric] ?? objective.metric;
+  return { metric, name: nameText(of), bound: valueText(objective.atMost ?? 0, unit), measured };
 }
 
 /** The misses for which every run of calibrated.yaml fails, whatever it simulates. */
@@ -243,5 +249,10 @@ export function stagesTable({
     };
     return COLUMNS.map((column) => cells[column] ?? null);
   });
-  return { file: STAGES_FILE, header: COLUMNS, rows: [...stages, ...hits] };
+  return {
+    file: STAGES_FILE,
+    header: COLUMNS,
+    rows: [...stages, ...hits],
+    about: (cell) => [cell("stage") === "hit" ? nameText(cell("of")) : cell("description")],
+  };
 }

@@ -121,6 +121,9 @@ export function sheetTable({ rows, harm, prepare, abort, undoSteps }: Sheet): Ta
   return {
     file: SHEET_FILE,
     header: ["row", "stage", "since", "expected", "expectedEnd", "measured", "how", "id"],
+    // A note has no id, and its text is in the column of the instructions.
+    about: (cell) => [cell(cell("id") === "" ? "how" : "stage")],
+    displayNameAfter: "stage",
     rows: [
       ...rows.map(({ row, stage, since, expected, endsAt, how, id }) => [
         row,
