@@ -251,6 +251,36 @@ describe("the terminal", () => {
     expect(shown(true)).toBe(50);
   });
 
+  it("lists each missed objective once, even if they fill the screen", () => {
+    type Miss = DrillComparison["misses"][number];
+    const missOf = (of: string, metric: string, atMost: number, value: number) =>
+      partly<Miss>({
+        of,
+        unit: "s",
+        objective: { ...RTO, metric, atMost },
+        worst: partly<NonNullable<Miss["worst"]>>({ value, censored: false }),
+        isReproduced: true,
+      });
+    const many = Array.from({ length: 50 }, (_, index) => missOf(`service/shop/s${index}`, "rto", 60, 90));
+    const misses = [
+      missOf(DB, "rpo", 0, 2),
+      missOf(SERVICE, "rto", 30, 45),
+      missOf(WEB, "rto", 30, 45),
+      ...many,
+    ];
+    const listed = (all: Miss[]) =>
+      linesOf({ misses: all }).flatMap((line) =>
+        /^R[TP]O of/.test(`${line}`) ? [`${line}`.split(/ {2,}/)] : [],
+      );
+    expect(listed(misses)).toHaveLength(52);
+    expect(listed(misses).slice(0, 2)).toEqual([
+      ["RPO of shop/db", "0s", "2s"],
+      ["RTO of shop/web", "30s", "45s"],
+    ]);
+    // The verdict names a single one.
+    expect(listed(misses.slice(0, 1))).toEqual([]);
+  });
+
   it("wraps a long stage, and keeps its times on the first line", () => {
     const rows = [took({ ...DECISION, text: "to decide whether the remote site takes over" }, 20)];
     expect(linesOf({ rows }, false, 50).join("\n")).toMatch(

@@ -8,6 +8,7 @@ import { isClusterStage } from "../../drill/stages.js";
 import type { DrillComparison } from "../../drill/types.js";
 import {
   jointNotes,
+  missParts,
   modelMissSentences,
   stageCells,
   unexplainedTexts,
@@ -89,6 +90,7 @@ export function comparisonLines(comparison: DrillComparison, view: DrillView): L
   );
   return screen(view, [
     [whole(0, verdictLines(verdictOf(statusOf(judgement), verdictSentences(comparison)), view.width))],
+    [whole(0, missLines(misses, view.width))],
     [whole(0, prose(...notes))],
     [
       firstOf(ranked, 1, view, (shown) => stageLines(shown, view.width)),
@@ -129,6 +131,16 @@ function firstOf<Item>(
     ...linesOf(items.slice(0, count)),
     ...(count < items.length ? [`  and ${items.length - count} more (--details)`] : []),
   ]);
+}
+
+/** The verdict names only one miss. The others are never cut, whatever the size of the screen. */
+function missLines(misses: DrillComparison["misses"], width: number): string[] {
+  const cells = misses
+    .map(missParts)
+    .map(({ metric, name, bound, measured }) => [`${metric} of ${name}`, bound, measured]);
+  // An objective can bound both a Service and its workload, which have one name and one time.
+  const rows = [...new Map(cells.map((row) => [row.join(), row])).values()];
+  return rows.length > 1 ? table(["MISSED OBJECTIVE", "AT MOST", "MEASURED"], rows, width) : [];
 }
 
 function stageLines(rows: readonly ComparedStage[], width: number): string[] {
