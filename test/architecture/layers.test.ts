@@ -284,6 +284,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "kube/read/xlsx-cells.ts",
     "kube/read/xlsx-sheets.ts",
     "app/web/table-readings.ts",
+    "app/web/saved-bytes.ts",
   ],
   "moment-timezone": ["kube/read/lazy-dependencies.ts"],
   "node:module": ["kube/read/lazy-dependencies.ts", "app/cli/user-cache.ts", "app/cli/start/load-script.ts"],
@@ -304,8 +305,8 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
 const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   [/\bMath\.random\b/],
   [/\bDate\.now\b/],
-  // Cron schedules and recorded events use `Date` only as a UTC calendar for a given timestamp.
-  [/\bnew Date\(/, "kube/read/cron-times.ts", "drill/evidence/read.ts"],
+  // Cron schedules, recorded events and saved workbooks use `Date` only as a UTC calendar for a given timestamp.
+  [/\bnew Date\(/, "kube/read/cron-times.ts", "drill/evidence/read.ts", "app/web/saved-bytes.ts"],
   [/\bnew Date\(\)/],
   [/\bperformance\.now\b/, ...PAGES],
   [/\blocaleCompare\b/],

@@ -35,7 +35,7 @@ export class Workspace {
     if (!existsSync(MAIN)) throw new Error(`${MAIN} is missing: npm run build`);
   }
 
-  write(path: string, text: string): string {
+  write(path: string, text: string | Uint8Array): string {
     const file = join(this.folder, path);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);

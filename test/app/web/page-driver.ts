@@ -1,7 +1,7 @@
 /** Operates seatrial.html as a user does. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { strFromU8, unzipSync } from "fflate";
+import { unzipSync } from "fflate";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { ROOT, type Workspace } from "../cli/harness.js";
@@ -50,7 +50,7 @@ export async function saveFiles(
 ): Promise<void> {
   const [download] = await Promise.all([page.waitForEvent("download"), button(page, name).click()]);
   for (const [path, bytes] of Object.entries(unzipSync(readFileSync(await download.path()))))
-    workspace.write(`${folder}/${path}`, strFromU8(bytes));
+    workspace.write(`${folder}/${path}`, bytes);
 }
 
 /** The parts of the `--json` output of `run`, `compare` and `check` that the tests read. */

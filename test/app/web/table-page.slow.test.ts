@@ -1,12 +1,15 @@
 /** Opens workbooks and tables in a code page in a real browser. */
-import { writeFileSync } from "node:fs";
+
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readXlsx } from "hucre/xlsx";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { GBK_TABLE, workbookParts, zipped } from "../../kube/hand-made-workbooks.js";
 import { accessibilityProblems, NO_BROWSER, useBrowser } from "../../report/browser.js";
+import { workloadOf, writeScenario } from "../../small-scenario.js";
 import { Workspace } from "../cli/harness.js";
-import { button, IDLE, navigating, PAGE, press } from "./page-driver.js";
+import { button, IDLE, navigating, PAGE, press, runShownCommand, saveFiles } from "./page-driver.js";
 
 describe.skipIf(NO_BROWSER)("a spreadsheet on the web page", { timeout: 120_000 }, () => {
   const open = useBrowser();
@@ -60,6 +63,23 @@ describe.skipIf(NO_BROWSER)("a spreadsheet on the web page", { timeout: 120_000 
     await page.selectOption("dialog select", { label: "west" });
     await press(page, "Read it like this");
     expect(await openedText()).toContain("west,2,1,1Gi");
+  });
+
+  it("is saved as a workbook, with which the scenario still runs", async () => {
+    const rows = [
+      ["type", "price"],
+      ["m6i.xlarge", "0.192"],
+    ];
+    const centres = [{ name: "a", nodePools: [{ name: "app", count: 1, instanceType: "m6i.xlarge" }] }];
+    const topology = { prices: "prices.xlsx", sites: [{ name: "metro", centres }] };
+    const scenario = writeScenario(workspace, {}, [workloadOf("web", 1)], { topology });
+    const prices = join(workspace.folder, "prices.xlsx");
+    writeFileSync(prices, zipped(workbookParts([{ name: "Prices", rows }])));
+    await navigating(page, () => page.locator("input[type=file]").last().setInputFiles([scenario, prices]));
+    await saveFiles(page, "Save the files", workspace, "saved");
+    const { sheets } = await readXlsx(readFileSync(join(workspace.folder, "saved/prices.xlsx")));
+    expect(sheets[0]?.rows.slice(0, 2)).toEqual(rows);
+    await runShownCommand(page, workspace, "saved");
   });
 
   it("says what to do about another format", async () => {

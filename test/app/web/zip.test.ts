@@ -1,6 +1,12 @@
 import { strFromU8, unzipSync } from "fflate";
+import { readXlsx } from "hucre/xlsx";
 import { afterEach, expect, it, vi } from "vitest";
+import { savedBytes } from "../../../src/app/web/saved-bytes.js";
 import { zipOf } from "../../../src/app/web/zip.js";
+import { decodeText } from "../../../src/base/units/text.js";
+import { XLSX_OPTIONS } from "../../../src/kube/read/xlsx.js";
+import { sheetTables } from "../../../src/kube/read/xlsx-sheets.js";
+import { GBK_TABLE, workbookParts, zipped } from "../../kube/hand-made-workbooks.js";
 
 const FILES = [
   { path: "runs.csv", text: "a,b\n1,2\n" },
@@ -9,15 +15,33 @@ const FILES = [
 
 afterEach(() => vi.unstubAllEnvs());
 
-it("stores every file under its path", () => {
-  const unpacked = Object.entries(unzipSync(zipOf(FILES)));
+it("stores every file under its path", async () => {
+  const unpacked = Object.entries(unzipSync(await zipOf(FILES)));
   expect(unpacked.map(([path, bytes]) => ({ path, text: strFromU8(bytes) }))).toEqual(FILES);
 });
 
-it("gives the same bytes in every time zone", () => {
-  const [west, east] = ["America/Los_Angeles", "Asia/Tokyo"].map((zone) => {
+it("gives the same bytes in every time zone", async () => {
+  const zipIn = (zone: string) => {
     vi.stubEnv("TZ", zone);
-    return zipOf(FILES);
-  });
-  expect(west).toEqual(east);
+    return zipOf([...FILES, { path: "a.xlsx", text: "a\n" }, { path: "b.xlsm", text: "b\n" }]);
+  };
+  expect(await zipIn("America/Los_Angeles")).toEqual(await zipIn("Asia/Tokyo"));
+});
+
+const PRICES = '\ntype,price,note\nm5.large,0.10,"=1+1, ""张江"""\n';
+
+it.each([
+  ["prices.xlsx", "spreadsheetml.sheet.main"],
+  ["prices.XLSM", "sheet.macroEnabled.main"],
+])("saves the table that the page holds as %s in a workbook with the same cells", async (path, type) => {
+  const bytes = await savedBytes({ path, text: PRICES });
+  expect(sheetTables(await readXlsx(bytes, XLSX_OPTIONS))).toMatchObject([{ text: PRICES, problems: [] }]);
+  expect(strFromU8(unzipSync(bytes)["[Content_Types].xml"] ?? new Uint8Array())).toContain(type);
+});
+
+it("keeps the bytes of a file that the page has not converted", async () => {
+  const bytes = { "old.xlsx": zipped(workbookParts([{ name: "A", rows: [["a"]] }])), "gbk.csv": GBK_TABLE };
+  const files = Object.entries(bytes).map(([path, one]) => ({ path, text: decodeText(one) }));
+  const saved = Object.values(unzipSync(await zipOf(files)));
+  expect(saved.map((one) => [...one])).toEqual(Object.values(bytes).map((one) => [...one]));
 });

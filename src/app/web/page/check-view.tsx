@@ -25,7 +25,11 @@ export function CheckView({ view, navigation }: ViewProps & { readonly view: Vie
       <Reproduce name={report.name} command={command} files={view.files}>
         <div class="row">
           {files.length > 0 && (
-            <Button onClick={() => download(`${report.name}-check.zip`, zipOf(files), "application/zip")}>
+            <Button
+              onClick={async () =>
+                download(`${report.name}-check.zip`, await zipOf(files), "application/zip")
+              }
+            >
               Save the patches and trials
             </Button>
           )}

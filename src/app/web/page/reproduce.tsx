@@ -1,10 +1,12 @@
 /** The command that repeats what the page shows, and the files that it needs. */
+
 import type { ComponentChildren } from "preact";
 import type { TextFile } from "../../../kube/read/texts.js";
 import { CodeBlock, CopyButton } from "../../../report/ui/common/code.js";
 import { Button } from "../../../report/ui/common/controls.js";
 import { download } from "../../../report/ui/common/download.js";
 import { Card } from "../../../report/ui/common/page.js";
+import { savedBytes } from "../saved-bytes.js";
 import { zipOf } from "../zip.js";
 
 interface ReproduceProps {
@@ -40,10 +42,10 @@ export function Reproduce({ name, command, files, mainPath, children }: Reproduc
   );
 }
 
-export function saveFiles(name: string, files: readonly TextFile[]): void {
+export async function saveFiles(name: string, files: readonly TextFile[]): Promise<void> {
   const only = onlyFileOf(files);
-  if (only === undefined) download(`${name}.zip`, zipOf(files), "application/zip");
-  else download(only.path, only.text, "text/yaml");
+  if (only === undefined) download(`${name}.zip`, await zipOf(files), "application/zip");
+  else download(only.path, await savedBytes(only), "application/octet-stream");
 }
 
 /** Returns the file that needs no archive. */

@@ -1,0 +1,37 @@
+/**
+ * Gives the bytes with which the page saves a file. The page holds a workbook as the CSV text of one sheet, which the user
+ * may have chosen or edited. Scenarios and commands refer to it by its name, so it is saved as a workbook again.
+ */
+import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
+import { writeXlsx } from "hucre/xlsx";
+import { present } from "../../base/assert.js";
+import { unquoted, writtenCells } from "../../base/csv-text.js";
+import { originalBytes } from "../../base/units/text.js";
+import type { TextFile } from "../../kube/read/texts.js";
+import { isWorkbook } from "../../kube/read/workbooks.js";
+
+/** ZIP stores local times. A date without an offset is parsed as local time, so it gives the same bytes in every time zone. */
+export const MODIFIED_AT = "1980-01-01T00:00:00";
+
+export async function savedBytes({ path, text }: TextFile): Promise<Uint8Array<ArrayBuffer>> {
+  if (!/\.xls[xm]$/i.test(path) || isWorkbook(text)) return new Uint8Array(originalBytes(text));
+  // Each cell stays text, so that it is read again exactly as the page has read it.
+  const rows = text.split(/\r\n|\n|\r/).map((line) => writtenCells(line).map(unquoted));
+  const workbook = await writeXlsx({
+    sheets: [{ name: "Sheet1", rows }],
+    properties: { modified: new Date(`${MODIFIED_AT}Z`) },
+  });
+  return new Uint8Array(/m$/i.test(path) ? asMacroEnabled(workbook) : workbook);
+}
+
+const CONTENT_TYPES = "[Content_Types].xml";
+
+/** Excel opens a workbook only if the content type of its main part agrees with its extension. */
+function asMacroEnabled(workbook: Uint8Array): Uint8Array {
+  const parts = unzipSync(workbook);
+  const types = strFromU8(present(parts[CONTENT_TYPES], "a workbook lists its content types")).replace(
+    "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml",
+    "application/vnd.ms-excel.sheet.macroEnabled.main+xml",
+  );
+  return zipSync({ ...parts, [CONTENT_TYPES]: strToU8(types) }, { mtime: MODIFIED_AT });
+}
