@@ -27,6 +27,7 @@ import { type SupplyPool, supplyPools } from "./months/procurement.js";
 import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
 import type { MultiPoolPlan, MultiPoolReport, PlanAlternative } from "./multi-pool-report.js";
+import { withKnownWorkloads } from "./named-options.js";
 import { Planner } from "./plan.js";
 import { assumptionsOf } from "./plan-assumptions.js";
 import type { PlanFolder } from "./plan-folder.js";
@@ -68,11 +69,13 @@ export async function planMultiPool(
   execution: PlanHooks,
   { onFirstAnswer, onMainPlan, hasSecondPlan }: AnswerOptions,
 ): Promise<MultiPoolPlan> {
-  const { options } = opened;
   const { name } = opened.parsed.scenario.metadata;
-  const setup = await setUpPlan(opened);
+  const given = await setUpPlan(opened);
+  const { displayNames } = given.model;
+  const options = withKnownWorkloads(given.opened.options, given.cluster.objects, displayNames);
+  const setup = { ...given, opened: { ...given.opened, options } };
   const warn = (line: string): void => execution.onWarning?.(line);
-  const own = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth };
+  const own = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth, displayNames };
   const projection = projectionOf(options, setup.cluster.objects, warn, own);
   const supply = projection?.months === undefined ? [] : supplyPools(setup, projection, warn);
   folder.claim(name, opened.read);

@@ -15,6 +15,7 @@ import type { Scenario } from "../scenario/schema/scenario.js";
 import { withMeasuredLoad } from "./measured-load.js";
 import { planMultiPool } from "./multi-pool.js";
 import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
+import { withKnownPool } from "./named-options.js";
 import { PLAN_FILES, type PlanFolder, withPlanFolder } from "./plan-folder.js";
 import {
   ALL_POOLS_OPTIONS,
@@ -103,7 +104,7 @@ async function planIn(
 ): Promise<CapacityPlan> {
   const warn = (line: string): void => execution.onWarning?.(line);
   const converted = scenarioOfSnapshot(file, folder, warn);
-  const written = await openScenario(converted ?? file, options, "first", folder.from);
+  const written = withKnownPool(await openScenario(converted ?? file, options, "first", folder.from));
   refuseOptionsForOneCluster(written);
   const given = withMeasuredLoad(written, warn);
   const isMultiPool = needsAllPools(options, given.parsed.scenario);

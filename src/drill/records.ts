@@ -1,9 +1,11 @@
 /** Opens the records of a drill or an incident, and reports the errors of all its files at once. */
+
 import { MINUTE, type Micros } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
 import { stopOrWarn, type Warn } from "../experiments/input/bad-input.js";
 import type { FileSource } from "../kube/read/files.js";
 import { Problems } from "../kube/read/problems.js";
+import { allExercises, knownFailure } from "../outages/exercises.js";
 import { lastTimeUs } from "./evidence/incident.js";
 import { checkSameCluster, type KnownCluster, knownCluster } from "./evidence/known-cluster.js";
 import { type Evidence, instantText, readEvents, readLaterSnapshot } from "./evidence/read.js";
@@ -42,7 +44,8 @@ export function openRecords(options: RecordOptions, model: Model, from: FileSour
     ...(after === undefined ? [] : [readLaterSnapshot(after, from, problems)]),
   ];
   for (const one of evidence) checkSameCluster(one, known, problems);
-  const failure = options.failure ?? sheet?.failure;
+  const typed = options.failure && knownFailure(options.failure, allExercises(model).all, model);
+  const failure = typed ?? sheet?.failure;
   if (sheet?.failure !== undefined && sheet.failure !== failure)
     problems.addFileError(
       "--failure",

@@ -6,11 +6,11 @@ import {
 } from "../experiments/input/open-scenario.js";
 import type { NodePoolCount } from "../scenario/compile/topology.js";
 
-/** Like {@link compileAndValidate}, but it also applies `--each-failure` and `--failure`. */
+/** Like {@link compileAndValidate}, but it also applies `--each-failure` and `--failure`, whose Kubernetes name it returns. */
 export async function compileWithFailures(
   opened: OpenedScenario,
   nodePoolCounts: readonly NodePoolCount[] = [],
-): Promise<ValidatedScenario> {
+): Promise<ValidatedScenario & { readonly failure?: string }> {
   const { options } = opened;
   if (options.publishedRates === true && options.eachFailure !== true)
     throw new BadInput(["--published-rates: expected --each-failure as well"]);

@@ -2,8 +2,8 @@
 import type { ClassifiedFailure } from "../base/failures/failure-selectors.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { quoted } from "../base/shell-word.js";
-import { closestOf } from "../base/spelling.js";
 import { isStep } from "../base/step-kinds.js";
+import { closestKnown, knownName, withShownNames } from "../base/typed-names.js";
 import type { Micros } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
 import { listText } from "../base/words.js";
@@ -41,7 +41,7 @@ export interface Exercise {
   readonly fixedBootUs?: Micros;
 }
 
-export const LISTED_MAX = 20;
+const LISTED_MAX = 20;
 
 /** Throws {@link BadInput} unless `name` exists, or is undefined and the scenario has exactly one failure or drain. */
 export function chooseExercise(
@@ -51,28 +51,42 @@ export function chooseExercise(
   notes: readonly string[] = [],
 ): Exercise {
   const { own, listed, places, all } = allExercises(model);
-  const chosen = name === undefined && own.length === 1 ? own[0] : all.find((one) => one.name === name);
+  const { displayNames } = model;
+  const known = all.map((one) => one.name);
+  const meant = name && knownName(name, known, displayNames);
+  const chosen = name === undefined && own.length === 1 ? own[0] : all.find((one) => one.name === meant);
   if (chosen !== undefined) return chosen;
-  const suggestion =
-    name &&
-    closestOf(
-      name,
-      all.map((one) => one.name),
-    );
-  const names = (list: readonly Exercise[]): string =>
-    listText(
-      list.map((one) => quoted(one.name)),
-      LISTED_MAX,
-    );
+  const closest = name && closestKnown(name, known, displayNames);
+  const [suggestion] = withShownNames(closest ? [closest] : [], displayNames, (one) => `"${one}"`);
+  const names = (list: readonly Exercise[]): string => failuresText(list, model);
   throw new BadInput([
     name === undefined
       ? `${source}: expected the name of one failure or drain, because the scenario has ${own.length || "none"}`
-      : `${source}: expected the name of one failure or drain, got "${name}"${suggestion ? `; did you mean "${suggestion}"?` : ""}`,
+      : `${source}: expected the name of one failure or drain, got "${name}"${suggestion ? `; did you mean ${suggestion}?` : ""}`,
     ...notes.map((note) => `  ${note}`),
     ...(own.length > 0 ? [`  In the scenario: ${names(listed)}`] : []),
     `  Standard failures: ${names(places)}`,
     `  For each node, such as: ${names(nodeExercises(model).slice(0, 2))}`,
   ]);
+}
+
+/** Lists failures as they can be typed. */
+export function failuresText(
+  failures: readonly { readonly name: string }[],
+  { displayNames }: Model,
+): string {
+  const known = failures.map(({ name }) => name);
+  return listText(withShownNames(known, displayNames, quoted), LISTED_MAX);
+}
+
+/** Returns the Kubernetes name of a failure that may have been typed with display names. */
+export function knownFailure(
+  typed: string,
+  failures: readonly { readonly name: string }[],
+  { displayNames }: Model,
+): string {
+  const known = failures.map(({ name }) => name);
+  return knownName(typed, known, displayNames);
 }
 
 /** `listed` are those that the scenario has. */

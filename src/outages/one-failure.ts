@@ -4,40 +4,42 @@
  */
 
 import { present } from "../base/assert.js";
-import { quoted } from "../base/shell-word.js";
-import { listText } from "../base/words.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
-import { allExercises, chooseExercise, type Exercise, LISTED_MAX } from "./exercises.js";
+import { allExercises, chooseExercise, type Exercise, failuresText, knownFailure } from "./exercises.js";
 
-/** `withStandard` compiles the scenario as `--each-failure` does. With `prefersStandard`, its names come first. */
+/**
+ * `withStandard` compiles the scenario as `--each-failure` does. With `prefersStandard`, its names come first. The result's
+ * `failure` is the Kubernetes name of what was typed.
+ */
 export async function withOneFailure(
   valid: ValidatedScenario,
-  name: string,
+  typed: string,
   prefersStandard: boolean,
   withStandard: (omitsMachines: boolean) => Promise<ValidatedScenario>,
-): Promise<ValidatedScenario> {
+): Promise<ValidatedScenario & { readonly failure: string }> {
   const { model } = valid.compiled;
   const { listed, all } = allExercises(model);
-  const own = listed.find((one) => one.name === name);
-  if (own !== undefined && !prefersStandard) return withOwn(valid, own);
+  const exercise = knownFailure(typed, all, model);
+  const own = listed.find((one) => one.name === exercise);
+  if (own !== undefined && !prefersStandard) return { ...withOwn(valid, own), failure: own.name };
   // Only a simulation gives the names of machines that stand for several, such as "a node of web lost (2)".
-  const standard = await withStandard(all.some((one) => one.name === name));
+  const standard = await withStandard(all.some((one) => one.name === exercise));
   const { failures } = standard.compiled.model;
+  const name = knownFailure(exercise, [...all, ...failures], model);
   const row = failures.find((one) => one.name === name);
-  if (row === undefined && own !== undefined) return withOwn(valid, own);
-  const machines = failures.flatMap((one) =>
-    all.some(({ name }) => name === one.name) ? [] : quoted(one.name),
-  );
-  const notes = machines.length > 0 ? [`In --each-failure: ${listText(machines, LISTED_MAX)}`] : [];
+  if (row === undefined && own !== undefined) return { ...withOwn(valid, own), failure: own.name };
+  const machines = failures.filter((one) => !all.some(({ name }) => name === one.name));
+  const notes = machines.length > 0 ? [`In --each-failure: ${failuresText(machines, model)}`] : [];
   const failure =
     row ?? present(chooseExercise(model, name, "--failure", notes).failure, "it is not planned work");
   const warnings = prefersStandard ? standard.warnings : valid.warnings;
-  return withOnly({ ...standard, warnings }, [{ ...failure, separateRuns: true }], {
-    name,
-    isStandard: true,
-  });
+  const only = { name, isStandard: true };
+  return {
+    ...withOnly({ ...standard, warnings }, [{ ...failure, separateRuns: true }], only),
+    failure: name,
+  };
 }
 
 /** The actors stay. So do the failures that are in every run, as the conditions of one that has runs of its own. */

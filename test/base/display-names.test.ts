@@ -2,7 +2,9 @@ import { describe, expect, it } from "vitest";
 import { displayed, displayNameOf, withDisplayNames } from "../../src/base/display-names.js";
 import { tableLines } from "../../src/base/text-table.js";
 import { cutToWidth, widthOf } from "../../src/base/text-width.js";
-import { csvChunks } from "../../src/experiments/results/csv.js";
+import { closestKnown, knownName, withShownNames } from "../../src/base/typed-names.js";
+import type { Table } from "../../src/experiments/results/columns.js";
+import { csvChunks, rowChunks } from "../../src/experiments/results/csv.js";
 import { withDisplayColumn } from "../../src/experiments/results/display-column.js";
 import { htmlWithDisplayNames } from "../../src/report/report-html.js";
 import { wrapped } from "../../src/report/terminal/wrap.js";
@@ -81,6 +83,73 @@ describe("A display name", () => {
     expect(csvOf(withDisplayColumn(plain, NAMES))).toBe(expected);
     expect(csvOf(withDisplayColumn(formatted, NAMES))).toBe(expected);
     expect(withDisplayColumn(plain, undefined)).toBe(plain);
+  });
+
+  it("repeats the texts that a table is about, in the place that the table has for it", () => {
+    const plain: Table = {
+      file: "t.csv",
+      header: ["first", "text", "pool"],
+      rows: [
+        ["", 'fence "svc-0a1b2c3d", now', "a"],
+        ["", "bad", ""],
+        ["", "wait", "b"],
+      ],
+      about: (cell) => [cell("text"), cell("pool")],
+      displayNameAfter: "text",
+    };
+    const expected = [
+      "first,text,displayName,pool",
+      ',"fence ""svc-0a1b2c3d"", now","fence ""网上银行"", now; 亦庄",a',
+      ',bad,"\'=1+<b>""x""",',
+      ",wait,,b\n",
+    ];
+    for (const table of [plain, { ...plain, rows: [...rowChunks(plain)] }])
+      expect([...csvChunks(withDisplayColumn(table, NAMES))].join("")).toBe(expected.join("\n"));
+  });
+});
+
+describe("A typed name", () => {
+  const known = [
+    ...["site-11112222-lost", "centre a lost", "node a-nodes-1 lost", "node a-nodes-10 lost", "a/nodes"],
+    ...[
+      "default/svc-0a1b2c3d",
+      "default/mail",
+      "default/old",
+      "default/portal-2",
+      "default/web",
+      "shop/pay-api",
+    ],
+    ...["default/search", "搜索"],
+  ];
+
+  it.each([
+    ["北京-lost", "site-11112222-lost"],
+    ["centre 亦庄 lost", "centre a lost"],
+    ["node 亦庄-nodes-１ lost", "node a-nodes-1 lost"],
+    ["亦庄/nodes", "a/nodes"],
+    ["网上银行", "default/svc-0a1b2c3d"],
+    ["default/网上银行", "default/svc-0a1b2c3d"],
+    ["pay  api", "shop/pay-api"],
+    ["shop/Pay API", "shop/pay-api"],
+    ["Mail (mail) $&", "default/mail"],
+    ["Portal (old)", "default/old"],
+    ["web", "default/web"],
+  ])("%j stands for %j, but only with display names", (typed, meant) => {
+    expect(knownName(typed, known, NAMES)).toBe(meant);
+    expect(knownName(typed, known, undefined)).toBe(typed);
+  });
+
+  it.each(["Portal", "北京", "centre 北京 lost", "网上银行2", "other/Pay API", ".*", "搜索"])(
+    "%j stays as it is, because it is unknown, ambiguous or itself a known name",
+    (typed) => expect(knownName(typed, known, NAMES)).toBe(typed),
+  );
+
+  it("is suggested and listed in both forms", () => {
+    expect(closestKnown("网上很行", known, NAMES)).toBe("default/svc-0a1b2c3d");
+    expect(withShownNames(["centre a lost", "web"], NAMES, (name) => `'${name}'`)).toEqual([
+      "'centre a lost' (centre 亦庄 lost)",
+      "'web'",
+    ]);
   });
 });
 

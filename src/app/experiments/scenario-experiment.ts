@@ -26,7 +26,12 @@ import type { Experiment } from "../../experiments/execution/kind.js";
 import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
 import { untilSettled } from "../../experiments/execution/until-settled.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import { type OpenedScenario, openScenario, repeatOptions } from "../../experiments/input/open-scenario.js";
+import {
+  knownPoolCounts,
+  type OpenedScenario,
+  openScenario,
+  repeatOptions,
+} from "../../experiments/input/open-scenario.js";
 import { openVariant } from "../../experiments/input/open-study.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { checkMeasured } from "../../experiments/input/primary.js";
@@ -70,19 +75,22 @@ export async function openScenarioExperiment(
   expectRuns?: ExpectRuns,
   from?: FileSource,
 ): Promise<Experiment<ScenarioDetails, Setup, RenderedRun>> {
-  const { variant, replication, nodes = [], until, primary, survive } = options;
+  const { variant, replication, until, primary, survive } = options;
   if (options.drained !== undefined && survive === undefined)
     throw new BadInput(["--drained: expected together with --survive, whose plans it changes"]);
-  const opened =
+  const given =
     variant === undefined
       ? await openScenario(file, options, defaultPolicies, from)
       : await openVariant(file, variant, options);
   const replications =
-    options.replications ?? opened.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
-  expectRuns?.(opened.policies.length * (replication === undefined ? replications : 1));
-  const { compiled, objectives, warnings, settingLines } = await compileWithFailures(opened, nodes);
+    options.replications ?? given.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
+  expectRuns?.(given.policies.length * (replication === undefined ? replications : 1));
+  // The results and the commands that repeat them have the Kubernetes names, whatever was typed.
+  const nodes = knownPoolCounts(given.parsed, options.nodes ?? []);
+  const { compiled, objectives, warnings, settingLines, failure } = await compileWithFailures(given, nodes);
+  const opened = failure === undefined ? given : { ...given, options: { ...given.options, failure } };
   const scenario = withSelection(compiled, options);
-  const inputs = inputsOfScenario(opened, scenario, options);
+  const inputs = inputsOfScenario(opened, scenario, { ...options, nodes });
   const runs =
     replication === undefined
       ? planRuns(scenario.policies.length, scenario.replications)

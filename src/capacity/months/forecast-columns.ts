@@ -1,22 +1,35 @@
 /** Decides whether a forecast's column with a name such as `Orders` is the load of all workloads. */
-import { closestOf } from "../../base/spelling.js";
+import type { DisplayNames } from "../../base/display-names.js";
+import { closestKnown, meaningsOf } from "../../base/typed-names.js";
 
 /**
  * Returns the only column that names no workload, unless it could mean something else: a misspelt name, a workload
  * without its namespace, or a rate. `known` has the namespaces, and the workloads as `namespace/name`.
  */
-export function generalColumn(columns: readonly string[], known: ReadonlySet<string>): string | undefined {
+export function generalColumn(
+  columns: readonly string[],
+  known: ReadonlySet<string>,
+  names?: DisplayNames,
+): string | undefined {
   const [name, ...others] = columns.filter((one) => !one.includes("/") || PER_TIME.test(one));
   if (name === undefined || others.length > 0 || known.has(name)) return undefined;
   const isAmbiguous =
     /growth|change|increase/.test(name) ||
-    workloadNamed(name, known) !== undefined ||
-    closestOf(name, [...known]) !== undefined;
+    workloadNamed(name, known, names) !== undefined ||
+    closestKnown(name, [...known], names) !== undefined;
   return isAmbiguous ? undefined : name;
 }
 
-export function workloadNamed(name: string, known: ReadonlySet<string>): string | undefined {
-  return [...known].find((one) => one.endsWith(`/${name.replaceAll(" ", "-")}`));
+/** Returns the workload that a column names without its namespace. */
+export function workloadNamed(
+  name: string,
+  known: ReadonlySet<string>,
+  names?: DisplayNames,
+): string | undefined {
+  const byKubernetesName = [...known].find((one) => one.endsWith(`/${name.replaceAll(" ", "-")}`));
+  return (
+    byKubernetesName ?? meaningsOf(name, known, names).find((one) => one.includes("/") && !name.includes("/"))
+  );
 }
 
 /** As in `requests/s` or `Orders (k/day)`. */

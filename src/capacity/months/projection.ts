@@ -2,6 +2,8 @@
  * Turns the growth options of a plan into the load of each workload in each month. Month 0 is today. At a monthly
  * rate r, month k has (1 + r)^k times today's load, which is the load at the end of that month.
  */
+import type { DisplayNames } from "../../base/display-names.js";
+import { knownName, withShownNames } from "../../base/typed-names.js";
 import {
   type CalendarMonth,
   hasYear,
@@ -10,6 +12,7 @@ import {
   monthsIn,
   PERIOD_EXPECTED,
 } from "../../base/units/calendar.js";
+import { listText } from "../../base/words.js";
 import { BadInput, stopOrWarn, unknownName, type Warn } from "../../experiments/input/bad-input.js";
 import { userFiles } from "../../experiments/input/files.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -25,6 +28,8 @@ import { generalColumn, workloadNamed } from "./forecast-columns.js";
 
 /** Growth is projected at most this many months ahead. */
 export const MONTHS_MAX = 120;
+
+const LISTED_MAX = 20;
 
 /** The name that stands for all workloads, as in a forecast's header. */
 export const ALL = "load";
@@ -51,16 +56,26 @@ export function projectionOf(
   options: PlanOptions,
   objects: readonly KubernetesObject[],
   warn: Warn,
-  scenario?: { readonly file: string; readonly growth: Readonly<Record<string, string>> | undefined },
+  scenario?: {
+    readonly file: string;
+    readonly growth: Readonly<Record<string, string>> | undefined;
+    readonly displayNames?: DisplayNames | undefined;
+  },
 ): Projection | undefined {
   const errors: string[] = [];
   const known = new Set(objects.filter(isWorkload).filter(canGrow).flatMap(namesOf));
+  const names = scenario?.displayNames;
   const forecast =
-    options.forecast === undefined ? undefined : loadForecast(options.forecast, options, known, warn);
+    options.forecast === undefined ? undefined : loadForecast(options.forecast, options, known, names, warn);
   const factors = new Map<string, readonly number[]>();
+  const knownLine = (): string =>
+    `  In the scenario: ${listText(withShownNames([...known], names), LISTED_MAX)}`;
   const add = (source: string, name: string, series: readonly number[], others = ""): void => {
     const expected = `${others}a namespace or the namespace/name of a workload that is not a DaemonSet`;
-    if (name !== ALL && !known.has(name)) errors.push(...unknownName(source, expected, name, known).lines);
+    if (name !== ALL && !known.has(name)) {
+      errors.push(...unknownName(source, expected, name, known).lines);
+      if (names !== undefined && !errors.includes(knownLine())) errors.push(knownLine());
+    }
     if (factors.has(name)) errors.push(`${source}: expected a rate or a forecast for "${name}", got both`);
     factors.set(name, series);
   };
@@ -143,6 +158,7 @@ function loadForecast(
   path: string,
   option: EncodingOption,
   known: ReadonlySet<string>,
+  names: DisplayNames | undefined,
   warn: Warn,
 ): Forecast | undefined {
   const text = userFiles().readFile(path);
@@ -153,20 +169,24 @@ function loadForecast(
   stopOrWarn(problems, warn);
   if (forecast === undefined) return undefined;
   const [at, columns] = [`${path}:${forecast.headerLine}`, [...forecast.factors.keys()]];
-  if (columns.includes(ALL)) return forecast;
   const [only = ""] = columns;
-  const workload = columns.length === 1 && !known.has(only) && workloadNamed(only, known);
+  const workload =
+    columns.length === 1 && !known.has(only) && only !== ALL && workloadNamed(only, known, names);
   if (workload)
     throw new BadInput([
       `${at}: expected "${ALL}" for all workloads or "${workload}" for that one, because "${only}" could mean either`,
     ]);
-  const general = generalColumn(columns, known);
-  if (general === undefined) return forecast;
-  warn(`${at}: warning: the column "${general}" is read as the load of all workloads`);
-  const renamed = [...forecast.factors].map(
-    ([name, series]) => [name === general ? ALL : name, series] as const,
-  );
-  return { ...forecast, factors: new Map(renamed) };
+  const general = columns.includes(ALL) ? ALL : generalColumn(columns, known, names);
+  if (general !== undefined && general !== ALL)
+    warn(`${at}: warning: the column "${general}" is read as the load of all workloads`);
+  const factors = new Map<string, readonly number[]>();
+  for (const [column, series] of forecast.factors) {
+    const name = column === general ? ALL : knownName(column, known, names);
+    if (factors.has(name))
+      throw new BadInput([`${at}: expected one column for "${name}", but "${column}" is a second one`]);
+    factors.set(name, series);
+  }
+  return { ...forecast, factors };
 }
 
 function monthErrors(months: number, hasGrowth: boolean, forecast: Forecast | undefined): string[] {

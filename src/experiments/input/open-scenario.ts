@@ -5,7 +5,7 @@
 
 import { commandLine } from "../../base/command-line.js";
 import type { Problem } from "../../base/problem.js";
-import { closestOf } from "../../base/spelling.js";
+import { closestKnown, knownName, withShownNames } from "../../base/typed-names.js";
 import { formatDuration } from "../../base/units/time.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -16,6 +16,7 @@ import {
   compile,
   loadScenario,
 } from "../../scenario/compile/compile.js";
+import { displayNamesOf } from "../../scenario/compile/display-names.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { questionOf } from "../../scenario/question.js";
 import { parseScenario, type ScenarioFile } from "../../scenario/scenario.js";
@@ -186,14 +187,32 @@ function overridesOf(options: ScenarioOptions) {
  * command-line flag that the error names.
  */
 export function checkPool(parsed: ScenarioFile, pool: string, option: string, problems: Problems): void {
-  const pools = (parsed.scenario.spec.topology?.sites ?? []).flatMap((site) =>
+  const pools = poolNames(parsed);
+  if (pools.includes(pool)) return;
+  const { displayNames } = displayNamesOf(parsed.scenario);
+  const suggestion = closestKnown(pool, pools, displayNames);
+  const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
+  const known =
+    pools.length === 0 ? "it has no node pools" : `it has ${withShownNames(pools, displayNames).join(", ")}`;
+  problems.addFileError(option, `expected "centre/pool" of ${parsed.file} (${known}), got "${pool}"${hint}`);
+}
+
+/** Returns the Kubernetes name of a pool that may have been typed with display names. */
+export function knownPool(parsed: ScenarioFile, typed: string): string {
+  return knownName(typed, poolNames(parsed), displayNamesOf(parsed.scenario).displayNames);
+}
+
+export function knownPoolCounts(parsed: ScenarioFile, typed: readonly NodePoolCount[]): NodePoolCount[] {
+  const counts = typed.map((one) => ({ ...one, pool: knownPool(parsed, one.pool) }));
+  const twice = counts.find(({ pool }, index) => counts.findIndex((one) => one.pool === pool) < index);
+  if (twice !== undefined) throw new BadInput([`--nodes: expected each pool once, got ${twice.pool} twice`]);
+  return counts;
+}
+
+function poolNames({ scenario }: ScenarioFile): string[] {
+  return (scenario.spec.topology?.sites ?? []).flatMap((site) =>
     site.centres.flatMap((centre) => (centre.nodePools ?? []).map(({ name }) => `${centre.name}/${name}`)),
   );
-  if (pools.includes(pool)) return;
-  const suggestion = closestOf(pool, pools);
-  const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
-  const known = pools.length === 0 ? "it has no node pools" : `it has ${pools.join(", ")}`;
-  problems.addFileError(option, `expected "centre/pool" of ${parsed.file} (${known}), got "${pool}"${hint}`);
 }
 
 /** Checks the horizon against the warm-up after the options have been applied. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { planFails } from "../../../assessment/exit-code.js";
-import { withDisplayNames } from "../../../base/display-names.js";
+import { displayed, withDisplayNames } from "../../../base/display-names.js";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanHooks, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
 import { planAnswer } from "../../../report/plan/answer.js";
@@ -284,7 +284,8 @@ async function planNodes(
     onFirstAnswer: (first) => {
       if (!printsText(options)) return;
       const { verdict } = planAnswer(first);
-      terminal.err(soFarLine({ verdict, isFinal: true, pending: ["the details"] }));
+      const line = soFarLine({ verdict, isFinal: true, pending: ["the details"] });
+      terminal.err(withDisplayNames(first.displayNames, () => displayed(line)));
     },
     onMainPlan: (main) => {
       if (printsText(options))

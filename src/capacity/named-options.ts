@@ -1,0 +1,39 @@
+/** Replaces the display names in the options of a plan by Kubernetes names, which the results then have. */
+import type { DisplayNames } from "../base/display-names.js";
+import { knownName } from "../base/typed-names.js";
+import { BadInput } from "../experiments/input/bad-input.js";
+import { knownPool, type OpenedScenario } from "../experiments/input/open-scenario.js";
+import type { KubernetesObject } from "../kube/api/objects.js";
+import { isWorkload } from "../kube/rules/workload-kinds.js";
+import type { PlanOptions } from "./plan-options.js";
+
+export function withKnownPool(opened: OpenedScenario<PlanOptions>): OpenedScenario<PlanOptions> {
+  const { options, parsed } = opened;
+  if (options.pool === undefined) return opened;
+  return { ...opened, options: { ...options, pool: knownPool(parsed, options.pool) } };
+}
+
+export function withKnownWorkloads(
+  options: PlanOptions,
+  objects: readonly KubernetesObject[],
+  names: DisplayNames | undefined,
+): PlanOptions {
+  const { fit, replica, withoutRules, growthOf } = options;
+  const metadata = objects.filter(isWorkload).map((one) => one.metadata);
+  const workloads = metadata.map(({ namespace, name }) => `${namespace}/${name}`);
+  const workloadOf = (typed: string): string => knownName(typed, workloads, names);
+  const growing = [...workloads, ...metadata.map(({ namespace }) => namespace)];
+  const rates = new Map<string, number>();
+  for (const [typed, rate] of Object.entries(growthOf ?? {})) {
+    const name = knownName(typed, growing, names);
+    if (rates.has(name)) throw new BadInput([`--growth-of: expected one rate for ${name}, got two`]);
+    rates.set(name, rate);
+  }
+  return {
+    ...options,
+    ...(fit && { fit: fit.map(workloadOf) }),
+    ...(replica && { replica: replica.map(workloadOf) }),
+    ...(withoutRules && { withoutRules: withoutRules.map(workloadOf) }),
+    ...(growthOf && { growthOf: Object.fromEntries(rates) }),
+  };
+}
