@@ -6,6 +6,6 @@ export function displayNamesPart(displayNames: DisplayNames = {}): Contribution 
   if (Object.keys(displayNames).length === 0) return {};
   return {
     spec: { displayNames },
-    comments: { displayNames: "the results show these names; fields and commands take the Kubernetes names" },
+    comments: { displayNames: "the results show these names; fields take the Kubernetes names" },
   };
 }
