@@ -8,6 +8,7 @@ import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { readTables } from "../../../src/scenario/init/table/table.js";
 import { isTable, openTables } from "../../../src/scenario/init/table/table-files.js";
+import { unusedDurationColumns } from "../../../src/scenario/init/table/unused-durations.js";
 import { GBK_TABLE, SAVED_WORKBOOKS, savedWorkbook, workbookOf } from "../../kube/hand-made-workbooks.js";
 
 const sourceOf = (text: string, path = "t") => withTexts(NO_FILES, "", [{ path, text }]);
@@ -20,6 +21,7 @@ function read(text: string, choices: Parameters<typeof openTables>[2] = {}) {
   const rows = table.map(({ cells: _, ...row }) => row);
   return {
     rows,
+    unusedDurations: unusedDurationColumns(table.map(({ cells }) => cells)),
     names: rows.map(({ name }) => name),
     errors: messages("error"),
     warnings: messages("warning"),
@@ -234,6 +236,24 @@ describe("a row without a profile", () => {
       { profile: "", mayBeStore: true },
     ]));
 });
+
+it.each([
+  "Recovery Time Objective,Recovery Point Objective",
+  "Recovery time,Max data loss",
+  "Wiederanlaufzeit,Max. Datenverlust",
+  "目標復旧時間,目標復旧時点",
+  "DIMA,PDMA",
+])("reads the objectives under %s", (headers) =>
+  expect(read(withAmounts(`name,${headers}`, "a,15m,0")).rows[0]?.objectives).toEqual({ rto: 900e6, rpo: 0 }),
+);
+
+it.each([
+  ["Hersteltijd,Verlies (min),Port", "2-4 uur,5,80", ["Hersteltijd", "Verlies (min)"]],
+  ["RTO,Verlies,CPU limit", "1h,0:05:00,500m", ["Verlies"]],
+  ["RTO,RPO,Timeout", "1h,0,30s", []],
+])("finds the unused columns of durations among %s", (headers, cells, expected) =>
+  expect(read(withAmounts(`name,${headers}`, `a,${cells}`)).unusedDurations).toEqual(expected),
+);
 
 describe("two columns for one objective", () => {
   it.each([

@@ -15,6 +15,7 @@ import type { Guess } from "../part.js";
 import { workloadOf } from "../parts/table.js";
 import type { ObjectiveColumn } from "../table/columns.js";
 import type { TableService } from "../table/table.js";
+import { unusedDurationColumns } from "../table/unused-durations.js";
 import { hasWriteLog, type Store } from "./stores.js";
 
 export interface OwnBound {
@@ -86,6 +87,16 @@ export function unmeasuredRpos(
     : [
         `the RPO of ${names} is not tested, because its calls reach no store with a primary; list its database in the column "calls", or give the row a profile`,
       ];
+}
+
+/** Says which columns may be objectives that the study does not have. */
+export function ignoredColumns(table: readonly TableService[]): string[] {
+  const headers = [...new Set(unusedDurationColumns(table.map(({ cells }) => cells)))];
+  if (headers.length === 0) return [];
+  const quoted = headers.map((header) => JSON.stringify(header));
+  return [
+    `the study ignores the table's durations in ${listText(quoted, Infinity)}; if such a column is an objective, rename it to "RTO" or "RPO" and run init again`,
+  ];
 }
 
 /**

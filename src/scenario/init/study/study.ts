@@ -29,7 +29,7 @@ import { TRIAL_US } from "../trial.js";
 import { actors, runbookUs, runbookWarnings } from "./actors.js";
 import { furtherQuestions, type Question } from "./alternatives.js";
 import { infrastructure, otherZoneWarnings } from "./infrastructure.js";
-import { unmeasuredRpos, unreadObjectives } from "./own-objectives.js";
+import { ignoredColumns, unmeasuredRpos, unreadObjectives } from "./own-objectives.js";
 import { failures, looseRtos, objectives, untestedColumns } from "./questions.js";
 import { studyRunbooks } from "./recovery.js";
 import { centresOf, type Site } from "./sites.js";
@@ -105,7 +105,11 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
   const { table = [] } = facts;
   const callees = calleesIn(facts, model);
   const stateless = statelessRows(facts);
-  const untested = [...untestedColumns(sites, table), ...unmeasuredRpos(table, stores, callees)];
+  const untested = [
+    ...ignoredColumns(table),
+    ...untestedColumns(sites, table),
+    ...unmeasuredRpos(table, stores, callees),
+  ];
   // The first screen has room for only the first few.
   const doubts: Guess[] = [
     // An assumption on the whole list would mark the objectives as generated.

@@ -152,6 +152,17 @@ function objectiveAmongUnknownWords(header: string, known: readonly string[]): s
   return isObjective && !known.includes(metric) ? metric : "";
 }
 
+/** Whether the header has a word for CPU or memory, whatever its other words are. */
+export function isAboutResources(header: string): boolean {
+  return wordsOf(header).some((word) => COLUMNS.cpu.names.test(word) || COLUMNS.memory.names.test(word));
+}
+
+/** Returns the seconds of a unit of time in the header, whatever its other words are. */
+export function timeUnitAmong(header: string): number | undefined {
+  const words = wordsOf(header);
+  return TIME_UNITS.find(([unit]) => words.some((word) => unit.test(word)))?.[1];
+}
+
 /** Such a column can hold the name of a service, its group or its product. */
 export function isApplicationHeader(header: string): boolean {
   const words = wordsOf(header);
@@ -188,9 +199,17 @@ function knows({ names, fillers, units = [] }: Column, word: string): boolean {
   return names.test(word) || fillers?.test(word) === true || units.some(([unit]) => unit.test(word));
 }
 
+const SPELLED_RTO = /recovery[\s_-]*time|wiederanlaufzeit|(?:目標)?復旧時間|\bdima\b/gi;
+const SPELLED_RPO =
+  /recovery[\s_-]*point|max(?:imum)?[\s._-]*data[\s_-]*loss|(?:maximaler )?datenverlust|(?:目標)?復旧[時地]点|\bpdma\b/gi;
+
 /** Splits "memoryGiB" like "Memory (GiB)", and reads "p.a." as one word. */
 function wordsOf(text: string): string[] {
-  const spaced = withEnglishWords(halfWidth(text).replace(REQUEST_AND_LIMIT, " request "))
+  const abbreviated = halfWidth(text)
+    .replace(REQUEST_AND_LIMIT, " request ")
+    .replace(SPELLED_RTO, " rto ")
+    .replace(SPELLED_RPO, " rpo ");
+  const spaced = withEnglishWords(abbreviated)
     .replace(/([a-z]{2})([A-Z])/g, "$1 $2")
     .replace(/\bp\. ?a\b/i, "pa");
   return spaced.toLowerCase().match(/[\p{L}\p{M}\d]+|%/gu) ?? [];

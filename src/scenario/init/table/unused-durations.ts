@@ -1,0 +1,30 @@
+/**
+ * Finds the columns that may be objectives under a header that is not known. No list of headers has every language, so the
+ * cells decide: in a table without an RTO, a column "Hersteltijd" with "15 min" and "4 uur" is probably that RTO.
+ */
+import { groupedBy } from "../../../base/units/lists.js";
+import type { CsvRow } from "../../../kube/read/csv.js";
+import { isAboutResources, timeUnitAmong } from "./columns.js";
+import { durationIn } from "./durations.js";
+import { isBlank, plainCell } from "./plain-cells.js";
+
+/** Returns their headers, from the tables that lack an RTO or an RPO. */
+export function unusedDurationColumns(rows: readonly CsvRow[]): string[] {
+  return [...groupedBy(rows, ({ file }) => file).values()].flatMap((table) => {
+    const { names = [], columnNames = [] } = table[0]?.header ?? {};
+    if (columnNames.includes("rto") && columnNames.includes("rpo")) return [];
+    return names.filter((header, index) => {
+      // In "CPU limit", 500m is no time.
+      if (columnNames[index] !== "" || isAboutResources(header)) return false;
+      const cells = table.map((row) => row.textAt(index)).filter((text) => !isBlank(text));
+      const count = cells.filter((text) => isDuration(text, header)).length;
+      return count > 0 && 2 * count >= cells.length;
+    });
+  });
+}
+
+function isDuration(text: string, header: string): boolean {
+  // Of a range such as "2-4h", the upper end is enough.
+  const end = plainCell("rto", text, header).replace(/^\d+\s*[-–~]\s*(?=\d+\s*\p{L})/u, "");
+  return typeof durationIn(end, timeUnitAmong(header)) === "number";
+}
