@@ -272,12 +272,14 @@ describe("The stores of a study", () => {
   });
 
   it("are missed with a warning if their row has no profile", () => {
+    const cells = { header: { names: ["Class"], columnNames: ["profile"] } };
     const table = [
-      { name: "web", mayBeStore: false },
-      { name: "kafka", mayBeStore: true },
+      { name: "web", mayBeStore: false, storeSigns: 0, cells },
+      { name: "api", mayBeStore: true, storeSigns: 1, cells },
+      { name: "kafka", mayBeStore: true, storeSigns: 3, cells },
     ];
     expect(statelessRows(partly<ClusterFacts>({ table }))).toEqual([
-      expect.stringContaining("treats kafka as stateless"),
+      expect.stringMatching(/treats kafka and api as.*"Class"/),
     ]);
   });
 });

@@ -179,7 +179,12 @@ describe("a column of technologies", () => {
     ["Technology", "RabbitMQ (Erlang)", "rabbitmq"],
     ["Technology", "Kafka Connect", ""],
     ["Technology", '"Redis, Kafka"', ""],
+    ["Class", "MS SQL Instance", "patroni"],
+    ["Tipo", "Base de datos", "patroni"],
     ["Database", "PostgreSQL", ""],
+    ["Middleware", "Kafka", ""],
+    ["Owner", "DB team", ""],
+    ["Uwagi", "it keeps all its orders in the PostgreSQL", ""],
   ])("named %s reads %s as the profile %j", (header, cell, profile) => {
     expect(read(withAmounts(`Service,${header}`, `a,${cell}`))).toMatchObject({
       rows: [{ profile }],
@@ -194,6 +199,9 @@ describe("a column of technologies", () => {
       expect.stringMatching(/^t:4: .*"SAP".* c is taken as stateless/),
     ]);
   });
+
+  it("is not one that names other rows", () =>
+    expect(read(withAmounts("name,Zależności", "a,orders-db", "orders-db,")).rows[0]?.profile).toBe(""));
 
   it("leaves the product of a database to its name", () => {
     const { rows } = read(withAmounts("name,Type", "mysql,Database", "ledger,Database"));
@@ -212,7 +220,7 @@ describe("a row without a profile", () => {
     ["x,Zope,,5m", "rpo", false],
     ["x,Java,,5m", undefined, false],
     ["x,stateless,,5m", undefined, false],
-    ["x,,z,5m", undefined, false],
+    ["x,,z,5m", undefined, true],
     ["x,,,", undefined, true],
     ["postgres-exporter,,,5m", undefined, true],
     ["订单库,,,", "name", false],

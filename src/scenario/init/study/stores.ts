@@ -15,6 +15,7 @@ import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
 import { workloadOf } from "../parts/table.js";
 import { USUAL_PROFILES } from "../table/databases.js";
+import { profileColumnText } from "../table/row-kinds.js";
 import type { TableService } from "../table/table.js";
 import { itemPaths, MARK, marked } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
@@ -56,12 +57,13 @@ export function guessedRules({ applications }: ClusterFacts, stated: readonly Ru
   });
 }
 
-/** A row without a profile is a Deployment, which survives every disaster. */
+/** A row without a profile is a Deployment, which survives every disaster. The likeliest stores come first. */
 export function statelessRows({ table = [] }: ClusterFacts): string[] {
-  const names = table.flatMap(({ name, mayBeStore }) => (mayBeStore ? name : []));
+  const rows = table.filter(({ mayBeStore }) => mayBeStore).sort((a, b) => b.storeSigns - a.storeSigns);
+  const names = rows.map(({ name }) => name);
   if (names.length === 0) return [];
   return [
-    `the study treats ${listText(names, Infinity)} as stateless, without an RPO; in a column "profile", write "database", a product or "stateless"`,
+    `the study treats ${listText(names, Infinity)} as stateless, without an RPO; in ${profileColumnText(rows)}, write "database", a product or "stateless"`,
   ];
 }
 

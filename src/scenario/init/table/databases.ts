@@ -33,6 +33,8 @@ export const GENERAL_PROFILE = "patroni";
 /** These match a whole word, or the last part of a compound. */
 const STORE_WORD = anyWord(
   "[a-z]{3,}db|db|r?dbms|rds|(?:pg|ms|no|td)?sql|sqlserver|[a-z]*mq|бд|субд",
+  // Host names such as SQLPRD01.
+  "(?:(?:ms|my)?sql|ora|pg|db)(?:prd|prod)",
   "oracle|tidb|oceanbase|opengauss|kingbase(?:es)?|dameng|gbase|hana|sybase|informix|teradata|greenplum|hbase|firebird|tibero",
   "\\p{L}*(?:databa[sz](?:e[nrs]?)?|datenbank(?:en)?|databank|tietokanta|adatbázis|andmebaas)|databáz[ae]|veritaban[ıi]",
 );
@@ -41,11 +43,11 @@ const STORE_PHRASE = new RegExp(
   [
     "数据库|數據庫|資料庫|数据仓库|[主从從备備]库|消息队列|訊息佇列|消息中间件|达梦|金仓|データベース|메시지 ?큐|데이터베이스|ฐานข้อมูล",
     "(?:bases?|banco) de (?:datos|dados|données)|ba[sz][ae] (?:danych|podataka|de date|dati|data)|basis data|cơ sở dữ liệu",
-    "баз[аы] (?:данных|даних|данни)|message (?:queue|broker)",
+    "баз[аы] (?:данных|даних|данни)|message (?:queue|broker)|data ?warehouse",
   ].join("|"),
 );
 /** Such a word is also part of the names of applications. 订单库 is the orders' database, and 库存 is the inventory. */
-const VAGUE_WORD = anyWord("база|baza|bdd|bbdd|bd|queues?|datastore|aurora");
+const VAGUE_WORD = anyWord("база|baza|bdd|bbdd|bd|queues?|datastore|aurora|storage|\\p{L}+daten");
 const VAGUE_PHRASE = /[库庫](?:集群)?(?!\p{Script=Han})|队列(?!\p{Script=Han})/u;
 /** A warehouse, a library of documents or code, a knowledge base, and a cache that keeps nothing. */
 const NO_STORE = new RegExp(

@@ -21,6 +21,7 @@ import {
 } from "./columns.js";
 import { isBlank, plainCell } from "./plain-cells.js";
 import { technologyOf } from "./technologies.js";
+import { hasTechnologies } from "./unknown-headers.js";
 
 interface TableColumn {
   readonly header: string;
@@ -42,6 +43,7 @@ export function layoutOf(text: string) {
   }));
   chooseProfile(all);
   chooseName(all);
+  chooseByCells(all);
   for (const one of all) if (isTranslation(one, all) || hasSeveralEnvironments(one)) one.column = "";
   const isHeader = (cells: readonly string[]): boolean =>
     cells.length === names.length && cells.every((cell, index) => cell === names[index]);
@@ -64,7 +66,6 @@ export function uncheckedRows(
 function chooseProfile(all: readonly TableColumn[]): void {
   if (all.some(({ column }) => column === "profile")) return;
   const hasTwoNames = all.filter(({ column }) => column === "name").length > 1;
-  const knownCount = ({ cells }: TableColumn): number => cells.filter((cell) => technologyOf(cell)).length;
   const isMostlyKnown = (one: TableColumn): boolean => 2 * knownCount(one) > one.cells.filter(Boolean).length;
   const [best] = all
     .filter((one) =>
@@ -74,6 +75,21 @@ function chooseProfile(all: readonly TableColumn[]): void {
     )
     .sort((a, b) => knownCount(b) - knownCount(a));
   if (best !== undefined) best.column = "profile";
+}
+
+/** Looks among the unused columns for what no header has given. */
+function chooseByCells(all: readonly TableColumn[]): void {
+  const columnOf = (name: string): TableColumn | undefined => all.find(({ column }) => column === name);
+  const names = columnOf("name")?.cells ?? [];
+  const unused = all.filter(({ header }) => columnNames([header])[0] === "" && !isTechnologyHeader(header));
+  const [best] = unused
+    .filter(({ column, header, cells }) => column === "" && hasTechnologies(header, cells, names))
+    .sort((a, b) => knownCount(b) - knownCount(a));
+  if (best !== undefined && columnOf("profile") === undefined) best.column = "profile";
+}
+
+function knownCount({ cells }: TableColumn): number {
+  return cells.filter((cell) => technologyOf(cell)).length;
 }
 
 /** If several columns remain, the user has to choose. */

@@ -3,13 +3,14 @@
  * among the calls counts too: a store is called, and calls nothing.
  *
  * For example, `orders` calls `ledger` and `tax`, which call nothing and have no technology. `ledger` has an RPO, so it holds
- * data, and is a store. Nothing says what `tax` is. It is taken as stateless, and the study says so.
+ * data, and is a store. Nothing says what `tax` is. It is taken as stateless, and the study says so, as it does of every called
+ * row without a known runtime.
  */
 import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { Problems } from "../../../kube/read/problems.js";
 import { given, headerOf } from "./cells.js";
-import { GENERAL_PROFILE, isCompanion, storeIn } from "./databases.js";
+import { GENERAL_PROFILE, isCompanion, isTool, storeIn } from "./databases.js";
 import type { ServiceRow } from "./rows.js";
 import { technologyOf } from "./technologies.js";
 
@@ -20,6 +21,8 @@ export interface RowKind {
   readonly guessedFrom: "name" | "rpo" | undefined;
   /** True if the row is taken as stateless, although it may be a store. */
   readonly mayBeStore: boolean;
+  /** The number of things that a stateless row has in common with a store. */
+  readonly storeSigns: number;
 }
 
 interface Calls {
@@ -28,10 +31,10 @@ interface Calls {
 }
 
 export function kindOf(row: ServiceRow, { isCalled, isCaller }: Calls): RowKind {
-  const { cells, profile, objectives } = row;
+  const { cells, profile } = row;
   const text = given(cells, "profile");
   const technology = technologyOf(text);
-  const asWritten = { profile, guessedFrom: undefined, mayBeStore: false };
+  const asWritten = { profile, guessedFrom: undefined, mayBeStore: false, storeSigns: 0 };
   if (profile !== "" || technology?.profile === "stateless") return asWritten;
   const names = [given(cells, "name"), row.label];
   const hasRuntime = technology?.profile === "";
@@ -39,15 +42,30 @@ export function kindOf(row: ServiceRow, { isCalled, isCaller }: Calls): RowKind 
   const guesses = names.flatMap((name) => storeIn(name) ?? []);
   const store = guesses.find(({ isVague }) => mayHoldData || !isVague);
   // An application has a fixed number of members, so a row with a range of replicas is none.
-  if (row.autoscaler !== undefined)
-    return { ...asWritten, mayBeStore: Boolean(store ?? technology?.profile) };
-  if (store !== undefined) return { ...asWritten, profile: store.profile, guessedFrom: "name" };
-  const hasRpo = objectives.rpo !== undefined || objectives.localRpo !== undefined;
-  if (mayHoldData && isCalled && hasRpo && ![...names, text].some(isCompanion))
-    return { ...asWritten, profile: GENERAL_PROFILE, guessedFrom: "rpo" };
-  // A store can call another, as ClickHouse calls ZooKeeper.
-  const isNamedLikeStore = guesses.length > 0 && !hasRuntime;
-  return { ...asWritten, mayBeStore: isNamedLikeStore || (mayHoldData && (isCalled || text !== "")) };
+  const isFixed = row.autoscaler === undefined;
+  if (isFixed && store !== undefined) return { ...asWritten, profile: store.profile, guessedFrom: "name" };
+  const isPlacedLikeStore =
+    isFixed && mayHoldData && isCalled && hasRpo(row) && ![...names, text].some(isCompanion);
+  if (isPlacedLikeStore) return { ...asWritten, profile: GENERAL_PROFILE, guessedFrom: "rpo" };
+  const isNamedLikeStore = Boolean(store ?? technology?.profile) || (guesses.length > 0 && !hasRuntime);
+  // A store can call another row, as a database calls its directory or its storage.
+  const isUnknown = !hasRuntime && (isCalled || (isFixed && !isCaller && text !== ""));
+  const signs = [isNamedLikeStore, !isCaller, hasRpo(row), isFixed, !names.some(isTool)];
+  return {
+    ...asWritten,
+    mayBeStore: isNamedLikeStore || isUnknown,
+    storeSigns: signs.filter(Boolean).length,
+  };
+}
+
+function hasRpo({ objectives }: ServiceRow): boolean {
+  return objectives.rpo !== undefined || objectives.localRpo !== undefined;
+}
+
+/** The column in which the user says what a row is. A new column "profile" would replace that of technologies. */
+export function profileColumnText(rows: readonly Pick<ServiceRow, "cells">[]): string {
+  const header = rows.map(({ cells }) => headerOf(cells, "profile")).find(Boolean);
+  return header === undefined ? 'a column "profile"' : `the column ${JSON.stringify(header)}`;
 }
 
 export function warnOfUnknownTechnologies(

@@ -10,6 +10,7 @@ import {
   type ColumnName,
   columnNames,
   isObjectiveColumn,
+  isTechnologyHeader,
   REQUEST_AND_LIMIT,
   REQUIRED_COLUMNS,
   unitIn,
@@ -107,6 +108,10 @@ function checkColumns(rows: readonly CsvRow[], file: string, problems: Problems)
     } else if (column !== "" && first < index) {
       const message = `expected one column for ${column}, got ${both}: ${howToChoose(column)}`;
       problems.add({ file, line, path: "", message, severity: "error" });
+    }
+    if (column === "profile" && columnNames([name ?? ""])[0] === "" && !isTechnologyHeader(name ?? "")) {
+      const message = `the column "${name}" is read as each row's technology, because it names stores; if it says what a row uses, rename it to "Notes"`;
+      problems.add({ file, line, path: "", message, severity: "warning", warning: "otherCommand" });
     }
     // environments.ts says which rows are read.
     if (columnNames([name ?? ""])[0] === "environment") continue;
