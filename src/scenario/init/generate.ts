@@ -47,7 +47,9 @@ export function generateScenario(
     path: path === "spec.workload" ? "" : path,
   }));
   if (compiled === undefined) return { errors: ofInput };
-  for (const line of ofInput.map(formatProblem)) warn(line);
+  // An unexplained assumption repeats a warning about the table, for later runs.
+  const unreported = ofInput.filter(({ warning }) => warning !== "differentDrill");
+  for (const line of unreported.map(formatProblem)) warn(line);
   withDisplayNames(compiled.model.displayNames, () => {
     for (const line of starter.warnings) warn(displayed(line));
   });

@@ -122,6 +122,20 @@ it("prevents a PASS while a cell that may be a duration is unread", () => {
   ]);
 });
 
+it("keeps a called row stateless if all rows have an RPO, and prevents a PASS until its kind is stated", () => {
+  const { compiled, warnings } = studyOf(
+    "city=a,b",
+    "name,replicas,cpu,memory,calls,profile,RPO,Hersteltijd\nweb,2,1,1Gi,mail tax,,0,1h\nmail,2,1,1Gi,,,0,\ntax,2,1,1Gi,,Java,0,",
+  );
+  const unsettled = /RPO of mail is/;
+  expect(compiled.model.applications ?? []).toEqual([]);
+  expect(compiled.unmodelled).toMatchObject([{ message: expect.stringMatching(unsettled) }]);
+  expect(warnings.filter((line) => unsettled.test(line))).toHaveLength(1);
+  expect(compiled.assumptions).toContainEqual(
+    expect.objectContaining({ text: expect.stringContaining("Hersteltijd"), decidesResult: true }),
+  );
+});
+
 describe("An objective with exceptions", () => {
   const [WEB, SLOW] = ["deployment/shop/web", "deployment/shop/slow"];
   const summary = [WEB, SLOW].map((of) =>

@@ -14,6 +14,7 @@ import { listText } from "../../../base/words.js";
 import type { Guess } from "../part.js";
 import { workloadOf } from "../parts/table.js";
 import type { ObjectiveColumn } from "../table/columns.js";
+import { profileColumnText } from "../table/row-kinds.js";
 import type { TableService } from "../table/table.js";
 import { unusedDurationColumns } from "../table/unused-durations.js";
 import { hasWriteLog, type Store } from "./stores.js";
@@ -66,14 +67,25 @@ export function rpoBounds(
   });
 }
 
-/** Says which rows have an RPO that bounds no store. */
+/** Says which stateless rows have an RPO that would be tested if they were stores. This prevents a PASS. */
+export function unsettledRpos(table: readonly TableService[]): string[] {
+  const rows = table.filter(({ hasUnsettledRpo }) => hasUnsettledRpo);
+  if (rows.length === 0) return [];
+  const names = rows.map(({ name }) => name);
+  return [
+    `the RPO of ${listText(names, Infinity)} is not tested, because the table does not say which rows hold data; write "database" or "stateless" in ${profileColumnText(rows)} and run init again`,
+  ];
+}
+
+/** Says which other rows have an RPO that bounds no store. */
 export function unmeasuredRpos(
   table: readonly TableService[],
   stores: readonly Store[],
   callees: Callees,
 ): string[] {
+  const settled = table.filter(({ hasUnsettledRpo }) => !hasUnsettledRpo);
   const rows = (["rpo", "localRpo"] as const).flatMap((column) => {
-    const stated = statedIn(table, column);
+    const stated = statedIn(settled, column);
     return stated.filter((row) => {
       const needs = reached([row.of], callees);
       const isBounded = (store: Store): boolean =>

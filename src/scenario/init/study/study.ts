@@ -29,7 +29,7 @@ import { TRIAL_US } from "../trial.js";
 import { actors, runbookUs, runbookWarnings } from "./actors.js";
 import { furtherQuestions, type Question } from "./alternatives.js";
 import { infrastructure, otherZoneWarnings } from "./infrastructure.js";
-import { ignoredColumns, unmeasuredRpos, unreadObjectives } from "./own-objectives.js";
+import { ignoredColumns, unmeasuredRpos, unreadObjectives, unsettledRpos } from "./own-objectives.js";
 import { failures, looseRtos, objectives, untestedColumns } from "./questions.js";
 import { studyRunbooks } from "./recovery.js";
 import { centresOf, type Site } from "./sites.js";
@@ -110,11 +110,13 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     ...untestedColumns(sites, table),
     ...unmeasuredRpos(table, stores, callees),
   ];
+  const unsettled = unsettledRpos(table);
   // The first screen has room for only the first few.
   const doubts: Guess[] = [
     // An assumption on the whole list would mark the objectives as generated.
     ...untested.map((text): Guess => ({ text, field: "objectives[0]", decidesResult: true })),
     ...stateless.map((text): Guess => ({ text, field: "workload.manifests", decidesResult: true })),
+    ...unsettled.map((text): Guess => ({ text, field: "objectives[0]", unexplained: true })),
     ...unreadObjectives(table),
   ];
   const study = combined([
@@ -157,7 +159,9 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     warnings: [
       ...otherZoneWarnings(facts),
       ...warnings,
-      ...[...stateless, ...untested, ...looseRtos(sites, table)].map((text) => `warning: ${text}`),
+      ...[...unsettled, ...stateless, ...untested, ...looseRtos(sites, table)].map(
+        (text) => `warning: ${text}`,
+      ),
       ...runbookWarnings(runbooks, stores),
     ],
   };

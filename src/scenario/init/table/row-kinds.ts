@@ -2,9 +2,9 @@
  * Decides whether a row without a profile is a store. No list of words has every language and product, so the row's place
  * among the calls counts too: a store is called, and calls nothing.
  *
- * For example, `orders` calls `ledger` and `tax`, which call nothing and have no technology. `ledger` has an RPO, so it holds
- * data, and is a store. Nothing says what `tax` is. It is taken as stateless, and the study says so, as it does of every called
- * row without a known runtime.
+ * For example, `orders` calls `ledger` and `tax`, which call nothing and have no technology. Only `ledger` has an RPO, so it
+ * holds data, and is a store. Nothing says what `tax` is. It is taken as stateless, and the study says so, as it does of every
+ * called row without a known runtime.
  */
 import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
@@ -23,18 +23,28 @@ export interface RowKind {
   readonly mayBeStore: boolean;
   /** The number of things that a stateless row has in common with a store. */
   readonly storeSigns: number;
+  /** True if only the user can say whether the row's RPO is about its own data. */
+  readonly hasUnsettledRpo: boolean;
 }
 
-interface Calls {
+interface Context {
   readonly isCalled: boolean;
   readonly isCaller: boolean;
+  /** The result of {@link isRpoSelective} for the whole table. */
+  readonly isRpoEvidence: boolean;
 }
 
-export function kindOf(row: ServiceRow, { isCalled, isCaller }: Calls): RowKind {
+export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence }: Context): RowKind {
   const { cells, profile } = row;
   const text = given(cells, "profile");
   const technology = technologyOf(text);
-  const asWritten = { profile, guessedFrom: undefined, mayBeStore: false, storeSigns: 0 };
+  const asWritten = {
+    profile,
+    guessedFrom: undefined,
+    mayBeStore: false,
+    storeSigns: 0,
+    hasUnsettledRpo: false,
+  };
   if (profile !== "" || technology?.profile === "stateless") return asWritten;
   const names = [given(cells, "name"), row.label];
   const hasRuntime = technology?.profile === "";
@@ -46,7 +56,8 @@ export function kindOf(row: ServiceRow, { isCalled, isCaller }: Calls): RowKind 
   if (isFixed && store !== undefined) return { ...asWritten, profile: store.profile, guessedFrom: "name" };
   const isPlacedLikeStore =
     isFixed && mayHoldData && isCalled && hasRpo(row) && ![...names, text].some(isCompanion);
-  if (isPlacedLikeStore) return { ...asWritten, profile: GENERAL_PROFILE, guessedFrom: "rpo" };
+  if (isPlacedLikeStore && isRpoEvidence)
+    return { ...asWritten, profile: GENERAL_PROFILE, guessedFrom: "rpo" };
   const isNamedLikeStore = Boolean(store ?? technology?.profile) || (guesses.length > 0 && !hasRuntime);
   // A store can call another row, as a database calls its directory or its storage.
   const isUnknown = !hasRuntime && (isCalled || (isFixed && !isCaller && text !== ""));
@@ -55,7 +66,13 @@ export function kindOf(row: ServiceRow, { isCalled, isCaller }: Calls): RowKind 
     ...asWritten,
     mayBeStore: isNamedLikeStore || isUnknown,
     storeSigns: signs.filter(Boolean).length,
+    hasUnsettledRpo: isPlacedLikeStore,
   };
+}
+
+/** Where a form asks every row for an RPO, a mail relay has one too, so it says nothing about data. */
+export function isRpoSelective(rows: readonly ServiceRow[]): boolean {
+  return rows.filter(hasRpo).length <= Math.ceil(rows.length / 2);
 }
 
 function hasRpo({ objectives }: ServiceRow): boolean {
@@ -66,6 +83,17 @@ function hasRpo({ objectives }: ServiceRow): boolean {
 export function profileColumnText(rows: readonly Pick<ServiceRow, "cells">[]): string {
   const header = rows.map(({ cells }) => headerOf(cells, "profile")).find(Boolean);
   return header === undefined ? 'a column "profile"' : `the column ${JSON.stringify(header)}`;
+}
+
+export function warnOfStoresByRpo(
+  rows: readonly (Pick<ServiceRow, "cells" | "label"> & RowKind)[],
+  problems: Problems,
+): void {
+  for (const row of rows.filter(({ guessedFrom }) => guessedFrom === "rpo")) {
+    const message = `${row.label} is taken for a database, because it has an RPO, is called and calls nothing; if it holds no data, write "stateless" in ${profileColumnText([row])}`;
+    const { file, line } = row.cells;
+    problems.add({ file, line, path: "", message, severity: "warning", warning: "otherCommand" });
+  }
 }
 
 export function warnOfUnknownTechnologies(

@@ -13,7 +13,13 @@ import { nameOf } from "../../evidence/service-graph.js";
 import { hashedName, named, spellingOf } from "../name.js";
 import { given } from "./cells.js";
 import { REQUIRED_COLUMNS } from "./columns.js";
-import { kindOf, type RowKind, warnOfUnknownTechnologies } from "./row-kinds.js";
+import {
+  isRpoSelective,
+  kindOf,
+  type RowKind,
+  warnOfStoresByRpo,
+  warnOfUnknownTechnologies,
+} from "./row-kinds.js";
 import { nameIn, readRows, type ServiceRow, STEMS } from "./rows.js";
 import { serviceHeaderOf } from "./table-files.js";
 
@@ -53,13 +59,15 @@ export function readTables(
   ];
   const linked = rows.map((row) => ({ row, calls: callsOf(row, services, rows) }));
   const called = new Set(linked.flatMap(({ calls }) => calls.map(({ to }) => to)));
+  const isRpoEvidence = isRpoSelective(rows);
   const table = linked.map(({ row, calls }) => ({
     ...row,
-    ...kindOf(row, { isCalled: called.has(row.key), isCaller: calls.length > 0 }),
+    ...kindOf(row, { isCalled: called.has(row.key), isCaller: calls.length > 0, isRpoEvidence }),
     displayNames: displayNamesOf(row),
     calls,
     poolLabel: poolLabelOf(row, objects),
   }));
+  warnOfStoresByRpo(table, problems);
   warnOfUnknownTechnologies(table, problems);
   return table;
 }
