@@ -263,6 +263,17 @@ it.each([
   expect(read(withAmounts(`name,${headers}`, `a,${cells}`)).unusedDurations).toEqual(expected),
 );
 
+it.each([
+  ["None", true],
+  ["无", true],
+  ["N/A", false],
+  ["対象外", false],
+])("takes an RPO of %s for unclear: %s", (cell, isUnclear) =>
+  expect(read(withAmounts("name,RPO", `a,${cell}`)).rows[0]?.unreadObjectives).toMatchObject(
+    isUnclear ? [{ isUnclear }] : [],
+  ),
+);
+
 describe("two columns for one objective", () => {
   it.each([
     ["服务名称,副本数,资源,,同城灾备,,异地灾备,", "服务名称,副本数,CPU,内存,RTO,RPO,RTO,RPO"],

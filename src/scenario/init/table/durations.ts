@@ -3,9 +3,10 @@
  * that are not known here. The difference matters, because the second may be stricter than the study's objective.
  *
  * Every number of the cell must therefore be explained: by a unit, or as the number of a class. "Tier 1 (15 min)" is 900
- * seconds, "Tier 1" and "Gold" have no duration, and "15 mionaid" and "2-4h" are unclear.
+ * seconds, "Tier 1" and "Gold" are classes, and any other text, such as "15 mionaid", "2-4h" or "Sync", is unclear.
  */
 import { sumOf } from "../../../base/units/lists.js";
+import { isClassName } from "./classes.js";
 import { secondsOfUnit } from "./time-units.js";
 
 /** An objective is an upper bound anyway. */
@@ -16,9 +17,14 @@ const PLAIN_NUMBER = /^(?:0?[.,]\d+|\d+(?:[.,](?:\d{1,2}|\d{4,}))?)$/;
 const CLASS_BEFORE = /(?:tier|level|class|prio(?:rity)?|category|\bp)[ -]?$/;
 const CLASS_AFTER = /^[级級类類等档급]/;
 const BETWEEN_PARTS = /^\.?\s*(?:and|und|et|og|och|[iyeи])?\s*$/;
-/** Without a number, these still ask for a short time. */
-const AT_ONCE =
-  /zero|immediate|instant|real.?time|no (?:data )?loss|полчаса|[零秒天]|实时|即[时時]|ゼロ|分[钟鐘]|小[时時]|時間/;
+/** These must be the whole cell, because "near zero" and "no loss of orders" are not zero. */
+const ZERO = new RegExp(
+  `^(?:${[
+    "zero|(?:no|zero)(?: data)? loss|lossless|kein(?:erlei)? (?:daten)?verlust|aucune perte(?: de données)?",
+    "sin pérdidas?(?: de datos)?|без потерь(?: данных)?",
+    "零|ゼロ|(?:数据)?(?:不允许|不可|不能|不|零|无)(?:数据)?丢失(?:数据)?|障害(?:発生)?直前|データ損失なし",
+  ].join("|")})$`,
+);
 
 interface Amount {
   readonly value: number;
@@ -33,13 +39,10 @@ interface Amount {
 /** Returns seconds. `headerUnit` is the unit of a bare number. */
 export function durationIn(cell: string, headerUnit: number | undefined): number | "none" | "unclear" {
   const text = withDigits(cell.normalize("NFKC").toLowerCase().replace(AT_MOST, ""));
-  if (/^(?:zero|零|ゼロ)$/.test(text)) return 0;
+  if (ZERO.test(text)) return 0;
   const amounts = amountsIn(text).filter((amount, index, all) => !isClass(amount, all[index - 1]));
   const [first, ...others] = amounts;
-  if (first === undefined) {
-    const hasUnit = text.match(/\p{L}{3,}/gu)?.some((word) => secondsOfUnit(word) !== undefined);
-    return hasUnit || AT_ONCE.test(text) ? "unclear" : "none";
-  }
+  if (first === undefined) return isClassName(text) ? "none" : "unclear";
   if (others.length === 0 && first.value === 0) return 0;
   const bareUnit = /^[\d.,]+$/.test(text) ? headerUnit : undefined;
   const isOneDuration = others.every(

@@ -3,9 +3,10 @@
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
 import type { WarnOfRow } from "./cells.js";
+import { statesNoObjective } from "./classes.js";
 import { COLUMNS, OBJECTIVE_COLUMNS, type ObjectiveColumn, unitIn } from "./columns.js";
 import { durationIn } from "./durations.js";
-import { isBlank, plainCell } from "./plain-cells.js";
+import { plainCell } from "./plain-cells.js";
 
 export interface RowObjectives {
   /** A column is absent if the row takes the study's value. */
@@ -27,7 +28,7 @@ export function objectivesIn(cells: CsvRow, warn: WarnOfRow): RowObjectives {
   for (const [index, header] of cells.header.names.entries()) {
     const column = OBJECTIVE_COLUMNS.find((name) => name === cells.header.columnNames[index]);
     const text = cells.textAt(index);
-    if (column === undefined || isBlank(text)) continue;
+    if (column === undefined || statesNoObjective(text)) continue;
     const seconds = durationIn(plainCell(column, text, header), unitIn(header, COLUMNS[column]));
     const us = typeof seconds === "number" ? Math.round(seconds * SECOND) : Number.NaN;
     if (Number.isSafeInteger(us)) objectives[column] = Math.min(us, objectives[column] ?? us);
@@ -35,7 +36,7 @@ export function objectivesIn(cells: CsvRow, warn: WarnOfRow): RowObjectives {
   }
   for (const { text, header, isUnclear } of unreadObjectives) {
     const problem = isUnclear
-      ? 'cannot be read; write one duration with its unit, such as "15 min"'
+      ? 'cannot be read, so a study cannot pass; write one duration with its unit, such as "15 min" or "0", or leave the cell empty'
       : "is no duration, so the study's objective applies";
     warn(`${JSON.stringify(text)} in the column "${header}" ${problem}`);
   }
