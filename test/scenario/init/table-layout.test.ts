@@ -179,6 +179,8 @@ describe("a column of technologies", () => {
     ["Technology", "RabbitMQ (Erlang)", "rabbitmq"],
     ["Technology", "Kafka Connect", ""],
     ["Technology", '"Redis, Kafka"', ""],
+    ["Technology", "Confluent", "kafka"],
+    ["Technology", "ElastiCache", "redis-sentinel"],
     ["Class", "MS SQL Instance", "patroni"],
     ["Tipo", "Base de datos", "patroni"],
     ["Database", "PostgreSQL", ""],
@@ -223,6 +225,12 @@ describe("a row without a profile", () => {
     ["x,,z,5m", undefined, true],
     ["x,,,", undefined, true],
     ["postgres-exporter,,,5m", undefined, true],
+    ["DB連携バッチ,Python,,", undefined, true],
+    ["kafka,Java,,", "name", false],
+    ["orders-db,应用,,", "name", false],
+    ["x,Web,,5m", undefined, false],
+    ["ES集群,,z,", "name", false],
+    ["SQLPRD01,,z,", "name", false],
     ["订单库,,,", "name", false],
     ["订单库,Java,,", undefined, false],
     ["订单库,,z,", undefined, true],
@@ -272,6 +280,16 @@ it.each([
   expect(read(withAmounts("name,RPO", `a,${cell}`)).rows[0]?.unreadObjectives).toMatchObject(
     isUnclear ? [{ isUnclear }] : [],
   ),
+);
+
+it.each([
+  ["b", [{ to: "default/b" }]],
+  ["SAP", []],
+])("reads French units, and German dependencies such as %s if they are rows", (cell, calls) =>
+  expect(read(`name,pods,cpu,RAM (Go),RTO,Abhängigkeiten\na,1,1,2,1 j,${cell}\nb,1,1,2,,`)).toMatchObject({
+    rows: [{ memoryBytes: 2 ** 31, objectives: { rto: 86_400e6 }, calls }, {}],
+    errors: [],
+  }),
 );
 
 describe("two columns for one objective", () => {

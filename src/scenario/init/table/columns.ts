@@ -22,9 +22,9 @@ const OF_REPLICAS =
   /^(?:replicas?|pods?|instances?|count|number|no|num|of|hpa|autoscal(?:e|er|ing)|scal(?:e|ing)|s)$/;
 /** As in "CPU (request/limit)", whose cells are like `250m/500m`. */
 export const REQUEST_AND_LIMIT = /(?:req(?:uests?)?|请求)\s*\/\s*(?:lim(?:its?)?|限制|上限)/i;
-/** GB for memory usually means a power of 1024. G alone is a power of 1000, as in Kubernetes. */
+/** GB for memory usually means a power of 1024. So does the French Go. G alone is a power of 1000, as in Kubernetes. */
 const BYTES = [..."kmgt"].flatMap((prefix, index) => [
-  [new RegExp(`^${prefix}(?:ib?|b)$`), 2 ** (10 * (index + 1))] as const,
+  [new RegExp(`^${prefix}(?:i[bo]?|[bo])$`), 2 ** (10 * (index + 1))] as const,
   [new RegExp(`^${prefix}$`), Number(`1e${3 * (index + 1)}`)] as const,
 ]);
 const OF_OBJECTIVE =

@@ -17,6 +17,8 @@ export const USUAL_PROFILES: ReadonlyMap<string, string> = new Map([
   ["mongo", "mongodb"],
   ["redis", "redis-sentinel"],
   ["valkey", "redis-sentinel"],
+  ["elasticache", "redis-sentinel"],
+  ["confluent", "kafka"],
   ["opensearch", "elasticsearch"],
 ]);
 
@@ -127,7 +129,10 @@ function wordsOf(text: string): string[] {
 }
 
 function plain(text: string): string {
-  return text.normalize("NFKC").toLowerCase();
+  return text
+    .normalize("NFKC")
+    .toLowerCase()
+    .replace(/\bes(?=[ -]?(?:集群|cluster))/, "elasticsearch ");
 }
 
 function anyWord(...patterns: readonly string[]): RegExp {

@@ -20,8 +20,8 @@ import {
   saysTechnology,
 } from "./columns.js";
 import { isBlank, plainCell } from "./plain-cells.js";
-import { technologyOf } from "./technologies.js";
-import { hasTechnologies } from "./unknown-headers.js";
+import { isGeneralKind, technologyOf } from "./technologies.js";
+import { hasCalls, hasTechnologies } from "./unknown-headers.js";
 
 interface TableColumn {
   readonly header: string;
@@ -85,11 +85,16 @@ function chooseByCells(all: readonly TableColumn[]): void {
   const [best] = unused
     .filter(({ column, header, cells }) => column === "" && hasTechnologies(header, cells, names))
     .sort((a, b) => knownCount(b) - knownCount(a));
-  if (best !== undefined && columnOf("profile") === undefined) best.column = "profile";
+  const profile =
+    best ?? all.find(({ header, cells }) => isTechnologyHeader(header) && cells.some(isGeneralKind));
+  if (profile !== undefined && columnOf("profile") === undefined) profile.column = "profile";
+  const calls = unused.find(({ header, cells }) => hasCalls(header, cells, names));
+  if (calls !== undefined && columnOf("calls") === undefined) calls.column = "calls";
 }
 
+/** "Web" can also be the name of a service or a group, so it does not count. */
 function knownCount({ cells }: TableColumn): number {
-  return cells.filter((cell) => technologyOf(cell)).length;
+  return cells.filter((cell) => technologyOf(cell) && !isGeneralKind(cell)).length;
 }
 
 /** If several columns remain, the user has to choose. */
@@ -117,10 +122,13 @@ function isUnique({ cells }: TableColumn): boolean {
   return new Set(filled).size === filled.length && filled.length >= Math.max(1, cells.length - 1);
 }
 
-/** A Chinese header gives way to an English one for the same column. Two objectives can differ, so both are read. */
+/** A foreign header gives way to an English one for the same column. Two objectives can differ, so both are read. */
 function isTranslation({ header, column }: TableColumn, all: readonly TableColumn[]): boolean {
   if (isObjectiveColumn(column)) return false;
-  return hasChinese(header) && all.some((other) => other.column === column && !hasChinese(other.header));
+  // The French units are Go and Mo.
+  const isForeign = (text: string): boolean =>
+    hasChinese(text) || (column === "memory" && /\b[kmgt]i?o\b/i.test(text));
+  return isForeign(header) && all.some((other) => other.column === column && !isForeign(other.header));
 }
 
 /** `environments.ts` has left the rows of several and has said so, so the column decides nothing. */

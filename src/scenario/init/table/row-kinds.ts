@@ -12,7 +12,7 @@ import type { Problems } from "../../../kube/read/problems.js";
 import { given, headerOf } from "./cells.js";
 import { GENERAL_PROFILE, isCompanion, isTool, storeIn } from "./databases.js";
 import type { ServiceRow } from "./rows.js";
-import { technologyOf } from "./technologies.js";
+import { isGeneralKind, technologyOf } from "./technologies.js";
 
 export interface RowKind {
   /** It is "" for a stateless row. */
@@ -34,6 +34,9 @@ interface Context {
   readonly isRpoEvidence: boolean;
 }
 
+/** It can have a version or a number. */
+const ONE_WORD = /^[a-z]+[\s\d.-]*$/i;
+
 export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence }: Context): RowKind {
   const { cells, profile } = row;
   const text = given(cells, "profile");
@@ -53,7 +56,10 @@ export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence }: C
   const store = guesses.find(({ isVague }) => mayHoldData || !isVague);
   // An application has a fixed number of members, so a row with a range of replicas is none.
   const isFixed = row.autoscaler === undefined;
-  if (isFixed && store !== undefined) return { ...asWritten, profile: store.profile, guessedFrom: "name" };
+  // "db-batch" in Python is an application, but "kafka" in Java is still Kafka.
+  const isOutweighed = hasRuntime && !isGeneralKind(text) && !ONE_WORD.test(given(cells, "name"));
+  if (isFixed && store !== undefined && !isOutweighed)
+    return { ...asWritten, profile: store.profile, guessedFrom: "name" };
   const isPlacedLikeStore =
     isFixed && mayHoldData && isCalled && hasRpo(row) && ![...names, text].some(isCompanion);
   if (isPlacedLikeStore && isRpoEvidence)

@@ -15,6 +15,8 @@ const RUNTIME = new RegExp(
     "net|dotnet|c#|c\\+\\+|nginx|openresty|httpd|iis|envoy|traefik",
   ].join("|")})\\d*$`,
 );
+/** These say that a row is stateless, but are too general to outweigh a name such as "orders-db". */
+const GENERAL_KIND = /^(?:web|(?:web ?)?(?:app|application|应用|應用))$/i;
 /** Phrases about a store that have the word of a runtime. */
 const DETAILS = /\d[ -]?nodes?\b|(?:single|multi)[ -]node|(?<=sql server.*)express/gi;
 
@@ -64,6 +66,7 @@ export function profileIn(cells: CsvRow, hasRange: boolean, warn: WarnOfRow): st
 export function technologyOf(cell: string): Technology | undefined {
   if (/^(?:stateless|无状态)$/i.test(cell)) return { profile: "stateless", isUsual: false };
   const runtime = { profile: "", isUsual: false };
+  if (isGeneralKind(cell)) return runtime;
   // In "RabbitMQ (Erlang)", the brackets say what the store is written in.
   if (hasRuntime(cell.replace(/\(.*?\)/g, " ")) || /^(?:haproxy|memcached)[\s\d.]*$/i.test(cell))
     return runtime;
@@ -74,6 +77,10 @@ export function technologyOf(cell: string): Technology | undefined {
   const main = stores.filter(({ profile }) => !COORDINATORS.includes(profile));
   // A list of different stores says what a service uses.
   return new Set(main.map(({ profile }) => profile)).size > 1 ? undefined : (main[0] ?? stores[0]);
+}
+
+export function isGeneralKind(cell: string): boolean {
+  return GENERAL_KIND.test(cell);
 }
 
 /** Of the profiles whose words the text has, the longest is meant: "Redis Cluster 7" is `redis-cluster`. */

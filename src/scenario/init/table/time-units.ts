@@ -20,7 +20,7 @@ const UNITS: readonly (readonly [seconds: number, words: string, unspaced: strin
   ],
   [
     86_400,
-    "d|days?|tag(?:en?)?|jours?|d[ií]as?|giorn[oi]|dag(?:en?|er|ar)?|døgn|dygn|päivää?|dzień|dn[iyí]|den|nap|zile|gün|hari|ngày|д|дн|день|дн[яіе]й?|днів|сут(?:ки|ок)?",
+    "d|days?|tag(?:en?)?|j|jours?|d[ií]as?|giorn[oi]|dag(?:en?|er|ar)?|døgn|dygn|päivää?|dzień|dn[iyí]|den|nap|zile|gün|hari|ngày|д|дн|день|дн[яіе]й?|днів|сут(?:ки|ок)?",
     "天|日|일|วัน",
   ],
   [

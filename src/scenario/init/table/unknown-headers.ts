@@ -32,6 +32,16 @@ export function hasTechnologies(header: string, cells: readonly string[], names:
   return stores.length > 0 && !isRemark && !isCall;
 }
 
+/** Earlier releases ignored these headers, so such a column counts only if it cannot make the table invalid. */
+const FOREIGN_CALLS = /^(?:abhängigkeiten|abhängig von|dépendances|dependencias)$/i;
+
+export function hasCalls(header: string, cells: readonly string[], names: readonly string[]): boolean {
+  const known = new Set(names.map(spellingOf));
+  const isValid = (items: readonly string[]): boolean =>
+    new Set(items).size === items.length && items.every((item) => known.has(item));
+  return FOREIGN_CALLS.test(header) && cells.filter(Boolean).map(itemsOf).every(isValid);
+}
+
 function itemsOf(cell: string): string[] {
   return cell.split(/[,;|、\n]/).map((item) => spellingOf(item.trim()));
 }
