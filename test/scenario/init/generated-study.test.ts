@@ -65,7 +65,7 @@ describe("A generated study", () => {
       [stated],
     ]);
     expect(three.spec.applications?.rules).toMatchObject([{ replication: { mode: "sync" } }]);
-    expect(three.warnings).toEqual([]);
+    expect(three.warnings).toEqual([expect.stringContaining("api as stateless")]);
   });
 
   it("writes a repeated value once, and lists the placeholders before the other assumptions", () => {

@@ -55,6 +55,7 @@ describe("A study of a table with objectives", () => {
     const untested = expect.stringMatching(/RPO of help .*not tested/);
     expect(warnings).toEqual([
       expect.stringContaining("Gold"),
+      expect.stringContaining("orders as stateless"),
       untested,
       expect.stringMatching(/so orders must .*4m.*Local RTO/),
     ]);

@@ -39,7 +39,7 @@ describe.each(SAVED_WORKBOOKS)("the workbook %s", (name) => {
   it("has the services of its CSV, despite a title, merged cells, formulas, times and a hidden sheet", () => {
     const csv = read(`namespace,name,replicas,cpu,memory,busy,startup,calls,profile,rto
 shop,web,4,500m,512Mi,35%,45s,api db,,4h
-shop,api,2,1125m,2Gi,12.5%,90s,db,,36h
+shop,api,2,1125m,2Gi,12.5%,90s,db,Java,36h
 data,db,3,2,8Gi,,,,patroni,`);
     const { rows, errors, warnings } = read(workbook);
     expect([errors, csv.errors, csv.names]).toEqual([[], [], ["web", "api", "db"]]);

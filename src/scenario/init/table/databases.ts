@@ -49,7 +49,7 @@ const STORE_PHRASE = new RegExp(
   ].join("|"),
 );
 /** Such a word is also part of the names of applications. 订单库 is the orders' database, and 库存 is the inventory. */
-const VAGUE_WORD = anyWord("база|baza|bdd|bbdd|bd|queues?|datastore|aurora|storage|\\p{L}+daten");
+const VAGUE_WORD = anyWord("база|baza|bdd|bbdd|bd|queues?|datastore|aurora");
 const VAGUE_PHRASE = /[库庫](?:集群)?(?!\p{Script=Han})|队列(?!\p{Script=Han})/u;
 /** A warehouse, a library of documents or code, a knowledge base, and a cache that keeps nothing. */
 const NO_STORE = new RegExp(
@@ -89,6 +89,11 @@ export function storeIn(text: string): StoreGuess | undefined {
     isProduct: product !== undefined,
     isVague: evidence === "vague" && product === undefined,
   };
+}
+
+/** Whether the text has a word for data, as "Kundendaten" and "Object storage" do. That is too little for a profile. */
+export function suggestsData(text: string): boolean {
+  return !isTool(text) && wordsOf(text).some((word) => /^(?:data|store|storage|\p{L}*daten)$/u.test(word));
 }
 
 /** Whether the text names a program that works with a store, such as "postgres-exporter". */

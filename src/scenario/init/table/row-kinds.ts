@@ -10,7 +10,7 @@ import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { Problems } from "../../../kube/read/problems.js";
 import { given, headerOf } from "./cells.js";
-import { GENERAL_PROFILE, isCompanion, isTool, storeIn } from "./databases.js";
+import { GENERAL_PROFILE, isCompanion, isTool, storeIn, suggestsData } from "./databases.js";
 import type { ServiceRow } from "./rows.js";
 import { isGeneralKind, technologyOf } from "./technologies.js";
 
@@ -67,7 +67,14 @@ export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence }: C
   const isNamedLikeStore = Boolean(store ?? technology?.profile) || (guesses.length > 0 && !hasRuntime);
   // A store can call another row, as a database calls its directory or its storage.
   const isUnknown = !hasRuntime && (isCalled || (isFixed && !isCaller && text !== ""));
-  const signs = [isNamedLikeStore, !isCaller, hasRpo(row), isFixed, !names.some(isTool)];
+  const signs = [
+    isNamedLikeStore,
+    names.some(suggestsData),
+    !isCaller,
+    hasRpo(row),
+    isFixed,
+    !names.some(isTool),
+  ];
   return {
     ...asWritten,
     mayBeStore: isNamedLikeStore || isUnknown,
