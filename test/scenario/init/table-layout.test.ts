@@ -285,7 +285,8 @@ it.each([
 it.each([
   ["b", [{ to: "default/b" }]],
   ["SAP", []],
-])("reads French units, and German dependencies such as %s if they are rows", (cell, calls) =>
+  ["a", []],
+])("reads French units, and German dependencies such as %s if they are other rows", (cell, calls) =>
   expect(read(`name,pods,cpu,RAM (Go),RTO,Abhängigkeiten\na,1,1,2,1 j,${cell}\nb,1,1,2,,`)).toMatchObject({
     rows: [{ memoryBytes: 2 ** 31, objectives: { rto: 86_400e6 }, calls }, {}],
     errors: [],

@@ -36,10 +36,21 @@ export function hasTechnologies(header: string, cells: readonly string[], names:
 const FOREIGN_CALLS = /^(?:abhängigkeiten|abhängig von|dépendances|dependencias)$/i;
 
 export function hasCalls(header: string, cells: readonly string[], names: readonly string[]): boolean {
-  const known = new Set(names.map(spellingOf));
-  const isValid = (items: readonly string[]): boolean =>
-    new Set(items).size === items.length && items.every((item) => known.has(item));
-  return FOREIGN_CALLS.test(header) && cells.filter(Boolean).map(itemsOf).every(isValid);
+  if (!FOREIGN_CALLS.test(header)) return false;
+  let pending = names.map((name, index) => ({
+    name: spellingOf(name),
+    callees: cells[index] ? itemsOf(cells[index]) : [],
+  }));
+  if (pending.some(({ callees }) => new Set(callees).size < callees.length)) return false;
+  // A row with an unknown callee, or in a cycle, is never resolved.
+  const resolved = new Set<string>();
+  while (pending.length > 0) {
+    const ready = pending.filter(({ callees }) => callees.every((callee) => resolved.has(callee)));
+    if (ready.length === 0) return false;
+    for (const { name } of ready) resolved.add(name);
+    pending = pending.filter(({ name }) => !resolved.has(name));
+  }
+  return true;
 }
 
 function itemsOf(cell: string): string[] {
