@@ -20,8 +20,8 @@ export function boundedBy({ of, except = [] }: ObjectiveSubjects): (subject: str
  * An objective that leaves out all of those workloads does not bound their Service or the cluster either.
  */
 export function boundsAny(objective: ObjectiveSubjects, subjects: readonly string[]): boolean {
-  const workloads = subjects.filter((one) => !["service", "cluster"].includes(parseSubject(one).kind));
-  const isLeftOut = workloads.length > 0 && workloads.every((one) => objective.except?.includes(one));
+  const workloads = subjects.filter((of) => !["service", "cluster"].includes(parseSubject(of).kind));
+  const isLeftOut = workloads.length > 0 && workloads.every((of) => objective.except?.includes(of));
   return !isLeftOut && subjects.some(boundedBy(objective));
 }
 

@@ -17,7 +17,7 @@ export async function tableReadings(files: readonly TextFile[]): Promise<TableRe
     const isSheet = isWorkbook(text);
     if (!isSheet && findInvalidByte(text) === undefined) continue;
     const all = isSheet ? await sheetReadings(text) : encodingReadings(text);
-    const fitting = all.filter((one) => hasServiceColumns(one.text));
+    const fitting = all.filter((sheet) => hasServiceColumns(sheet.text));
     const readings = isSheet && fitting.length > 0 ? fitting : all;
     const [first] = readings;
     if (first === undefined) continue;
@@ -51,9 +51,9 @@ async function sheetReadings(text: string): Promise<TableReading[]> {
   const sheets = sheetTables(workbook);
   const visible = sheets.filter(({ isHidden }) => !isHidden);
   // A hidden sheet is offered only if no other has the services, and then with a warning.
-  const offered = visible.some((one) => hasServiceColumns(one.text))
+  const offered = visible.some((sheet) => hasServiceColumns(sheet.text))
     ? visible
-    : sheets.filter((one) => !one.isHidden || hasServiceColumns(one.text));
+    : sheets.filter((sheet) => !sheet.isHidden || hasServiceColumns(sheet.text));
   if (offered.length === 0) return refusal("expected a table, but the workbook shows no cells");
   return offered.map(({ name, isHidden, text: csv, problems }) => {
     const messages = (wanted: string): string[] =>
