@@ -75,8 +75,8 @@ export async function planMultiPool(
   const options = withKnownWorkloads(given.opened.options, given.cluster.objects, displayNames);
   const setup = { ...given, opened: { ...given.opened, options } };
   const warn = (line: string): void => execution.onWarning?.(line);
-  const own = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth, displayNames };
-  const projection = projectionOf(options, setup.cluster.objects, warn, own);
+  const fromScenario = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth, displayNames };
+  const projection = projectionOf(options, setup.cluster.objects, warn, fromScenario);
   const supply = projection?.months === undefined ? [] : supplyPools(setup, projection, warn);
   folder.claim(name, opened.read);
   const simulator = openSimulator(setup, folder, execution);

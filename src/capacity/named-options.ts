@@ -19,7 +19,7 @@ export function withKnownWorkloads(
   names: DisplayNames | undefined,
 ): PlanOptions {
   const { fit, replica, withoutRules, growthOf } = options;
-  const metadata = objects.filter(isWorkload).map((one) => one.metadata);
+  const metadata = objects.filter(isWorkload).map((workload) => workload.metadata);
   const workloads = metadata.map(({ namespace, name }) => `${namespace}/${name}`);
   const workloadOf = (typed: string): string => knownName(typed, workloads, names);
   const growing = [...workloads, ...metadata.map(({ namespace }) => namespace)];

@@ -142,9 +142,12 @@ function quorumCentres({ home, remote }: DesignBasis): string[] {
 /** Stores that have the same objectives get the same kind of choice. Otherwise each store would multiply the designs. */
 function storeChoices(layout: Layout, basis: DesignBasis, { objectives }: Goal): StoreChoice[][] {
   const objectivesOn = ({ of, application }: DesignStore): number[] =>
-    objectives.flatMap((one, index) => {
-      const isOnData = DATA_METRICS.includes(one.metric) && (!application.isCache || one.of === of);
-      return (isOnData || WRITE_TIME_METRICS.includes(one.metric)) && boundedBy(one)(of) ? index : [];
+    objectives.flatMap((objective, index) => {
+      const isOnData =
+        DATA_METRICS.includes(objective.metric) && (!application.isCache || objective.of === of);
+      return (isOnData || WRITE_TIME_METRICS.includes(objective.metric)) && boundedBy(objective)(of)
+        ? index
+        : [];
     });
   const groups = groupedBy(basis.stores, (store) => (store.fixed ? store.of : objectivesOn(store).join()));
   let combinations: StoreChoice[][] = [[]];

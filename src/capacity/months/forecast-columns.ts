@@ -26,9 +26,12 @@ export function workloadNamed(
   known: ReadonlySet<string>,
   names?: DisplayNames,
 ): string | undefined {
-  const byKubernetesName = [...known].find((one) => one.endsWith(`/${name.replaceAll(" ", "-")}`));
+  const byKubernetesName = [...known].find((candidate) =>
+    candidate.endsWith(`/${name.replaceAll(" ", "-")}`),
+  );
   return (
-    byKubernetesName ?? meaningsOf(name, known, names).find((one) => one.includes("/") && !name.includes("/"))
+    byKubernetesName ??
+    meaningsOf(name, known, names).find((candidate) => candidate.includes("/") && !name.includes("/"))
   );
 }
 

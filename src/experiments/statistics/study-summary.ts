@@ -176,10 +176,12 @@ function boundedUnder(
   { metric, of }: MetricName,
 ): ReadonlySet<string | undefined> | undefined {
   const context = contexts?.[variant];
-  const own = eachFailure?.[variant]?.objectives.filter((one) => one.metric === metric && boundedBy(one)(of));
-  if (context === undefined || !own?.every(({ under }) => under !== undefined)) return undefined;
+  const bounds = eachFailure?.[variant]?.objectives.filter(
+    (objective) => objective.metric === metric && boundedBy(objective)(of),
+  );
+  if (context === undefined || !bounds?.every(({ under }) => under !== undefined)) return undefined;
   const covered = coveredRuns(
-    own.flatMap(({ under = [] }) => under),
+    bounds.flatMap(({ under = [] }) => under),
     context,
   );
   return covered.length === 0 ? undefined : new Set(covered.map(({ failure }) => failure));

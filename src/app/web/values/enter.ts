@@ -68,10 +68,12 @@ export function enterValues(folder: Folder, entries: ValueEntries): Entered {
 }
 
 function withEntries(file: ScenarioText, fields: readonly ValueField[], entries: ValueEntries): ScenarioText {
-  const own = Object.fromEntries(
+  const entriesOfFields = Object.fromEntries(
     Object.entries(entries).filter(([key]) => fields.some(({ id }) => id === key)),
   );
-  return file.withData(withLabels(withValue(file.data, ["spec"], specWith(file, fields, entries)), own));
+  return file.withData(
+    withLabels(withValue(file.data, ["spec"], specWith(file, fields, entries)), entriesOfFields),
+  );
 }
 
 function specWith(file: ScenarioText, fields: readonly ValueField[], entries: ValueEntries): ScenarioSpec {

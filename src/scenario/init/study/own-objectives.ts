@@ -42,7 +42,7 @@ export function rpoBounds(
   callees: Callees,
 ): OwnBound[] {
   const stated = statedIn(table, column);
-  const hasOwn = (of: string): boolean => stated.some((one) => one.of === of);
+  const hasOwn = (of: string): boolean => stated.some((row) => row.of === of);
   const isStore = (of: string): boolean => stores.some((store) => workloadsOf(store).includes(of));
   const withoutOwn = reached(
     entriesOf(callees).filter((of) => !hasOwn(of)),
@@ -50,19 +50,19 @@ export function rpoBounds(
   );
   const callers = stated
     .filter(({ of }) => !isStore(of))
-    .map((one) => ({ ...one, needs: reached([one.of], callees) }));
+    .map((row) => ({ ...row, needs: reached([row.of], callees) }));
   return stores.filter(hasWriteLog).flatMap((store): OwnBound | [] => {
     const workloads = workloadsOf(store);
-    const own = stated.filter(({ of }) => workloads.includes(of));
+    const rowsOfStore = stated.filter(({ of }) => workloads.includes(of));
     const needing = store.isCache ? [] : callers.filter(({ needs }) => workloads.some((of) => needs.has(of)));
-    const atMostUs = Math.min(...[...own, ...needing].map((one) => one.atMostUs));
+    const atMostUs = Math.min(...[...rowsOfStore, ...needing].map((row) => row.atMostUs));
     if (atMostUs === Infinity) return [];
-    const isOwn = own.some((one) => one.atMostUs === atMostUs);
+    const isOwn = rowsOfStore.some((row) => row.atMostUs === atMostUs);
     return {
       of: store.of,
       atMostUs,
-      replaces: own.length > 0 || !workloads.some((of) => withoutOwn.has(of)),
-      sources: isOwn ? [] : needing.flatMap((one) => (one.atMostUs === atMostUs ? one.name : [])),
+      replaces: rowsOfStore.length > 0 || !workloads.some((of) => withoutOwn.has(of)),
+      sources: isOwn ? [] : needing.flatMap((row) => (row.atMostUs === atMostUs ? row.name : [])),
     };
   });
 }
@@ -117,7 +117,7 @@ export function ignoredColumns(table: readonly TableService[]): string[] {
  */
 export function unreadObjectives(table: readonly TableService[]): Guess[] {
   const cells = table.flatMap(({ name, unreadObjectives }) =>
-    unreadObjectives.map((one) => ({ name, ...one })),
+    unreadObjectives.map((cell) => ({ name, ...cell })),
   );
   const unclear = cells.flatMap(({ name, text, header, isUnclear }) =>
     isUnclear ? `${header} ${JSON.stringify(text)} of ${name}` : [],
