@@ -1,0 +1,1 @@
+export async function gallery(_page) {}
