@@ -133,6 +133,8 @@ function sinceReturn(
 const TOLERANCE_MIN_US = 5 * SECOND;
 /** The period of a node's Lease and of its volume reports, and the default interval between two NoExecute taints. */
 const PERIOD_US = 10 * SECOND;
+/** A node fails anywhere in its Lease's period, and the node controller looks at the Lease every 5 s. */
+const DETECTION_SPREAD_US = PERIOD_US + 5 * SECOND;
 
 export function toleranceUs(expectedUs: Micros): Micros {
   return Math.max(TOLERANCE_MIN_US, 0.1 * expectedUs);
@@ -151,6 +153,9 @@ function isWithin(us: Micros, { expectedUs, medianUs, minUs, maxUs }: Estimate, 
   const differenceUs = Math.min(Math.abs(us - medianUs), Math.abs(us - expectedUs));
   if (stage.kind === "dataLoss") return differenceUs <= Math.max(SECOND, 0.1 * medianUs);
   if (!isClusterStage(stage)) return differenceUs <= toleranceUs(medianUs);
+  // A few runs can all lie at one end of the spread, and the drill at the other.
+  if (stage.kind === "detection" && Math.max(us, maxUs) - Math.min(us, minUs) <= DETECTION_SPREAD_US)
+    return true;
   if (stage.kind === "detection" || stage.hasVolume) return differenceUs <= PERIOD_US;
   return differenceUs <= clusterToleranceUs(medianUs);
 }

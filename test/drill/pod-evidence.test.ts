@@ -269,7 +269,7 @@ describe("an observed stage", () => {
     [3, stage("dataLoss", "db", 30)],
     [5, stage("step", "dr", 0)],
     [30, stage("step", "dr", 300)],
-    [10, stage("detection", "", 20)],
+    [15, stage("detection", "", 20)],
     [10, stage("start", "db", 20, { hasVolume: true })],
     [8, stage("start", "web", 40)],
     [10, stage("ready", "web", 300)],
@@ -277,6 +277,13 @@ describe("an observed stage", () => {
     const resultAt = (more: number) =>
       compareStages(expecting([one]), [seen(one, (one.atUs ?? 0) / SECOND + more)], [])[0]?.result;
     expect([tolerance, tolerance + 0.5].map(resultAt)).toEqual(["agrees", "longer"]);
+  });
+
+  it("is a detection that differs if it does not fit into one spread with the runs", () => {
+    const runs = [35, 40, 40].map((time) => [stage("detection", "", time)]);
+    const resultAt = (time: number) =>
+      compareStages(expecting(...runs), [seen(stage("detection", "", 40), time)], [])[0]?.result;
+    expect([24, 25, 50, 51].map(resultAt)).toEqual(["shorter", "agrees", "agrees", "longer"]);
   });
 
   it.each([

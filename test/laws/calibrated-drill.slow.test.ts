@@ -11,7 +11,7 @@ afterAll(() => workspace.remove());
 const FIELDS = Object.keys(INPUTS) as (keyof Inputs)[];
 
 testLaw("a drill calibrates exactly the inputs that differ, and the model then reproduces it", {
-  seeds: [3, 4],
+  seeds: [3, 4, 1799430014],
   decidedFractionMin: 0.9,
   async check(seed) {
     const random = new RandomStreams(`${seed}`).stream("drill");
