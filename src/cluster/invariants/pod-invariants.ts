@@ -30,11 +30,6 @@ const REPORT_US = 12 * SECOND;
  * Such a surplus arises when a pod creation times out but still takes effect, and the controller repeats it.
  */
 const SURPLUS_US = 2 * MINUTE;
-/**
- * The taint eviction controller may not notice a taint that is removed and added again within this time, so
- * evictions may be this much early.
- */
-const UNOBSERVED_US = SECOND;
 const BACKOFF_FIRST_US = 10 * SECOND;
 const BACKOFF_MAX_US = 5 * MINUTE;
 /** A container that runs for this long resets its restart back-off. */
@@ -72,10 +67,10 @@ export class PodInvariants {
     { readonly succeeded: number; readonly failed: number; requeues: number }
   >();
   /**
-   * The time since which each node has continuously had a NoExecute taint. `tolerationSeconds` counts from
-   * then.
+   * The time since which each node has had a NoExecute taint, from which `tolerationSeconds` counts, and the time at
+   * which it lost the last one.
    */
-  readonly #noExecuteUs = new Map<number, Micros>();
+  readonly #noExecute = new Map<number, { readonly sinceUs: Micros; readonly removedUs?: Micros }>();
   /** Deployments with more active pods than replicas plus maxSurge, and the time at which that began. */
   readonly #surplus = new Map<number, Micros>();
 
@@ -166,8 +161,11 @@ export class PodInvariants {
   }
 
   #recordTaints(node: number, taints: readonly Taint[], now: Micros): void {
-    if (taints.every(({ effect }) => effect !== "NoExecute")) this.#noExecuteUs.delete(node);
-    else if (!this.#noExecuteUs.has(node)) this.#noExecuteUs.set(node, now);
+    this.#recordNoExecute(
+      node,
+      taints.some(({ effect }) => effect === "NoExecute"),
+      now,
+    );
     const before = this.#taints.get(node);
     this.#taints.set(
       node,
@@ -178,6 +176,17 @@ export class PodInvariants {
         }),
       ),
     );
+  }
+
+  /** The taint eviction controller reads a node's latest state, so it misses a removal that ends while its view lags. */
+  #recordNoExecute(node: number, isTainted: boolean, now: Micros): void {
+    const before = this.#noExecute.get(node);
+    if (isTainted) {
+      const mayContinue = before !== undefined && now - (before.removedUs ?? now) <= STALE_US;
+      this.#noExecute.set(node, { sinceUs: mayContinue ? before.sinceUs : now });
+    } else if (before !== undefined) {
+      this.#noExecute.set(node, { sinceUs: before.sinceUs, removedUs: before.removedUs ?? now });
+    }
   }
 
   #checkBinding(pod: PodRecord): void {
@@ -299,7 +308,7 @@ export class PodInvariants {
     const taints = [...(this.#taints.get(pod.node)?.values() ?? [])].filter(
       ({ taint }) => taint.effect === "NoExecute",
     );
-    const sinceUs = this.#noExecuteUs.get(pod.node) ?? now;
+    const sinceUs = this.#noExecute.get(pod.node)?.sinceUs ?? now;
     const dueUs = taints.map(({ taint }) => {
       const used = pod.template.spec.tolerations.filter((toleration) => toleratesTaint(toleration, taint));
       const seconds = used.map(({ tolerationSeconds }) => tolerationSeconds ?? Number.POSITIVE_INFINITY);
@@ -308,10 +317,7 @@ export class PodInvariants {
     // If the node has no NoExecute taint any more, the eviction was decided before the taint was removed and
     // cannot be checked. The check is also skipped after a paused process has resumed with a stale view.
     if (taints.length === 0 || hasRecentlyResumedProcess(this.#cluster)) return;
-    assert(
-      now >= Math.min(...dueUs) - UNOBSERVED_US,
-      `${pod.name} is evicted before its toleration has expired`,
-    );
+    assert(now >= Math.min(...dueUs), `${pod.name} is evicted before its toleration has expired`);
   }
 
   /**

@@ -429,3 +429,26 @@ it("terminating endpoints are accepted if one has just stopped being Ready, but 
   later(MINUTE);
   expect(publish).toThrow(/still listed long after it stopped being Ready/);
 });
+
+it("a toleration may count across a short removal of the taint, but not across a long one", () => {
+  const evictAfterRemovalFor = (removedUs: Micros): void => {
+    const { cluster, pod, emit, later } = fixture();
+    const subject = pod("web");
+    const setTaints = (...taints: object[]): void => {
+      Object.assign(cluster.store.node(subject.node), { taints });
+      emit({ type: "nodeTaints", node: subject.node });
+    };
+    setTaints(taint("unreachable"));
+    later(MINUTE);
+    setTaints();
+    later(removedUs);
+    setTaints(taint("unreachable"));
+    later(4 * MINUTE);
+    emit({
+      type: "podDeleting",
+      pod: Object.assign(subject, { disruptionReason: "DeletionByTaintManager" }),
+    });
+  };
+  expect(() => evictAfterRemovalFor(20 * SECOND)).not.toThrow();
+  expect(() => evictAfterRemovalFor(MINUTE)).toThrow(/before its toleration has expired/);
+});
