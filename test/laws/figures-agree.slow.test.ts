@@ -12,7 +12,7 @@ const WINDOW_SECONDS = 2;
 const JITTER_RATIO = 0.7;
 
 testLaw("no request that writes to a store completes while its writes are stopped", {
-  seeds: [108, 124, 9502, 9504, 20270140],
+  seeds: [108, 124, 9502, 9504, 20270140, 1799430074],
   decidedFractionMin: 0.3,
   check: (seed) => whileStopped(withJournal(seed)),
 });

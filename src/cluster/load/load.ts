@@ -251,7 +251,8 @@ export class Load {
     const service = part.routedTo ?? part.service;
     const isDraining = part.commit === undefined && this.#serving.shutdownOf?.(load.pod) === "draining";
     const commit = isDraining ? undefined : this.#routing.outcomes.commitAt(load.pod, service);
-    if (commit === "refused") {
+    // A pod on an isolated node keeps working, but its responses do not arrive.
+    if (commit === "refused" || this.#routing.outcomes.isNodeDown(load.pod)) {
       group.failed += served + refused;
       target.outcomes.addInterrupted(load.pod, served + refused, service);
       return;

@@ -243,12 +243,17 @@ export class RequestOutcomes {
     return serving.commitOf(pod, service) ?? (serving.isServing(pod, service) ? undefined : "refused");
   }
 
+  /** Whether the pod's node has no power or no network. A store outside the cluster has no node. */
+  isNodeDown(pod: PodRecord): boolean {
+    return !this.external?.has(pod) && (pod.node < 0 || !this.#core.network.nodeOnNetwork(pod.node));
+  }
+
   /** Decides whether a request reaches a pod. For `from`, see {@link Client}, and for `service`, {@link ServingPods}. */
   fateOf(pod: PodRecord, entry: number, from: string, service?: number): Fate {
     if (this.external?.has(pod)) return this.external.fateOf(pod, entry);
     const { node } = pod;
     if (this.discovery?.denies(from, pod) === true) return "denied";
-    if (node < 0 || !this.#core.network.nodeOnNetwork(node)) return "nodeDown";
+    if (this.isNodeDown(pod)) return "nodeDown";
     if (!this.routes.reachesNode(node) || !this.routes.connected(entry, this.#centreOfNode[node] ?? -1))
       return "partitioned";
     return this.#serving.isServing(pod, service) ? "served" : "refused";

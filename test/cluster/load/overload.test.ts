@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
+import { SECOND } from "../../../src/base/units/time.js";
 import { coresPerWeight } from "../../../src/cluster/load/rules/cpu-shares.js";
 import { runModel, tablesOf } from "../../../src/cluster/simulate.js";
 import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
@@ -7,7 +8,7 @@ import { trialFactsOf } from "../../../src/outages/trial-facts.js";
 import { rankCauses } from "../../../src/report/causes.js";
 import { decidingCauses } from "../../../src/report/summary/prose.js";
 import { autoscalerOf } from "../../small-scenario.js";
-import { compiledOf } from "../scenarios.js";
+import { clusterOf, compiledOf } from "../scenarios.js";
 import { busyScenario, USERS, workloadOf } from "./busy-scenarios.js";
 
 const LOSS = { name: "loss", kind: "power", scope: { centre: "b" }, at: "2m" };
@@ -27,6 +28,27 @@ it.each([
     busyScenario({ load: [{ busy }], traffic: [{ ...USERS, timeout }] }, { failures: [LOSS] }),
   );
   expect(run.failures[0]?.censored).toBe(lasts);
+});
+
+it("loses the backlog of pods whose nodes are isolated", () => {
+  const failures = [
+    {
+      ...LOSS,
+      kind: "isolate",
+      scope: {
+        all: ["a", "b"].flatMap((centre) => [0, 1].map((index) => ({ node: `${centre}-app-${index}` }))),
+      },
+    },
+  ];
+  const { cluster } = clusterOf(compiledOf(busyScenario({ load: [{ busy: "150%" }] }, { failures })));
+  const totalsAt = (atUs: number) => {
+    cluster.sim.run(atUs);
+    cluster.traffic.finishCounting(atUs);
+    return { ...cluster.traffic.requests.countsOf(0).totals };
+  };
+  const [before, after] = [totalsAt(121 * SECOND), totalsAt(140 * SECOND)];
+  expect(before.waiting).toBeGreaterThan(1000);
+  expect(after.answered).toBe(before.answered);
 });
 
 it("names the cores of work, including those of workloads without requests", () => {
