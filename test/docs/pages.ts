@@ -15,8 +15,15 @@ export function markdownFiles(folder = "."): string[] {
   });
 }
 
+const CONCEPTS_WITH_EXAMPLES = ["applications", "etcd", "recovery", "scheduling", "traffic"];
+
 /** The pages whose commands the tests run. */
-export const GUIDES = ["README.md", "docs/tutorial.md", ...markdownFiles("docs/how-to")];
+export const GUIDES = [
+  "README.md",
+  "docs/tutorial.md",
+  ...markdownFiles("docs/how-to"),
+  ...CONCEPTS_WITH_EXAMPLES.map((name) => `docs/concepts/${name}.md`),
+];
 
 export function readPage(page: string): string {
   return readFileSync(join(ROOT, page), "utf8");
