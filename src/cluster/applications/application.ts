@@ -319,7 +319,8 @@ export class Application {
   /** What a restore would lose now, or Infinity if no backup survives. `below` is a damage of the storage of its volumes. */
   sinceBackupUs(below?: Damage): Micros {
     const { backups } = this.#replication;
-    return (below ? backups.lossBy(below) : backups.loss()).missingUs;
+    const damage = below ?? backups.damage;
+    return (damage ? backups.lossBy(damage) : backups.loss()).missingUs;
   }
 
   get isPartlyStopped(): boolean {

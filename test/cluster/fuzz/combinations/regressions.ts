@@ -6,4 +6,5 @@ export const REGRESSIONS: readonly (readonly [situation: string, seed: number])[
   ["a rollout is in back-off after a quota refused its pod", 1798711987],
   ["a promotion at a fixed time ends an outage from before the failure", 93200627],
   ["a quorum is lost while there is no scheduler", 1798701139],
+  ["the best copy of damaged data is a delayed replica", 1799440022],
 ];
