@@ -9,6 +9,7 @@ import { withoutValue } from "../../src/remedies/manifests/edits.js";
 import type { Summary } from "../../src/report/summary/types.js";
 import { Workspace } from "../app/cli/harness.js";
 import { flawedCompanyOf } from "../remedies/flawed-companies.js";
+import { finishingOperations } from "./finishing-operations.js";
 import { testLaw } from "./law.js";
 
 const workspace = new Workspace();
@@ -66,6 +67,22 @@ async function passesWithEverySeed(files: Files): Promise<boolean> {
   return true;
 }
 
+/** By law 14, a change is also needed if an ordinary operation finishes only with it. */
+async function operatesAlike(files: Files, whole: Files): Promise<boolean> {
+  const workloads = files.manifests
+    .filter((one) => valueAt(one, ["kind"]) === "Deployment")
+    .map((one) => ({ name: `${valueAt(one, ["metadata", "name"])}`, maximum: undefined }));
+  const finishingWith = ({ scenario, manifests }: Files, seed: string): Promise<Set<string>> => {
+    write({ scenario: withValue(scenario, ["spec", "seed"], seed), manifests });
+    return finishingOperations(workspace, workloads);
+  };
+  for (const seed of SEEDS_OF_SEARCH) {
+    const [withAll, without] = [await finishingWith(whole, seed), await finishingWith(files, seed)];
+    if ([...withAll].some((operation) => !without.has(operation))) return false;
+  }
+  return true;
+}
+
 testLaw("a fix that is said to give a PASS does so with a new seed, and needs each of its changes", {
   seeds: [1],
   decidedFractionMin: 0.6,
@@ -84,9 +101,15 @@ testLaw("a fix that is said to give a PASS does so with a new seed, and needs ea
       if (verdict.status !== "pass")
         violations.push({ file, changes: changes.map(({ text }) => text), verdict: verdict.text });
     }
+    const filesWith = (some: typeof changes): Files =>
+      edited(
+        files,
+        some.flatMap(({ edits }) => edits),
+      );
     for (const change of changes) {
-      const others = changes.filter((one) => one !== change).flatMap(({ edits }) => edits);
-      if (await passesWithEverySeed(edited(files, others))) violations.push({ needless: change.text });
+      const without = filesWith(changes.filter((one) => one !== change));
+      if ((await passesWithEverySeed(without)) && (await operatesAlike(without, filesWith(changes))))
+        violations.push({ needless: change.text });
     }
     return { isDecided: true, violations };
   },
