@@ -53,12 +53,13 @@ testLaw("the loss of a part of a covered centre is a WARN exactly if it misses t
   decidedFractionMin: 0.25,
   async check(seed) {
     const random = new RandomStreams(`part/${seed}`).stream("choices");
-    // The loss of three of a zone's five nodes stops the evictions. That of one or two does not.
+    // The loss of three of a zone's five nodes stops the evictions, unless the pod's node is tainted first. That of one or
+    // two does not.
     const nodes = Array.from(
-      { length: seed % 2 === 1 ? 3 : 1 + random.below(2) },
+      { length: seed % 8 === 2 ? 1 + random.below(2) : 3 },
       (_, index) => `a-w-${index}`,
     );
-    const covered = seed % 4 === 3 ? "b" : "a";
+    const covered = seed % 8 === 3 ? "b" : "a";
     const nodesOfB = 1 + random.below(3);
     const loss = { kind: "power", at: "3m", separateRuns: true };
     const centres = ["a", "b"].map((centre) => ({ ...loss, name: centre, scope: { centre } }));
