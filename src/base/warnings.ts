@@ -169,7 +169,7 @@ const ROWS = {
     "no request writes through the reader endpoint",
   ),
   instanceEndpoint: doubt(
-    "The callers of an external service name only the endpoints of its instances.",
+    "A caller of an external service names only the endpoints of its instances.",
     "the callers find a new primary despite the endpoint of an instance",
   ),
   schedulerExtension: doubt(

@@ -7,7 +7,7 @@
  *
  * For example, `db-1.abc.eu-west-1.rds.amazonaws.com` follows the failover of `rds-multi-az`, but not that of `aurora`.
  */
-import { withNamespace } from "../../base/metrics/subject.js";
+import { parseNamespacedName, withNamespace } from "../../base/metrics/subject.js";
 import { type ManagedEndpoint, managedEndpointOf } from "../../kube/read/managed-endpoints.js";
 import { namespaceOf } from "../../kube/read/operators/custom-resources.js";
 import type { ObjectContext } from "../compile/objects.js";
@@ -18,21 +18,27 @@ import { assumeFact } from "./facts.js";
 import { type Callers, callersOf } from "./jvm-cache.js";
 import { nameIn, textIn } from "./manifests.js";
 
-/** Returns whether the callers stay on the first instance. `context.place` is that of the entry. */
+/** The name of a Service that is meant for reads, such as `db-ro`. */
+const FOR_READS = /(?:^|-)(?:r|ro|reads?|readers?|readonly|replicas?)(?:-|$)/;
+
+/** Returns whether the callers stay on the first instance. `context.place` is that of the entry, which is one of `entries`. */
 export function checkEndpoint(
   input: ExternalInput,
+  entries: readonly ExternalInput[],
   callers: Callers,
-  isOnlyEntry: boolean,
   context: ObjectContext,
 ): boolean {
   // A single instance is its own primary, and its reader endpoint leads there too.
   if (input.centres.length < 2) return false;
-  const service = withNamespace(input.service ?? input.name);
+  const service = serviceOf(input);
   const aliases = aliasesIn(callers);
   const alias = aliases.get(service);
-  const endpoints = aliases.has(service) ? [alias] : isOnlyEntry ? namedByCallers(input, callers) : [];
+  const rivals = entries.filter(
+    (other) => other !== input && productOf(other) === productOf(input) && !aliases.has(serviceOf(other)),
+  );
+  const named = aliases.has(service) ? [[alias]] : namedByCallers(input, rivals, callers);
   const doubt = (warning: "readerEndpoint" | "instanceEndpoint", text: string): void => {
-    const owner = alias ? `Service ${service} has` : "the settings of its callers have only";
+    const owner = alias ? `Service ${service} has` : "the settings of a caller have only";
     const message = `the calls to external ${input.name} are simulated as reaching its primary, but ${owner} ${text}`;
     const problem = {
       message,
@@ -41,17 +47,19 @@ export function checkEndpoint(
     };
     addProblem(context.place, [], problem, context.problems);
   };
-  if (endpoints.length === 0) return false;
-  if (endpoints.every((endpoint) => endpoint?.leadsTo === "readers")) {
-    // A second Service for the primary shows that reads and writes are kept apart on purpose.
-    const isSplit = alias && [...aliases.values()].some((other) => isPrimaryOf(alias, other));
-    if (!isSplit) doubt("readerEndpoint", "a reader endpoint, which accepts no write");
+  if (named.length === 0) return false;
+  const isReader = (endpoint: ManagedEndpoint | undefined): boolean => endpoint?.leadsTo === "readers";
+  if (named.flat().every(isReader)) {
+    if (!FOR_READS.test(parseNamespacedName(service).name))
+      doubt("readerEndpoint", "a reader endpoint, which accepts no write");
     return false;
   }
   const isFixed = (endpoint: ManagedEndpoint | undefined): boolean =>
     endpoint?.leadsTo === "instance" &&
     (endpoint.product === "elasticache" || EXTERNAL_PRESETS[input.preset ?? ""]?.formerPrimary === "reads");
-  if (!endpoints.every((endpoint) => isFixed(endpoint) || endpoint?.leadsTo === "readers")) return false;
+  const isStuck = (endpoints: Endpoints): boolean =>
+    endpoints.some(isFixed) && endpoints.every((endpoint) => isFixed(endpoint) || isReader(endpoint));
+  if (!named.some(isStuck)) return false;
   if (alias === undefined || context.facts === undefined) {
     doubt("instanceEndpoint", "the endpoint of an instance, which follows no failover");
     return false;
@@ -62,8 +70,13 @@ export function checkEndpoint(
   return true;
 }
 
-function isPrimaryOf({ product }: ManagedEndpoint, other: ManagedEndpoint | undefined): boolean {
-  return other?.leadsTo === "primary" && other.product === product;
+function serviceOf({ name, service = name }: ExternalInput): string {
+  return withNamespace(service);
+}
+
+/** The label of the entry's product in the host names of AWS. */
+function productOf({ preset }: ExternalInput): string {
+  return preset === undefined ? "cache" : "rds";
 }
 
 /** By `namespace/name` of each ExternalName Service. Only the first cluster counts, since a standby may name its own replica. */
@@ -79,11 +92,23 @@ function aliasesIn({ loaded }: Callers): Map<string, ManagedEndpoint | undefined
 }
 
 /** A host of the provider that is no known endpoint, such as a proxy, counts as undefined. */
-function namedByCallers(input: ExternalInput, callers: Callers): (ManagedEndpoint | undefined)[] {
-  const product = input.preset === undefined ? "cache" : "rds";
+type Endpoints = readonly (ManagedEndpoint | undefined)[];
+
+/** Returns the endpoints of each caller that names any. If it calls one of the `rivals` too, an endpoint may be of that one. */
+function namedByCallers(
+  input: ExternalInput,
+  rivals: readonly ExternalInput[],
+  callers: Callers,
+): Endpoints[] {
+  const shared = new Set(rivals.flatMap((rival) => callersOf(rival, callers)));
   return callersOf(input, callers)
-    .flatMap((caller) => callers.loaded.configuration.settingsOf(caller))
-    .flatMap(({ text }) => text.match(/[\w.-]+/g) ?? [])
-    .filter((word) => word.includes(".amazonaws.com") && word.includes(`.${product}.`))
-    .map(managedEndpointOf);
+    .filter((caller) => !shared.has(caller))
+    .map((caller) =>
+      callers.loaded.configuration
+        .settingsOf(caller)
+        .flatMap(({ text }) => text.match(/[\w.-]+/g) ?? [])
+        .filter((word) => word.includes(".amazonaws.com") && word.includes(`.${productOf(input)}.`))
+        .map(managedEndpointOf),
+    )
+    .filter((endpoints) => endpoints.length > 0);
 }

@@ -61,7 +61,7 @@ export function compileExternal(
       );
     if (durationUs(dnsTtl) > 0 && input.centres.length > 1)
       assumeReconnection(input, workload, { place, problems });
-    const staysOnInstance = checkEndpoint(input, callers, external.length === 1, { ...context, place: at });
+    const staysOnInstance = checkEndpoint(input, external, callers, { ...context, place: at });
     const of = `external/${name}`;
     const product = preset !== undefined && known.includes(preset) ? EXTERNAL_PRESETS[preset] : undefined;
     const store = {

@@ -61,7 +61,7 @@ describe("the endpoint of an external service", () => {
     [[alias(cache("db-001.abc.0001"))], { failover: "30s", centres: ["a", "b"] }, "stays"],
     [[alias(WRITER)], AURORA, "follows"],
     [[alias(READER)], AURORA, "readerEndpoint"],
-    [[alias(READER), alias(WRITER, "writes")], AURORA, "follows"],
+    [[alias(READER), alias(WRITER, "db-ro")], AURORA, "readerEndpoint"],
   ])("is read from the externalName (%#)", (objects, entry, reading) => {
     expect(readingOf(compiled(objects, entry))).toBe(reading);
   });
@@ -74,6 +74,41 @@ describe("the endpoint of an external service", () => {
   ])("is only a doubt in the callers' settings %j", (hosts, reading) => {
     const env = hosts.map((host, index) => ({ name: `DB_${index}`, value: `postgres://${host}:5432/shop` }));
     expect(readingOf(compiled([], AURORA, {}, env))).toBe(reading);
+  });
+
+  it("may be a reader endpoint if the name of its Service says so", () => {
+    const external = [{ name: "reads", service: "db-ro", ...AURORA }];
+    expect(readingOf(compiled([alias(WRITER), alias(READER, "db-ro")], AURORA, { external }))).toBe(
+      "follows",
+    );
+  });
+
+  it.each([
+    ["another caller has the cluster endpoint", "worker", { failover: "30s" }, "db", "instanceEndpoint"],
+    ["the caller also uses a cache", "web", { failover: "30s" }, "other", "instanceEndpoint"],
+    [
+      "another caller uses another database",
+      "worker",
+      { preset: "rds-multi-az" },
+      "other",
+      "instanceEndpoint",
+    ],
+    ["the caller also uses another database", "web", { preset: "rds-multi-az" }, "other", "follows"],
+  ])("is read from the settings of each caller if %s", (_, caller, other, to, reading) => {
+    const naming = (name: string, value: string) =>
+      app(name, 1, { pod: { containers: [{ name, image: "app:1", env: [{ name: "PGHOST", value }] }] } });
+    const external = [
+      { name: "db", ...AURORA },
+      { name: "other", centres: ["a"], ...other },
+    ];
+    const calls = [
+      { from: "deployment/default/web", to: "db" },
+      { from: `deployment/default/${caller}`, to },
+    ];
+    const objects = [...naming("web", INSTANCE), ...naming("worker", WRITER)];
+    expect(readingOf(company(1, objects, { controlPlane: { managed: true }, external }, { calls }))).toBe(
+      reading,
+    );
   });
 
   it("follows the primary if the scenario accepts that", () => {
