@@ -62,10 +62,10 @@ export function archiveLags(
       warnOfOptimism("mode", `${subject} is simulated as a standby (${mode}), but ${clause}`, context);
       return [];
     };
-    if (!isReplica(standby))
-      return isCopiedOnce(standby, source)
-        ? contradict("without spec.replica it copies its source only once")
-        : [];
+    if (!isReplica(standby)) {
+      const reason = whyItDoesNotFollow(standby, source);
+      return reason === undefined ? [] : contradict(reason);
+    }
     if (textIn(sourceOf(standby), "connectionParameters", "host") !== "") return [];
     if (sourceOf(standby) === undefined) return contradict("its externalClusters lack its source");
     if (!archivesLog(source)) return contradict("it only reads a WAL archive, and the primary writes none");
@@ -95,11 +95,17 @@ export function checkReplicaClusters(
   }
 }
 
-/** A manifest that all clusters share shows only how the primary was once created. */
-function isCopiedOnce(standby: Field, primary: Field): boolean {
-  const methodsOf = (cluster: Field): string[] =>
-    ["recovery", "pg_basebackup"].filter((method) => cluster.in("spec", "bootstrap", method).present);
-  return methodsOf(standby).length > 0 && !isDeepEqual(standby.at("spec").value, primary.at("spec").value);
+/** Returns undefined if the manifests leave open how a standby that is no replica cluster gets its data. */
+function whyItDoesNotFollow(standby: Field, primary: Field): string | undefined {
+  // A manifest that all clusters share shows only how the primary was once created.
+  if (isDeepEqual(standby.at("spec").value, primary.at("spec").value)) return undefined;
+  if (standby.in("spec", "replica").present) return "its spec.replica is disabled or names it as the primary";
+  if (["recovery", "pg_basebackup"].some((method) => standby.in("spec", "bootstrap", method).present))
+    return "without spec.replica it copies its source only once";
+  // A Subscription, for logical replication, needs such a source too. `checkReplicaClusters` reports swapped roles.
+  return standby.in("spec", "externalClusters").present || isReplica(primary)
+    ? undefined
+    : "without spec.replica it is an empty database of its own";
 }
 
 /** The log is larger than the writes, so a real segment fills at least this soon. */

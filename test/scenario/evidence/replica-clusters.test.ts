@@ -55,6 +55,8 @@ describe("a replica cluster of CloudNativePG", () => {
     [withTimeout("0"), replica(ARCHIVE), {}, "no archive_timeout"],
     [PRIMARY, replica({ name: "other" }), {}, "lack its source"],
     [PRIMARY, cluster(COPIED), {}, "only once"],
+    [PRIMARY, cluster(), {}, "an empty database"],
+    [PRIMARY, replica(ARCHIVE, { enabled: false }), {}, "is disabled"],
     [PRIMARY, replica(ARCHIVE), { primary: "dr" }, "writingReplica"],
     [PRIMARY, replica(ARCHIVE), { mode: "independent" }, "writingReplica"],
     [PRIMARY, replica(ARCHIVE, { enabled: true }, "copy"), {}, "writingReplica"],
