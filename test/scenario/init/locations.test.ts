@@ -49,11 +49,39 @@ describe("The locations of a row", () => {
     ["one site", "unknown"],
     ["all except DC-2", "unclear"],
     ["City 3", "unclear"],
+    ["Primary only", "unclear"],
+    ["Single site", "unclear"],
+    ["Primary and standby", "unknown"],
   ])('are read from "%s"', (cell, expected) => expect(locationOf("Runs in", cell)).toEqual(expected));
 
   it("are those that all its columns allow", () => {
     expect(locationOf("Site,Centre", "City,DC-2")).toEqual(["dc-2"]);
     expect(locationOf("Site,Centre", "Remote,DC-2")).toBe("unclear");
+  });
+
+  it.each([
+    ["Hosted at", "DC-2", "unread"],
+    ["Primary site,DR site", "City,none", "unread"],
+    ["Primary site,DR site", "City,Remote", undefined],
+    ["City 1,DC-2,Remote", "x,no,", "unread"],
+    ["City 1,DC-2,Remote", "2,2,1", undefined],
+    ["Remote", "yes", undefined],
+    ["Notes", "Only in DC-2 (ISDN lines)", "unread"],
+    ["Notes", "Moved from DC-2 last year", undefined],
+    ["Notes,Runs in", "Only in DC-2,all", undefined],
+    ["Backup", "Remote", undefined],
+  ])("are looked for in the unused columns %s with %s", (header, cells, expected) =>
+    expect(locationOf(header, cells)).toEqual(expected),
+  );
+
+  it.each([
+    ["Level", "A", 0],
+    ["Notes", "only a prototype", 0],
+    ["Notes", "only in zone a", 1],
+  ])("of one letter need a word for a place, under %s in %s", (header, cell, count) => {
+    const files = [{ path: "t.csv", text: `name,replicas,cpu,memory,${header}\nweb,2,1,1Gi,${cell}` }];
+    const [row] = readTables(files, [], new Problems(), [siteOf("city", ["a", "b"])]);
+    expect(row?.unappliedLocations.length).toBe(count);
   });
 
   it("do not make a service of a heading", () =>

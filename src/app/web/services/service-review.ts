@@ -77,7 +77,7 @@ function doubtAboutProduct(row: TableService): string | undefined {
   if (technology?.profile === STATELESS) return undefined;
   if (row.autoscaler !== undefined && technology?.profile)
     return "taken as stateless, because it has a range of replicas";
-  if (row.hasUnsettledRpo) return "does it hold data? The study cannot pass until you say";
+  if (row.hasUnsettledRpo || row.dataSign) return "does it hold data? The study cannot pass until you say";
   if (row.mayBeStore) return "does it hold data? If so, choose its product, so that its RPO is tested";
   return text !== "" && technology === undefined ? `"${text}" is no known product` : undefined;
 }

@@ -12,8 +12,9 @@ import { designStoreOf } from "../../designs/stores.js";
 import type { StepInput } from "../../schema/actors.js";
 import type { ApplicationSettings, ApplicationsInput } from "../../schema/applications.js";
 import type { ClusterFacts } from "../facts.js";
-import { type Contribution, combined } from "../part.js";
+import { type Contribution, combined, type Guess } from "../part.js";
 import { workloadOf } from "../parts/table.js";
+import { cellText } from "../table/cells.js";
 import { USUAL_PROFILES } from "../table/databases.js";
 import { profileColumnText } from "../table/row-kinds.js";
 import type { TableService } from "../table/table.js";
@@ -60,11 +61,27 @@ export function guessedRules({ applications }: ClusterFacts, stated: readonly Ru
 
 /** A row without a profile is a Deployment, which survives every disaster. The likeliest stores come first. */
 export function statelessRows({ table = [] }: ClusterFacts): string[] {
-  const rows = table.filter(({ mayBeStore }) => mayBeStore).sort((a, b) => b.storeSigns - a.storeSigns);
+  const rows = table
+    .filter(({ mayBeStore, dataSign }) => mayBeStore && !dataSign)
+    .sort((a, b) => b.storeSigns - a.storeSigns);
   const names = rows.map(({ name }) => name);
   if (names.length === 0) return [];
   return [
     `the study treats ${listText(names, Infinity)} as stateless, without an RPO; in ${profileColumnText(rows)}, write "database", a product or "stateless"`,
+  ];
+}
+
+/** Says which stateless rows the table itself describes as holding data. They prevent a PASS. */
+export function rowsWithData(table: readonly TableService[]): Guess[] {
+  const cells = table.flatMap(({ name, dataSign }) => (dataSign ? cellText(dataSign, name) : []));
+  if (cells.length === 0) return [];
+  return [
+    {
+      text: `the study treats ${cells.length === 1 ? "a row" : `${cells.length} rows`} as stateless, without an RPO, despite ${listText(cells)}`,
+      advice: `the study cannot pass until you write "database", a product or "stateless" in ${profileColumnText(table)}, and run init again`,
+      field: "workload.manifests",
+      unexplained: true,
+    },
   ];
 }
 

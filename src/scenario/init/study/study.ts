@@ -33,7 +33,15 @@ import { ignoredColumns, unmeasuredRpos, unreadObjectives, unsettledRpos } from 
 import { failures, looseRtos, objectives, untestedColumns } from "./questions.js";
 import { studyRunbooks } from "./recovery.js";
 import { centresOf, type Site } from "./sites.js";
-import { guessedRules, profileMarks, statelessRows, storeData, storeRules, studyStores } from "./stores.js";
+import {
+  guessedRules,
+  profileMarks,
+  rowsWithData,
+  statelessRows,
+  storeData,
+  storeRules,
+  studyStores,
+} from "./stores.js";
 import { unappliedLocations } from "./unapplied-locations.js";
 import { calleesIn, users } from "./users.js";
 
@@ -112,10 +120,10 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     ...unmeasuredRpos(table, stores, callees),
   ];
   const unsettled = unsettledRpos(table);
-  const locations = unappliedLocations(table, sites);
+  const unapplied = [...unappliedLocations(table, sites), ...rowsWithData(table)];
   // The first screen has room for only the first few.
   const doubts: Guess[] = [
-    ...locations,
+    ...unapplied,
     // An assumption on the whole list would mark the objectives as generated.
     ...untested.map((text): Guess => ({ ...apart(text), field: "objectives[0]", decidesResult: true })),
     ...stateless.map((text): Guess => ({ ...apart(text), field: "workload.manifests", decidesResult: true })),
@@ -162,7 +170,7 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
     warnings: [
       ...otherZoneWarnings(facts),
       ...warnings,
-      ...locations.map(({ text, advice }) => `warning: ${text}; ${advice}`),
+      ...unapplied.map(({ text, advice }) => `warning: ${text}; ${advice}`),
       ...[...unsettled, ...stateless, ...untested, ...looseRtos(sites, table)].map(
         (text) => `warning: ${text}`,
       ),

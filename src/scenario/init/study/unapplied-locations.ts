@@ -1,6 +1,7 @@
 /** Says which rows a study spreads over all centres, although the table may restrict them. */
 import { listText } from "../../../base/words.js";
 import type { Guess } from "../part.js";
+import { cellText } from "../table/cells.js";
 import type { UnappliedLocation } from "../table/locations.js";
 import type { TableService } from "../table/table.js";
 import { centresOf, type Site } from "./sites.js";
@@ -13,11 +14,7 @@ export function unappliedLocations(table: readonly TableService[], sites: readon
     rest: Omit<Guess, "text">,
   ): Guess[] => {
     const cells = table.flatMap(({ name, unappliedLocations }) =>
-      unappliedLocations
-        .filter((cell) => cell.reason === reason)
-        .map(
-          ({ header, text }) => `${JSON.stringify(text)} of ${name} in the column ${JSON.stringify(header)}`,
-        ),
+      unappliedLocations.filter((cell) => cell.reason === reason).map((cell) => cellText(cell, name)),
     );
     const text = `the study ignores ${listText(cells)}, because ${because}`;
     return cells.length === 0 ? [] : [{ text, field: "workload.manifests", ...rest }];
@@ -31,6 +28,10 @@ export function unappliedLocations(table: readonly TableService[], sites: readon
     }),
     ...guessOf("unclear", "it is unclear which centres are meant", {
       advice: `the study cannot pass until you ${advice}`,
+      unexplained: true,
+    }),
+    ...guessOf("unread", 'only a column such as "Runs in" restricts a row', {
+      advice: `the study cannot pass until you fill in that column: ${advice}`,
       unexplained: true,
     }),
     ...guessOf("unknown", "no centre or site has such a name", { advice, decidesResult: true }),

@@ -5,6 +5,16 @@ import type { ColumnName } from "./columns.js";
 /** Receives a warning about a cell of the row that is being read. */
 export type WarnOfRow = (column: ColumnName, message: string) => void;
 
+/** A cell as a message quotes it. */
+export interface QuotedCell {
+  readonly header: string;
+  readonly text: string;
+}
+
+export function cellText({ header, text }: QuotedCell, row: string): string {
+  return `${JSON.stringify(text)} of ${row} in the column ${JSON.stringify(header)}`;
+}
+
 /** A cell that does not apply often has a dash or the like. */
 export const NOT_GIVEN = /^(?:[-–—]|n\/a|none)$/i;
 

@@ -10,7 +10,8 @@ import type { CsvRow } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
 import { spellingOf } from "../name.js";
 import { centresOf, type Site } from "../study/sites.js";
-import { isBlank } from "./plain-cells.js";
+import type { QuotedCell } from "./cells.js";
+import { isBlank, isNegative } from "./plain-cells.js";
 
 export interface RowLocations {
   /** It is undefined if the row may run in every centre. */
@@ -18,14 +19,13 @@ export interface RowLocations {
   readonly unappliedLocations: readonly UnappliedLocation[];
 }
 
-export interface UnappliedLocation {
-  readonly header: string;
-  readonly text: string;
+export interface UnappliedLocation extends QuotedCell {
   /**
    * An `unknown` cell names no centre or site. An `unclear` one has other words too, or contradicts another column. A `store`
-   * cannot be restricted, because the study's runbooks promote and restore it in any centre.
+   * cannot be restricted, because the study's runbooks promote and restore it in any centre. An `unread` cell names some
+   * of the centres in a column that is not read.
    */
-  readonly reason: "unknown" | "unclear" | "store";
+  readonly reason: "unknown" | "unclear" | "store" | "unread";
 }
 
 /** A row runs in the centres that all its columns allow. */
@@ -49,7 +49,47 @@ export function locationsOf(
       centres = centres.filter((centre) => allowed.includes(centre));
     else unappliedLocations.push({ header, text, reason: "unclear" });
   }
+  // A cell in a known column outweighs the others, so "all" there settles a remark.
+  const isStated = cells.header.columnNames.some(
+    (name, index) => name === "runsIn" && !isBlank(cells.textAt(index)),
+  );
+  if (!isStated) unappliedLocations.push(...unreadLocations(cells, sites));
   return { centres: centres.length < all.length ? centres : undefined, unappliedLocations };
+}
+
+/**
+ * No list has every header, so the cells of the unused columns are searched for the study's own names. They add up, as those of
+ * "Primary site" and "DR site" do. They are not applied, because such a column can also say where a backup is.
+ */
+function unreadLocations(cells: CsvRow, sites: readonly Site[]): UnappliedLocation[] {
+  const { names, columnNames } = cells.header;
+  const found = names.flatMap((header, index) => {
+    const text = cells.textAt(index);
+    if (columnNames[index] !== "" || isBlank(text) || isNegative(text) || NO_LOCATION.test(header)) return [];
+    // A table can have a column for each centre, with a mark or a number of replicas.
+    const centres = namedCentres(text, sites) ?? (MARK.test(text) ? namedCentres(header, sites) : undefined);
+    return centres === undefined ? [] : [{ header, text, centres }];
+  });
+  const allowed = new Set(found.flatMap(({ centres }) => centres));
+  // A lone "DR" with a "yes" adds a centre to those that the table takes for granted.
+  const isLoneMark =
+    found.every(({ text }) => MARK.test(text)) &&
+    names.filter((header) => namedCentres(header, sites)).length < 2;
+  return allowed.size === centresOf(sites).length || isLoneMark
+    ? []
+    : found.map(({ header, text }) => ({ header, text, reason: "unread" }));
+}
+
+/** Returns the centres of a text that has only names, or that is a remark such as "only in DC 1, for its ISDN lines". */
+function namedCentres(text: string, sites: readonly Site[]): readonly string[] | undefined {
+  const words = wordsOf(text.replace(/\.(?=\s|$)/g, " "));
+  const { names, others } = namesAmong(words, sites);
+  const isPlain = others.every((word) => FILLER.test(word));
+  // A single letter is also a class or an article, unless it follows a word for a place.
+  const isNamed = [...names].some((name) => name.length > 1) || (names.size > 0 && LETTERED_PLACE.test(text));
+  return isNamed && (isPlain || others.some((word) => RESTRICTION.test(word)))
+    ? centresNamed(names, sites)
+    : undefined;
 }
 
 export function warnOfUnusedLocations(rows: readonly { readonly cells: CsvRow }[], problems: Problems): void {
@@ -72,15 +112,27 @@ const EVERY = /^(?:all|any|both|each|every|everywhere|anywhere|\*|全部|所有)
 const FILLER =
   /^(?:and|or|only|in|of|the|data|(?:data)?cent(?:re|er)s?|dcs?|availability|zones?|azs?|sites?|locations?|regions?)$/;
 const COUNT = /^(?:\d|two|three|four)$/;
+const RESTRICTION = /^(?:only|pinned|single|nur|uniquement|solo|仅|只)$/;
+const ROLE = /^(?:primary|main|secondary|standby|single|one)$/;
+const MARK = /^(?:[xy✓✔√]|yes|true|ja|oui|是|active|passive|standby|\d+)$/i;
+const LETTERED_PLACE = /\b(?:cent(?:re|er)|dc|zone|az|site) [a-z]\b/i;
+/** Their cells can be "Production", "DR" or "Main" without meaning a place. */
+const NO_LOCATION = /env|stage|tier|class|critical|priorit|owner|team|group|branch|backup/i;
 
 function centresIn(text: string, sites: readonly Site[]): readonly string[] | "unknown" | "unclear" {
   const { names, others } = namesAmong(wordsOf(text), sites);
   const unknown = others.filter((word) => !EVERY.test(word) && !FILLER.test(word));
   if (names.size === 0) {
     const isEvery = others.some((word) => EVERY.test(word)) && unknown.every((word) => COUNT.test(word));
-    return isEvery ? centresOf(sites) : "unknown";
+    if (isEvery) return centresOf(sites);
+    // "Primary only" restricts the row, though it does not say to which centres.
+    const isRestricted = [RESTRICTION, ROLE].every((pattern) => others.some((word) => pattern.test(word)));
+    return isRestricted ? "unclear" : "unknown";
   }
-  if (unknown.length > 0) return "unclear";
+  return unknown.length > 0 ? "unclear" : centresNamed(names, sites);
+}
+
+function centresNamed(names: ReadonlySet<string>, sites: readonly Site[]): string[] {
   return sites.flatMap(({ name, centres }) => {
     const chosen = centres.filter((centre) => names.has(centre));
     return chosen.length === 0 && names.has(name) ? centres : chosen;

@@ -14,6 +14,11 @@ export function isBlank(text: string): boolean {
   return text === "" || NOT_GIVEN.test(text) || DOES_NOT_APPLY.test(text);
 }
 
+/** Whether the cell says "no", or has an amount of 0. */
+export function isNegative(text: string): boolean {
+  return /^(?:no?|false|nein|non|否|[✗✘]|0 ?(?:[mgt]i?[bo]?)?)$/i.test(text);
+}
+
 export function plainCell(column: string, text: string, header: string): string {
   if (column === "name" || column === "displayName") return text;
   if (DOES_NOT_APPLY.test(text)) return "-";

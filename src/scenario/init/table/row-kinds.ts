@@ -8,8 +8,10 @@
  */
 import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
+import type { CsvRow } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
-import { given, headerOf } from "./cells.js";
+import { given, headerOf, type QuotedCell } from "./cells.js";
+import { dataSignOf } from "./data-signs.js";
 import { GENERAL_PROFILE, isCompanion, isTool, storeIn, suggestsData } from "./databases.js";
 import type { ServiceRow } from "./rows.js";
 import { isGeneralKind, technologyOf } from "./technologies.js";
@@ -25,6 +27,8 @@ export interface RowKind {
   readonly storeSigns: number;
   /** True if only the user can say whether the row's RPO is about its own data. */
   readonly hasUnsettledRpo: boolean;
+  /** The cell which says that a row holds data, although it is taken as stateless. */
+  readonly dataSign: QuotedCell | undefined;
 }
 
 interface Context {
@@ -32,12 +36,14 @@ interface Context {
   readonly isCaller: boolean;
   /** The result of {@link isRpoSelective} for the whole table. */
   readonly isRpoEvidence: boolean;
+  /** The rows of the same file. */
+  readonly peers: readonly CsvRow[];
 }
 
 /** It can have a version or a number. */
 const ONE_WORD = /^[a-z]+[\s\d.-]*$/i;
 
-export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence }: Context): RowKind {
+export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence, peers }: Context): RowKind {
   const { cells, profile } = row;
   const text = given(cells, "profile");
   const technology = technologyOf(text);
@@ -47,6 +53,7 @@ export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence }: C
     mayBeStore: false,
     storeSigns: 0,
     hasUnsettledRpo: false,
+    dataSign: undefined,
   };
   if (profile !== "" || technology?.profile === "stateless") return asWritten;
   const names = [given(cells, "name"), row.label];
@@ -80,6 +87,7 @@ export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence }: C
     mayBeStore: isNamedLikeStore || isUnknown,
     storeSigns: signs.filter(Boolean).length,
     hasUnsettledRpo: isPlacedLikeStore,
+    dataSign: isFixed ? dataSignOf(cells, peers, mayHoldData && !names.some(isTool)) : undefined,
   };
 }
 

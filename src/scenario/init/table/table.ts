@@ -1,5 +1,6 @@
 /** Joins the rows of the tables of services with the manifests beside them. */
 
+import { present } from "../../../base/assert.js";
 import { type DisplayNames, isHashed } from "../../../base/display-names.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
@@ -69,8 +70,18 @@ export function readTables(
   const linked = rows.map((row) => ({ row, ...callsOf(row, resolve) }));
   const called = new Set(linked.flatMap(({ calls }) => calls.map(({ to }) => to)));
   const isRpoEvidence = isRpoSelective(rows);
+  const byFile = groupedBy(
+    rows.map(({ cells }) => cells),
+    ({ file }) => file,
+  );
   const table = linked.map(({ row, calls, callItems }) => {
-    const kind = kindOf(row, { isCalled: called.has(row.key), isCaller: calls.length > 0, isRpoEvidence });
+    const peers = present(byFile.get(row.cells.file), "the rows of a table");
+    const kind = kindOf(row, {
+      isCalled: called.has(row.key),
+      isCaller: calls.length > 0,
+      isRpoEvidence,
+      peers,
+    });
     return {
       ...row,
       ...kind,

@@ -16,7 +16,9 @@ export function unusedDurationColumns(rows: readonly CsvRow[]): string[] {
     return names.filter((header, index) => {
       // In "CPU limit", 500m is no time.
       if (columnNames[index] !== "" || isAboutResources(header)) return false;
-      const cells = table.map((row) => row.textAt(index)).filter((text) => !isBlank(text));
+      const filled = table.map((row) => row.textAt(index)).filter((text) => !isBlank(text));
+      // A bare 0 is as much a size as a time, so the other cells decide.
+      const cells = filled.every((text) => text === "0") ? filled : filled.filter((text) => text !== "0");
       const count = cells.filter((text) => isDuration(text, header)).length;
       return count > 0 && 2 * count >= cells.length;
     });

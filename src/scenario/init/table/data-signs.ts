@@ -1,0 +1,55 @@
+/**
+ * Finds a cell which says that its row holds data, in a column that is not read. A database with the name of an application
+ * would otherwise be stateless, and its study would pass without an RPO.
+ *
+ *     Service   Storage (GB)   Description
+ *     orders                   Keeps the orders in PostgreSQL
+ *     ledger    500            Main database (Oracle)
+ *
+ * Both cells of `ledger` are such signs. `orders` has none, because its description only says what it uses.
+ */
+import type { CsvRow } from "../../../kube/read/csv.js";
+import type { QuotedCell } from "./cells.js";
+import { storeIn } from "./databases.js";
+import { isBlank, isNegative } from "./plain-cells.js";
+import { technologyOf } from "./technologies.js";
+
+const STATEFUL = /^(?:stateful(?: ?set)?|sts|有状态)$/i;
+const YES = /^(?:y|yes|true|x|ja|oui|s[ií]|是|有|[✓✔√])$/i;
+const STATE_HEADER = /stateful|persist|\bpvc?s?\b|(?:holds|stores|has) data|有状态|持久/i;
+const DISK_HEADER = /storage|disk|volumes?\b|存储|磁盘|数据盘/i;
+const OTHER_DISK_HEADER = /ephemeral|te?mp|scratch|\blogs?\b|\bos\b|boot|root|request|traffic|transaction/i;
+const SIZE = /^[\d.,\s]*[1-9][\d.,\s]*(?:[mgt]i?[bo]?)?$/i;
+const REMARK_HEADER =
+  /descri|beschreib|purpose|role|function|note|comment|remark|bemerk|备注|说明|描述|用途/i;
+/** After such a word, a text names what its row works with. */
+const OTHERS =
+  /\b(?:us(?:es?|ing)|needs?|requires?|calls?|reads?|writes?|quer(?:y|ies)|depends?|backed|in|into|on|to|from|with|via|for|of|no|without|nutzt|mit|für)\b.*|(?:使用|依赖|连接|访问|调用).*/is;
+
+/** `rows` are those of the same table. A remark counts only if `readsRemarks` is set. */
+export function dataSignOf(
+  row: CsvRow,
+  rows: readonly CsvRow[],
+  readsRemarks: boolean,
+): QuotedCell | undefined {
+  const { names, columnNames } = row.header;
+  const cells = names.map((header, index) => ({ header, text: row.textAt(index) }));
+  return cells.find(({ header, text }, index) => {
+    if (columnNames[index] === "profile") return STATEFUL.test(text);
+    if (columnNames[index] !== "") return false;
+    if (STATEFUL.test(text)) return true;
+    if (STATE_HEADER.test(header)) return YES.test(text) || SIZE.test(text);
+    if (REMARK_HEADER.test(header)) return readsRemarks && describesStore(text);
+    // A list of virtual machines gives every row a disk, which then says nothing.
+    const lacksDisk = (other: CsvRow): boolean =>
+      isBlank(other.textAt(index)) || isNegative(other.textAt(index));
+    return (
+      DISK_HEADER.test(header) && !OTHER_DISK_HEADER.test(header) && SIZE.test(text) && rows.some(lacksDisk)
+    );
+  });
+}
+
+function describesStore(text: string): boolean {
+  const own = text.replace(/(?:[;,，；]|\.\s).*/s, "").replace(OTHERS, "");
+  return storeIn(own)?.isVague === false && technologyOf(own)?.profile !== "";
+}
