@@ -2,8 +2,9 @@
  * Finds the times at which CronJobs hold the most capacity, so that a failure is also tried while they run.
  *
  * A run covers half an hour, but the schedules describe weeks. Two times can be the worst: the one at which the Jobs request
- * the most, and the one from which they hold the most for the rest of a run. Usually they are the same. A run then starts so
- * that this time comes just before the failure. Jobs that end early are also tried just before the lost pods are replaced.
+ * the most, and the one from which they hold the most for the rest of a run. Usually they are the same. If autoscalers add pods
+ * during the day, a smaller Job can be worse, so the highest traffic that any Job meets is a third. A run then starts so that
+ * this time comes just before the failure. Jobs that end early are also tried just before the lost pods are replaced.
  *
  * For example, `reports` runs from 02:00 to 06:00, and a node fails at 5m. The runs of the state start at 01:55:30. If the Job
  * took only 8m, it would have ended 2m after the lost pod needs a node, so further runs start at 01:50.
@@ -19,11 +20,12 @@ import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { dateText } from "../../kube/read/cron-times.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { cronPeriods } from "../../scenario/compile/cron-periods.js";
+import { hasInterval } from "../../scenario/compile/cron-periods.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { type CrowdingJob, crowdingJobsIn } from "./crowding-jobs.js";
 import type { StatedDay, TrafficMoment } from "./day.js";
+import { DAY_MINUTES } from "./job-calendar.js";
 import type { LoadedWorkload } from "./loaded-workloads.js";
 
 export interface JobTime {
@@ -39,15 +41,12 @@ interface RunTimes {
   readonly horizon: number;
   readonly hasFailures: boolean;
   readonly hasJobsInProgress: boolean;
+  /** Whether the traffic decides how many other pods there are. */
+  readonly isScaled: boolean;
 }
 
 /** Returns the capacity that Jobs hold, on average over some minutes from a time on. */
 type HeldCapacity = (fromMinute: number, minutes: number) => number;
-
-const DAY_MINUTES = 24 * 60;
-
-/** It includes every weekly and monthly schedule. */
-const SEARCHED_MINUTES = 62 * DAY_MINUTES;
 
 /** The pods of a Job have their nodes after this time. */
 const LEAD_MINUTES = 0.5;
@@ -57,6 +56,9 @@ const EVICTION_MINUTES = 5;
 
 /** Capacities that differ by less count as equal. */
 const EQUAL_FRACTION = 0.98;
+
+/** Less is the rounding error of the sums. */
+const HELD_FRACTION_MIN = 1e-6;
 
 export function hasCronJobs(model: Model): boolean {
   return clustersOf(model).some((cluster) => cluster.model.cronJobs !== undefined);
@@ -71,18 +73,15 @@ export function jobTimesOf(
 ): JobTime[] {
   if (!hasCronJobs(model) || failureUs >= model.horizonUs) return [];
   const run: RunTimes = {
-    start: Date.parse(spec.startsAt ?? SCENARIO_DEFAULTS.startsAt) / 60_000,
+    start: startMinuteOf(spec),
     failure: failureUs / MINUTE,
     horizon: model.horizonUs / MINUTE,
     hasFailures: model.failures.length > 0,
     hasJobsInProgress: spec.cronJobsInProgress ?? SCENARIO_DEFAULTS.cronJobsInProgress,
+    isScaled: day.moments.length > 1 && workloads.some(({ scaling }) => scaling?.isStated),
   };
-  const pools = clustersOf(model).flatMap((cluster) =>
-    crowdingJobsIn(cluster, workloads, (cronJob) =>
-      cronPeriods(cronJob, run.start, run.start + SEARCHED_MINUTES),
-    ),
-  );
-  return pools.flatMap((jobs) =>
+  const lists = clustersOf(model).flatMap((cluster) => crowdingJobsIn(cluster, workloads, run.start));
+  return lists.flatMap((jobs) =>
     worstTimes(jobs, run, day).map(({ start, minute }) => ({
       jobs: { startsAt: dateText(start), of: activeAt(jobs, minute) },
       moment: momentAt(minute, run, day),
@@ -90,15 +89,19 @@ export function jobTimesOf(
   );
 }
 
+/** Returns the `startsAt` of a run whose failure comes at that moment of the traffic. */
+export function startMeeting({ atUs }: TrafficMoment, spec: ScenarioSpec, failureUs: Micros): string {
+  return dateText(startMinuteOf(spec) + (atUs - failureUs) / MINUTE);
+}
+
+function startMinuteOf({ startsAt = SCENARIO_DEFAULTS.startsAt }: ScenarioSpec): number {
+  return Date.parse(startsAt) / 60_000;
+}
+
 /** Returns the minutes at which the Jobs hold the most, each with the start of a run that meets it. */
 function worstTimes(jobs: readonly CrowdingJob[], run: RunTimes, day: StatedDay) {
   const held = heldBy(jobs);
-  const heldAsWritten = heldBy(
-    jobs.map((job) => ({
-      ...job,
-      periods: job.periods.filter(({ dueMinute }) => run.hasJobsInProgress || dueMinute >= run.start),
-    })),
-  );
+  const heldAsWritten = heldBy(run.hasJobsInProgress ? jobs : jobs.flatMap((job) => asNew(job, run)));
   const restMinutes = run.horizon - run.failure;
   const candidates = candidateMinutes(jobs, run, day);
   const highest = (minutes: readonly number[], length: number): number[] => {
@@ -109,12 +112,18 @@ function worstTimes(jobs: readonly CrowdingJob[], run: RunTimes, day: StatedDay)
     [LEAD_MINUTES, restMinutes],
     [restMinutes, LEAD_MINUTES],
   ] as const;
-  const worst = orders.flatMap(([first, second]) => {
-    const equals = highest(highest(candidates, first), second);
-    if (equals.length === 0) return [];
-    const busiest = day.busiest([...new Set(equals.map((minute) => momentAt(minute, run, day)))]);
-    return equals.find((minute) => momentAt(minute, run, day) === busiest) ?? [];
-  });
+  const busiest = (minutes: readonly number[]): number[] => {
+    if (minutes.length === 0) return [];
+    const moment = day.busiest([...new Set(minutes.map((minute) => momentAt(minute, run, day)))]);
+    return minutes.filter((minute) => momentAt(minute, run, day) === moment);
+  };
+  const worst = orders.flatMap(
+    ([first, second]) => busiest(highest(highest(candidates, first), second))[0] ?? [],
+  );
+  if (run.isScaled) {
+    const duringJobs = candidates.filter((minute) => held(minute, LEAD_MINUTES) > HELD_FRACTION_MIN);
+    worst.push(...highest(highest(busiest(duringJobs), restMinutes), LEAD_MINUTES).slice(0, 1));
+  }
 
   return [...new Set(worst)].flatMap((minute) => {
     const endsEarly = held(minute, restMinutes) < EQUAL_FRACTION * held(minute, LEAD_MINUTES);
@@ -137,15 +146,24 @@ function worstTimes(jobs: readonly CrowdingJob[], run: RunTimes, day: StatedDay)
   });
 }
 
-/** The Jobs hold more only when one starts. A long one can also last until the peak of the traffic. */
-function candidateMinutes(jobs: readonly CrowdingJob[], { start }: RunTimes, day: StatedDay): number[] {
-  const starts = jobs.flatMap(({ periods }) => periods.map(({ fromMinute }) => fromMinute));
-  const peakMinute = start + day.busiest().atUs / MINUTE;
-  const peaks = Array.from(
-    { length: day.moments.length > 1 ? SEARCHED_MINUTES / DAY_MINUTES : 0 },
-    (_, days) => peakMinute + days * DAY_MINUTES,
-  );
-  return [...new Set([...starts, ...peaks])].filter((minute) => minute >= start).sort((a, b) => a - b);
+/** A CronJob that is created with the run has no earlier Jobs, and an interval then gives other times than the periods have. */
+function asNew(job: CrowdingJob, { start }: RunTimes): CrowdingJob | [] {
+  if (hasInterval(job.cronJob)) return [];
+  return { ...job, periods: job.periods.filter(({ dueMinute }) => dueMinute >= start) };
+}
+
+/** The Jobs hold more only when one starts. A long one can also last until the peak of the traffic, or until it is nearer. */
+function candidateMinutes(jobs: readonly CrowdingJob[], run: RunTimes, day: StatedDay): number[] {
+  const peakMinute = run.start + day.busiest().atUs / MINUTE;
+  const minutes = jobs
+    .flatMap(({ periods }) => periods)
+    .flatMap(({ fromMinute, untilMinute }) => {
+      if (day.moments.length < 2) return fromMinute;
+      const days = Math.max(0, Math.ceil((fromMinute - peakMinute) / DAY_MINUTES));
+      const lastWholeRun = Math.max(fromMinute, untilMinute - (run.horizon - run.failure));
+      return [fromMinute, peakMinute + days * DAY_MINUTES, lastWholeRun];
+    });
+  return [...new Set(minutes)].filter((minute) => minute >= run.start).sort((a, b) => a - b);
 }
 
 /** The integral up to a time is the sum of the time since each start, less the time since each end. */

@@ -9,7 +9,8 @@ import type { WorkloadInput } from "../../scenario/schema/workload.js";
 type OwnWorkload = Pick<WorkloadInput, "overrides" | "placement">;
 
 /** Returns the fields with which `spec` starts in the state. Those of `workload` replace the scenario's one by one. */
-export function stateFields({ atUs, replicas, jobs }: ClusterState, spec: ScenarioSpec): ScenarioFields {
+export function stateFields(state: ClusterState, spec: ScenarioSpec): ScenarioFields {
+  const { atUs, replicas, startsAt, jobs } = state;
   const traffic = atUs !== undefined && {
     traffic: spec.workload?.traffic?.map((entry) =>
       entry.shape ? { ...entry, shape: { ...entry.shape, holdAt: formatDuration(atUs) } } : entry,
@@ -21,7 +22,9 @@ export function stateFields({ atUs, replicas, jobs }: ClusterState, spec: Scenar
     ...withoutPlacedNodes(spec.workload, replicas),
     ...withReplicas(spec.workload, shared),
   };
-  const calendar = jobs && { startsAt: jobs.startsAt, cronJobsInProgress: true };
+  const calendar = jobs
+    ? { startsAt: jobs.startsAt, cronJobsInProgress: true }
+    : startsAt !== undefined && { startsAt };
   if (shared.length === replicas.length) return { ...calendar, workload };
 
   const clusters = spec.clusters?.map((cluster) => {

@@ -21,7 +21,7 @@ import type { Model } from "../../cluster/model/model.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { factorAt, StatedDay, type TrafficMoment } from "./day.js";
-import { hasCronJobs, type JobTime, jobTimesOf } from "./job-times.js";
+import { hasCronJobs, type JobTime, jobTimesOf, startMeeting } from "./job-times.js";
 import { type LoadedWorkload, loadedWorkloads } from "./loaded-workloads.js";
 
 interface StateRow {
@@ -73,7 +73,8 @@ export function statesOf(
   const isAutoscaled = model.objects.some(({ kind }) => kind === "HorizontalPodAutoscaler");
   if (model.load === undefined && !isAutoscaled && !hasCronJobs(model)) return [];
   const ofTraffic = sourcesOf(spec, model, version.objectives);
-  const jobTimes = jobTimesOf(spec, model, ofTraffic, Math.min(...failureTimesUs));
+  const failureUs = Math.min(...failureTimesUs);
+  const jobTimes = jobTimesOf(spec, model, ofTraffic, failureUs);
   const sources = { ...ofTraffic, jobTimes };
   const found: (FoundState & { readonly name: StateName })[] = [];
   for (const [name, row] of Object.entries(STATES) as [StateName, StateRow][])
@@ -81,7 +82,14 @@ export function statesOf(
       if (!found.some((earlier) => standsFor(earlier, state, sources))) found.push({ ...state, name });
   return found
     .filter((state) => !isAsWritten(state, sources, [...failureTimesUs, model.horizonUs]))
-    .map(({ name, ...state }) => describedState(name, state, sources, model));
+    .map(({ name, ...state }) => {
+      // Otherwise a Job that is due at midnight would run in the traffic of noon.
+      const isLater = hasCronJobs(model) && state.jobs === undefined && state.moment.atUs > failureUs;
+      return {
+        ...describedState(name, state, sources, model),
+        ...(isLater && { startsAt: startMeeting(state.moment, spec, failureUs) }),
+      };
+    });
 }
 
 /**

@@ -9,6 +9,8 @@ export interface ClusterState {
   readonly name: StateName;
   /** The time of the stated traffic that it holds. It is absent if the traffic is constant. */
   readonly atUs?: Micros;
+  /** The value of `spec.startsAt` with which the CronJobs have the same time as that traffic. `jobs` has its own. */
+  readonly startsAt?: string;
   /** Set if its runs start at another date and time than the scenario's, to meet the Jobs of CronJobs. */
   readonly jobs?: StateJobs;
   /** The workloads that start with other replicas than the scenario gives them. */

@@ -23,16 +23,34 @@ export interface CronPeriod {
 /** Earlier Jobs are not looked for, however long they take. */
 const LOOK_BACK_MINUTES_MAX = 7 * 24 * 60;
 
+/** It is reached only by an interval of seconds, whose later Jobs repeat the earlier ones. */
+const PERIODS_MAX = 100_000;
+
+/**
+ * A schedule with `@every` counts from the creation of its CronJob, which is `from` if it `isNew`. The age of an older one is
+ * unknown, so it counts from the Unix epoch.
+ */
 export function dueMinutes(
   { schedule, timeZone, suspend }: CronJob,
-  from: number,
-  to: number,
-  countMax?: number,
+  { from, to, isNew }: { readonly from: number; readonly to: number; readonly isNew: boolean },
+  countMax: number,
 ): number[] {
   const [parsed, zone] = [parseCron(schedule), findTimeZone(timeZone)];
-  return parsed === undefined || zone === undefined || suspend
-    ? []
-    : cronMinutes(parsed, from, to, zone, countMax);
+  if (parsed === undefined || zone === undefined || suspend) return [];
+  if (isNew || !("everyMinutes" in parsed)) return cronMinutes(parsed, from, to, zone, countMax);
+  const lastDueMinute = (Math.ceil(from / parsed.everyMinutes) - 1) * parsed.everyMinutes;
+  return cronMinutes(parsed, lastDueMinute, to, zone, countMax);
+}
+
+/** Whether the schedule is an interval, such as `@every 6h`. */
+export function hasInterval({ schedule }: CronJob): boolean {
+  return "everyMinutes" in (parseCron(schedule) ?? {});
+}
+
+/** Whether the schedule names days of the month or months, so that one week differs from another. */
+export function followsDates({ schedule }: CronJob): boolean {
+  const parsed = parseCron(schedule);
+  return parsed !== undefined && "days" in parsed && (parsed.days.size < 31 || parsed.months.size < 12);
 }
 
 /** The most pods that a Job has at a time. */
@@ -49,16 +67,13 @@ export function jobMinutesOf({ metadata, jobTemplate }: CronJob): number {
   return Math.min((waves * podUs) / MINUTE, activeDeadlineSeconds / 60);
 }
 
-/**
- * Returns the Jobs that are due before `to`, and can be active from `from` on. A schedule with `@every` has no times of the
- * day, and gives none.
- */
+/** Returns the Jobs that are due before `to`, and can be active from `from` on, if the CronJob has long existed. */
 export function cronPeriods(cronJob: CronJob, from: number, to: number): CronPeriod[] {
-  if ("everyMinutes" in (parseCron(cronJob.schedule) ?? {})) return [];
   const [minutes, policy] = [jobMinutesOf(cronJob), cronJob.concurrencyPolicy];
   const deadlineMinutes = (cronJob.startingDeadlineSeconds ?? Infinity) / 60;
   // With `Forbid`, a Job can start up to its own length after it was due.
-  const due = dueMinutes(cronJob, from - Math.min(2 * minutes, LOOK_BACK_MINUTES_MAX), to);
+  const earliest = from - Math.min(2 * minutes, LOOK_BACK_MINUTES_MAX);
+  const due = dueMinutes(cronJob, { from: earliest, to, isNew: false }, PERIODS_MAX);
   const periods: CronPeriod[] = [];
   for (const [index, dueMinute] of due.entries()) {
     const nextMinute = due[index + 1] ?? Infinity;

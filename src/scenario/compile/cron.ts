@@ -40,7 +40,8 @@ export function compileCronJobs(
   const schedules: [CronJob, PlannedJob[]][] = [];
   let remaining = RUNS_MAX;
   for (const object of objects.filter((one) => one.kind === "CronJob")) {
-    const due = dueMinutes(object, from, from + horizonUs / MINUTE, remaining + 1);
+    const span = { from, to: from + horizonUs / MINUTE, isNew: !cronJobsInProgress };
+    const due = dueMinutes(object, span, remaining + 1);
     const planned = [
       ...(cronJobsInProgress ? jobsInProgress(object, from) : []),
       ...due.map((minute) => ({ dueMinute: minute, startMinute: minute, spec: object.jobTemplate })),

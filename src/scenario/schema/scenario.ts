@@ -378,7 +378,7 @@ const spec = z.strictObject({
   ),
   cronJobsInProgress: optional(
     z.boolean(),
-    "Whether the Jobs that CronJobs began before `startsAt` run too, for the rest of their `seatrial.dev/duration`.",
+    "Whether the Jobs that CronJobs began before `startsAt` run too, for the rest of their `seatrial.dev/duration`. A schedule with `@every` then counts from 1970-01-01 instead of from `startsAt`.",
     SCENARIO_DEFAULTS.cronJobsInProgress,
   ),
   horizon: positiveDuration.describe("The simulated duration of each run, including the warm-up."),

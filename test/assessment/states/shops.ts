@@ -98,6 +98,8 @@ export interface ShopJob {
   readonly name?: string;
   /** Each of its three pods requests this many cores. */
   readonly cpu?: number;
+  /** Fields of its pods' `spec`. */
+  readonly pod?: object;
   /** Fields of the CronJob's `spec`. */
   readonly more?: object;
 }
@@ -105,8 +107,8 @@ export interface ShopJob {
 /** Three nodes of 8 cores each run a pod of `web` with 3 cores, which must be back within 10m of the loss of a centre. */
 export function shopWithJobs(jobs: readonly ShopJob[], more: object = {}, webPod: object = {}, webCpu = 3) {
   const containersOf = (cpu: number) => [{ name: "main", image: "main", resources: { requests: { cpu } } }];
-  const cronJobs = jobs.map(({ schedule, duration, name = "reports", cpu = 3, more: fields }) => {
-    const template = { spec: { restartPolicy: "Never", containers: containersOf(cpu) } };
+  const cronJobs = jobs.map(({ schedule, duration, name = "reports", cpu = 3, pod, more: fields }) => {
+    const template = { spec: { restartPolicy: "Never", containers: containersOf(cpu), ...pod } };
     return {
       apiVersion: "batch/v1",
       kind: "CronJob",
