@@ -35,6 +35,7 @@ export function missClause({ miss, measured }: MeasuredMiss, isOfPlacement = fal
     : definition
       ? metricPhrase(definition, of)
       : metric;
+  if (metric === "fullCapacity" && value === null) return `${name} does not get all its pods back${when}`;
   const reached = value === null ? "not" : `${closeAmountText(value, unit)} instead of`;
   return `the ${title} is ${reached} ${boundText(bound, unit)}${when}`;
 }

@@ -9,7 +9,6 @@
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { ExposureKind } from "../../outages/placement-kinds.js";
 import { ChangeSet, caveatsOf } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
@@ -18,6 +17,7 @@ import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS, type Remedies, textOf } from "../../remedies/list/remedy.js";
 import { SWITCH_BACK, UNDO_SCALE_DOWN } from "../../remedies/list/risks.js";
 import { needsOf } from "../fixes/needs.js";
+import { kindOfMetric } from "../judgement/harm-kind.js";
 import type { VersionResults } from "../version-results.js";
 import { poolLimitNeeds, raisesMinimumInVain } from "./futile-fixes.js";
 import type { PlacementSearch } from "./placements.js";
@@ -96,7 +96,7 @@ function harmKindOfMiss({ objective, harm }: SubjectMiss): "state" | "data" | "r
   if (harm !== undefined)
     return harm.condition !== undefined || harm.kind === "noRunningPod" ? "state" : "requests";
   if (objective === undefined) return "state";
-  return DATA_METRICS.includes(objective.metric) ? "data" : "requests";
+  return kindOfMetric(objective.metric);
 }
 
 function describedFix(candidate: ChangeSet, subject: string): RiskFix {

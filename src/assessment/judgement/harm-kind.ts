@@ -37,7 +37,7 @@ export function harmKindOf(reason: Reason): DiagnosedHarm | undefined {
   }
 }
 
-function kindOfMetric(metric: string): DiagnosedHarm {
+export function kindOfMetric(metric: string): DiagnosedHarm {
   if (DATA_METRICS.includes(metric)) return "data";
   return REQUEST_METRICS.includes(metric) ? "requests" : "state";
 }

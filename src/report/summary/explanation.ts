@@ -53,6 +53,8 @@ interface Subject {
   readonly failure?: string | undefined;
   /** Set if it is the outage of this failure, and not the longest of its run. */
   readonly causedBy?: string | undefined;
+  /** Set if it began before the failure. Such a run has no recovery time. */
+  readonly wasDown?: boolean;
 }
 
 const NONE: Explanation = { cause: [] };
@@ -97,7 +99,10 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   const harm = harmKindOf(deciding);
   const causedBy = isAboutObjective ? objective.worst.causedBy : undefined;
   const found = harm
-    ? harmExplanation({ harm, of: deciding.of, failure: deciding.failure, causedBy }, sources)
+    ? harmExplanation(
+        { harm, of: deciding.of, failure: deciding.failure, causedBy, wasDown: deciding.kind === "wasDown" },
+        sources,
+      )
     : NONE;
   const shortage = capacityRemedy(judgement);
   const decides = decidingStep(deciding, under(deciding.failure, sources));
@@ -134,7 +139,7 @@ function under(failure: string | undefined, sources: FactSources): FactSources {
   return underFailures.find(({ input }) => input.failure === (failure ?? input.failure)) ?? sources;
 }
 
-function harmExplanation({ harm, of, failure, causedBy }: Subject, all: FactSources): Explanation {
+function harmExplanation({ harm, of, failure, causedBy, wasDown }: Subject, all: FactSources): Explanation {
   const sources = under(failure, all);
   switch (harm) {
     case "data":
@@ -143,7 +148,7 @@ function harmExplanation({ harm, of, failure, causedBy }: Subject, all: FactSour
       if (of === "etcd") return quorumExplanation(sources) ?? NONE;
       if (causedBy !== undefined) return shorterOutageExplanation(of, causedBy, sources) ?? NONE;
       return (
-        outageExplanation(of, sources) ??
+        outageExplanation(of, sources, wasDown) ??
         (of === undefined ? stateExplanation(of, sources) : undefined) ??
         lossExplanation(of, sources) ??
         stateExplanation(of, sources) ??
@@ -166,7 +171,11 @@ function keepsRequestsFailing(of: string | undefined, { causes, services }: Fact
   );
 }
 
-function outageExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
+function outageExplanation(
+  of: string | undefined,
+  sources: FactSources,
+  wasDown = false,
+): Explanation | undefined {
   const { input, results, services } = sources;
   const harmed = services.filter(isHarmed);
   const isWhole = of === undefined || of === "cluster" || of.startsWith("actor/");
@@ -177,7 +186,7 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
     harmed.find((one) => one.of === dependent);
   if (service === undefined) return undefined;
   const { recovery, failedRequests } = service;
-  const run = results.run((recovery?.worst.value ? recovery : failedRequests).worst.replication);
+  const run = results.run((recovery?.worst.value && !wasDown ? recovery : failedRequests).worst.replication);
   const causeWith = (expiry?: ReturnType<typeof missedRtoExpiry>): RankedCause | undefined =>
     decidingCauses(rankCauses(run ? [run] : [], service.of, input.settingLines, expiry))[0];
   // What remained when the RTO ran out may have ended since, and then does not explain why the Service never recovers.

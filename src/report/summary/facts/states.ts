@@ -1,4 +1,5 @@
 /** The diagnoses of the bad states. States that have the same root share one. */
+import { parseSubject } from "../../../base/metrics/subject.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { listText, subjectText } from "../../../base/words.js";
 import { type ConditionGroup, conditionGroups } from "../../condition-groups.js";
@@ -36,7 +37,7 @@ export function stateFacts(sources: FactSources): Fact[] {
     state.state === "rollOut" && state.untilUs === null ? state : [],
   );
   const byRoot = groupedBy(
-    states.toSorted((a, b) => rankOf(a) - rankOf(b)),
+    states.toSorted((a, b) => rankOf(a) - rankOf(b) || Number(mayWait(a.state)) - Number(mayWait(b.state))),
     ({ state }) => rootKey(state, rollouts),
   );
   return [...byRoot.values()].flatMap(([first, ...others]): Fact[] => {
@@ -81,6 +82,11 @@ export function neverScheduledFacts(sources: FactSources): Fact[] {
   if (names.length === 0) return [];
   const sentence = `Even without a failure, pods of ${listText(names, 2)} stay Pending.`;
   return [{ severity: "detail", sentences: [sentence] }];
+}
+
+/** The pods of a CronJob may wait after a failure, so they do not stand for others that lack the same capacity. */
+function mayWait({ of }: ExplainedState): boolean {
+  return parseSubject(of).kind === "cronjob";
 }
 
 /** The other states of a workload belong to its stuck rollout, if they start the same chain. */
