@@ -181,6 +181,7 @@ describe("a nightly Job that takes the spare capacity", () => {
     const { findings, bases } = await challenged(shopWithJobs(jobs, loss));
     const risk = present(findings.risks[0], "there is a risk");
     expect(risk.state?.name).toBe("cronJobs");
+    if (duration === "4h") expect(risk.fix?.changes.join()).toMatch(/priorityClassName/);
     const { scenario } = witnessOf(risk, present(bases.default, "the risk has a scenario"));
     const { answer } = await resultOf(scenario.spec, { challenge: false });
     expect(answer.verdict.status).toBe("fail");
@@ -188,5 +189,20 @@ describe("a nightly Job that takes the spare capacity", () => {
     if (duration === "4h") expect(JSON.stringify(answer)).toMatch(/higher priority than CronJob/);
     const preempting = await challenged(shopWithJobs(jobs, loss, { priorityClassName: "serving" }));
     expect(preempting.findings.risks).toEqual([]);
+  });
+
+  it("is the cause if it has preempted every pod before the failure", async () => {
+    const jobs = [{ schedule: "0 2 * * *", duration: "4h", cpu: 7, pod: { priorityClassName: "serving" } }];
+    const objectives = [
+      { metric: "rto", of: "service/default/web", atMost: "3m", over: "worst", under: ["anyCentre"] },
+    ];
+    const { answer } = await resultOf(shopWithJobs(jobs, { objectives, horizon: "8m" }), EACH);
+    expect(answer.explanation.cause.join()).toMatch(/preempted/);
+  });
+
+  it("is not the subject of the cause if more of its own pods are Pending", async () => {
+    const jobs = [{ schedule: "1 0 * * *", duration: "4h", cpu: 2.5, podCount: 6 }];
+    const { answer } = await resultOf(shopWithJobs(jobs, loss), { challenge: false });
+    expect(answer.explanation.cause[0]).toMatch(/^Deployment \S*web /);
   });
 });

@@ -96,7 +96,8 @@ export interface ShopJob {
   readonly schedule: string;
   readonly duration: string;
   readonly name?: string;
-  /** Each of its three pods requests this many cores. */
+  readonly podCount?: number;
+  /** Each of its pods requests this many cores. */
   readonly cpu?: number;
   /** Fields of its pods' `spec`. */
   readonly pod?: object;
@@ -107,15 +108,21 @@ export interface ShopJob {
 /** Three nodes of 8 cores each run a pod of `web` with 3 cores, which must be back within 10m of the loss of a centre. */
 export function shopWithJobs(jobs: readonly ShopJob[], more: object = {}, webPod: object = {}, webCpu = 3) {
   const containersOf = (cpu: number) => [{ name: "main", image: "main", resources: { requests: { cpu } } }];
-  const cronJobs = jobs.map(({ schedule, duration, name = "reports", cpu = 3, pod, more: fields }) => {
-    const template = { spec: { restartPolicy: "Never", containers: containersOf(cpu), ...pod } };
-    return {
-      apiVersion: "batch/v1",
-      kind: "CronJob",
-      metadata: { name, annotations: { "seatrial.dev/duration": duration } },
-      spec: { schedule, jobTemplate: { spec: { parallelism: 3, completions: 3, template } }, ...fields },
-    };
-  });
+  const cronJobs = jobs.map(
+    ({ schedule, duration, name = "reports", podCount = 3, cpu = 3, pod, more: fields }) => {
+      const template = { spec: { restartPolicy: "Never", containers: containersOf(cpu), ...pod } };
+      return {
+        apiVersion: "batch/v1",
+        kind: "CronJob",
+        metadata: { name, annotations: { "seatrial.dev/duration": duration } },
+        spec: {
+          schedule,
+          jobTemplate: { spec: { parallelism: podCount, completions: podCount, template } },
+          ...fields,
+        },
+      };
+    },
+  );
   const serving = {
     apiVersion: "scheduling.k8s.io/v1",
     kind: "PriorityClass",

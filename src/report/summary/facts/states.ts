@@ -1,4 +1,6 @@
 /** The diagnoses of the bad states. States that have the same root share one. */
+import { isPending, ownerOf } from "../../../base/metrics/bad-states.js";
+import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { listText, subjectText } from "../../../base/words.js";
@@ -25,7 +27,7 @@ export function explainerFor({
 export function stateFacts(sources: FactSources): Fact[] {
   const explain = explainerFor(sources);
   const states = conditionGroups(sources.results.runs).flatMap((group) => {
-    const state = explain(group);
+    const state = explain({ run: group.run, row: explainedRow(group) });
     const isMiss = state?.state === "slowResponses";
     if (state === undefined || (isMiss && !isObjectiveMissed(sources, group))) return [];
     return { state, isUrgent: isMiss || state.warns };
@@ -37,7 +39,7 @@ export function stateFacts(sources: FactSources): Fact[] {
     state.state === "rollOut" && state.untilUs === null ? state : [],
   );
   const byRoot = groupedBy(
-    states.toSorted((a, b) => rankOf(a) - rankOf(b) || Number(mayWait(a.state)) - Number(mayWait(b.state))),
+    states.toSorted((a, b) => rankOf(a) - rankOf(b)),
     ({ state }) => rootKey(state, rollouts),
   );
   return [...byRoot.values()].flatMap(([first, ...others]): Fact[] => {
@@ -85,8 +87,11 @@ export function neverScheduledFacts(sources: FactSources): Fact[] {
 }
 
 /** The pods of a CronJob may wait after a failure, so they do not stand for others that lack the same capacity. */
-function mayWait({ of }: ExplainedState): boolean {
-  return parseSubject(of).kind === "cronjob";
+function explainedRow({ row, rows, run }: ConditionGroup): ConditionRow {
+  const isOfCronJob = (candidate: ConditionRow): boolean =>
+    parseSubject(ownerOf(candidate)).kind === "cronjob";
+  if (!isPending(row) || !isOfCronJob(row)) return row;
+  return rows.find((other) => !isOfCronJob(other) && run.conditions?.includes(other)) ?? row;
 }
 
 /** The other states of a workload belong to its stuck rollout, if they start the same chain. */
