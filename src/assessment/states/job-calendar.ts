@@ -18,7 +18,7 @@ import {
 } from "../../scenario/compile/cron-periods.js";
 
 /** The times are in minutes since the Unix epoch. */
-interface Span {
+interface SearchedDates {
   readonly from: number;
   readonly to: number;
 }
@@ -50,8 +50,8 @@ export function jobCalendar(cronJobs: readonly CronJob[], start: number): (cronJ
 }
 
 /** Each span begins with a Job, and lasts a day or as long as that Job. */
-function laterDates(cronJob: CronJob, start: number): Span[] {
-  const spans: Span[] = [];
+function laterDates(cronJob: CronJob, start: number): SearchedDates[] {
+  const spans: SearchedDates[] = [];
   while (spans.length < LATER_DATES_MAX) {
     const from = spans.at(-1)?.to ?? start + COMPLETE_MINUTES;
     const [due] = dueMinutes(cronJob, { from, to: start + SEARCHED_MINUTES, isNew: false }, 1);
