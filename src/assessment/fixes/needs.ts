@@ -156,16 +156,15 @@ function requestNeeds(run: CompactRun, subject: string | undefined, outcome?: Fa
   ];
 }
 
-/** The causes that last until the end of the run come first, and then those that fail more requests. */
-function mainCauses(causes: readonly CauseRow[]): CauseRow[] {
+/** The causes that last until the end of the run come first, unless they are tiny, and then those that fail more requests. */
+export function mainCauses(causes: readonly CauseRow[]): CauseRow[] {
   const failedRequestsMin = FAILED_FRACTION_MIN * failedIn(causes);
+  const isLarge = ({ failedRequests }: CauseRow): boolean => failedRequests >= failedRequestsMin;
+  const isLasting = (cause: CauseRow): number => Number(cause.ongoing === true && isLarge(cause));
   const last = greatest(causes, ({ untilUs }) => untilUs);
   return causes
-    .filter((cause) => cause === last || cause.failedRequests >= failedRequestsMin)
-    .sort(
-      (a, b) =>
-        Number(b.ongoing === true) - Number(a.ongoing === true) || b.failedRequests - a.failedRequests,
-    );
+    .filter((cause) => cause === last || isLarge(cause))
+    .sort((a, b) => isLasting(b) - isLasting(a) || b.failedRequests - a.failedRequests);
 }
 
 /** A replica that was Pending before the outage, and still is, fails no request itself, but would have kept the Service up. */
