@@ -38,6 +38,8 @@ const VALUE_SIGN = /[=＝:：]|(?<![\p{L}\p{N}-])--?\p{L}/u;
 const CONTINUED_COMMENT = /^\s*#+(?:\s*-\s|\s{2,}\S)/;
 /** A short word, which can follow a name, as in `synchronous_mode: true` or `--min-replicas-to-write 1`. */
 const PLAIN_SETTING = /^[\s"'|>+-]*(?:[\w.-]+\s*[:= ]\s*)?["']?[\w.-]{0,24}["'\s]*$/;
+/** Its words are the name of a master, its host, its port and the quorum. */
+const SENTINEL_MONITOR = /^\s*sentinel monitor [\w.-]+ [\w.-]+ \d{1,5} \d{1,2}\s*$/;
 /** These fields, with their parents, name a value but do not hold it. */
 const REFERENCE = /^(?:\d+\.name|\w+Ref\.(?:name|key)|secret\.secretName|\w+\.\$patch)$/;
 const PLAIN_PATH = /^(?:path|mountPath) \/[a-z/._-]*$/;
@@ -102,7 +104,10 @@ function hasCommentWithValue(line: string): boolean {
 }
 
 function hasOnlySettings(text: string): boolean {
-  return !CREDENTIAL_NAME.test(text) && text.split(/\\n|\n| --/).every((one) => PLAIN_SETTING.test(one));
+  return (
+    !CREDENTIAL_NAME.test(text) &&
+    text.split(/\\n|\n| --/).every((one) => PLAIN_SETTING.test(one) || SENTINEL_MONITOR.test(one))
+  );
 }
 
 /** `reduced` is a cache of the reduced objects. */
