@@ -13,6 +13,7 @@ import { ONE_POD_CASES } from "./one-pod-cases.js";
 import { zonesOf } from "./operated-clusters.js";
 import { REQUEST_FIX_CASES } from "./request-designs.js";
 import type { ROOT_DESIGNS } from "./root-designs.js";
+import * as setting from "./setting-designs.js";
 import type { Asked } from "./situations.js";
 import * as store from "./store-designs.js";
 import {
@@ -143,6 +144,9 @@ const front = (spec: object): FixCase =>
 
 const postgres = (spec?: Fields) => db(store.cloudNativePg(spec), { service: "db-rw" });
 const ONE_INSTANCE = postgres({ instances: 1, affinity: undefined });
+const RESTORED_INSTANCE = inScenario(
+  setting.restoredStore(store.cloudNativePg({ instances: 1 }), { service: "db-rw" }),
+);
 const PATRONI: Cases = {
   "Spilo's configuration": db(store.spilo("synchronous_mode: false")),
   "a Spilo without a configuration": db(store.spilo()),
@@ -200,6 +204,7 @@ export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
     "one pod": design(DESIGNS.singleReplica),
     "an autoscaler": web([workload("web", 1), autoscaler(1, 1)]),
     CloudNativePG: ONE_INSTANCE,
+    "a runbook with a restore": RESTORED_INSTANCE,
   },
   spareReplicas: {
     "a Deployment": web([workload("web", 9)], SHORTAGE),
@@ -323,6 +328,13 @@ export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
   },
 
   ...REQUEST_FIX_CASES,
+  allowTraffic: {
+    ...REQUEST_FIX_CASES.allowTraffic,
+    "DNS without a protocol": inScenario(setting.guardedDns([{ port: 53 }]), setting.COREDNS),
+  },
+  narrowSelector: {
+    "a shared label": inScenario(setting.sharedLabel({ tier: "front" }, { app: "web", tier: "index" }), WEB),
+  },
 
   // Stores
   etcdLayout: {
@@ -333,6 +345,7 @@ export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
       store.statefulSet(2, [store.container("ghcr.io/zalando/spilo-17:4.0")], { affinity: {} }),
     ),
     CloudNativePG: ONE_INSTANCE,
+    "a runbook with a restore": RESTORED_INSTANCE,
     "CloudNativePG with a required affinity": postgres({ instances: 2 }),
   },
   syncReplication: {

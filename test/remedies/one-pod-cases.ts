@@ -1,6 +1,7 @@
 /** The inputs of the fixes for workloads with one pod, and for their storage. fix-cases.ts includes them. */
 import type { FixName } from "../../src/remedies/list/remedy.js";
 import type { FixCase } from "./fix-cases.js";
+import { restoredStore, statedStore } from "./setting-designs.js";
 import * as store from "./store-designs.js";
 
 type Fields = Record<string, unknown>;
@@ -43,6 +44,8 @@ const FILES = deployment(store.container("example/wiki:1"), VOLUMES["a claim"]);
 export const ONE_POD_CASES = {
   replicatedStore: {
     "a StatefulSet": caseOf(ONE_MEMBER, store.DB),
+    "a runbook with a restore": { scenario: restoredStore(ONE_MEMBER), subject: store.DB },
+    "a stated profile": { scenario: statedStore("patroni"), subject: store.DB },
     "a Deployment": caseOf(deployment(store.container("mysql:8"), VOLUMES["a claim"]), DEPLOYMENT),
   },
   spanningStorage: {

@@ -328,6 +328,7 @@ export const ROOT_DESIGNS = {
       },
     },
   ],
+  clusterLimit: [autoscaled({ maxNodesTotal: 1 })],
   longerProvisionTime: [
     {
       ...autoscaled({ provisioning: "3m", maxNodeProvisionTime: "2m" }),

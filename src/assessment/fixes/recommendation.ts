@@ -28,7 +28,7 @@ import type { Flaw } from "./flaws.js";
 import { improvementOf } from "./improvement.js";
 import { missedIn } from "./measured-values.js";
 import { reasonsWithOtherSeeds } from "./other-seeds.js";
-import { isUnboundedHarm, threatensObjective } from "./scenario-flaws.js";
+import { isCorrectableSetting, isUnboundedHarm, threatensObjective } from "./scenario-flaws.js";
 import type { ScenarioEvidence } from "./scenario-trials.js";
 import { type FixGoal, type FixSearchResult, flawsOf } from "./search.js";
 import type { FixTrial } from "./trials.js";
@@ -68,14 +68,17 @@ export interface FixVerdict extends Pick<Solution, "label" | "meetsObjectives" |
 
 /**
  * The goal is `pass` if an objective is threatened, or if something is required and a harm prevents the PASS, such as a Pending
- * pod. No change settles a reason such as an untested failure, so that leaves the goal `gain`.
+ * pod or a risky setting. No change settles a reason such as an untested failure, so that leaves the goal `gain`.
  */
-export function goalFor({ whole }: VersionResults): FixGoal {
+export function goalFor(results: VersionResults): FixGoal {
+  const { whole } = results;
   const { reasons } = judgeResults(whole);
   if (reasons.some(threatensObjective)) return "pass";
   const hasFixableHarm = reasons.some(
     (reason) =>
-      reason.kind === "unrestored" || (harmKindOf(reason) !== undefined && !isUnboundedHarm(reason)),
+      reason.kind === "unrestored" ||
+      isCorrectableSetting(reason, results) ||
+      (harmKindOf(reason) !== undefined && !isUnboundedHarm(reason)),
   );
   return hasFixableHarm && requiresAnything(requirementsIn(whole)) ? "pass" : "gain";
 }

@@ -13,7 +13,8 @@ import { operationKey } from "../../base/operations.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import type { DiagnosedNeed } from "../../remedies/fixes/fix.js";
-import { needOf } from "../../remedies/list/remedy.js";
+import { needsForDoubt } from "../../remedies/list/doubts.js";
+import { type Need, needOf } from "../../remedies/list/remedy.js";
 import { unrestoredRemedy } from "../../remedies/list/way-back.js";
 import { isChosen } from "../challenge/chosen-runs.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
@@ -119,10 +120,23 @@ export function isUnboundedHarm({ kind }: Reason): boolean {
   return kind === "dataLoss" || kind === "uncoveredOutage";
 }
 
+/** Whether the result assumes that a setting does no harm, and a fix can take that setting away. */
+export function isCorrectableSetting(
+  reason: Reason,
+  { model: { applications = [], storeRisks = [] } }: VersionResults,
+): reason is Reason<"simplification"> & { readonly name: "storeSetting" | "strayEndpoints" } {
+  if (reason.kind !== "simplification") return false;
+  if (reason.name !== "storeSetting") return reason.name === "strayEndpoints";
+  // Only the rule of an application can state a correction.
+  const members = applications.flatMap((application) => application.members.map(({ workload }) => workload));
+  return storeRisks.some(({ of, client = of }) => client === reason.of && members.includes(of));
+}
+
 /** Names what is harmed. The reason's kind would not do, because a fix can turn an undecided objective into a missed one. */
 export function harmNameOf(reason: Reason): string {
   if ("metric" in reason) return reason.metric;
   if (reason.kind === "missedForPart") return reason.bounded;
+  if (reason.kind === "simplification") return `${reason.kind}/${reason.name}`;
   return "harm" in reason ? reason.harm.kind : fullKindOf(reason);
 }
 
@@ -134,7 +148,9 @@ function needsForReason(
   const { of, failure } = reason;
   if (reason.kind === "atRisk" || reason.kind === "doubt")
     return witnesses.filter((witness) => witness.of === of).flatMap(({ needs }) => needs);
-  if (reason.kind === "unrestored") return unrestoredNeeds(reason, results);
+  if (reason.kind === "unrestored")
+    return inAnyRun(needOf(unrestoredRemedy(reason.lost, reason.place), of), results);
+  if (isCorrectableSetting(reason, results)) return inAnyRun(needsForDoubt(reason), results);
 
   const kind = harmKindOf(reason);
   const diagnosed = kind === undefined ? [] : needsOf(results, { kind, of, failure });
@@ -150,18 +166,10 @@ function needsForReason(
   return [...placementNeeds, ...diagnosed];
 }
 
-/** The challenge has found this flaw in a separate run. Any run serves here, because the fix reads only the runbooks. */
-function unrestoredNeeds(
-  { of, lost, place }: Reason<"unrestored">,
-  { model, runs }: VersionResults,
-): DiagnosedNeed[] {
-  const run = present(runs[0], "a challenged scenario has a run");
-  return needOf(unrestoredRemedy(lost, place), of).map((need) => ({
-    ...need,
-    model,
-    run,
-    failures: model.failures,
-  }));
+/** For a flaw that no own run shows. Any run serves here, because the fix reads only the files. */
+function inAnyRun(needs: readonly Need[], { model, runs }: VersionResults): DiagnosedNeed[] {
+  const run = present(runs[0], "a judged scenario has a run");
+  return needs.map((need) => ({ ...need, model, run, failures: model.failures }));
 }
 
 function sizeOf(reason: Reason, { table, verdicts, runs }: VersionResults): number {

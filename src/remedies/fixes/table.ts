@@ -16,7 +16,12 @@ import { REPLICATED_STORE } from "./by-hand/replicated-store.js";
 import { MORE_STORAGE_ZONES, SPANNING_STORAGE } from "./by-hand/spanning-storage.js";
 import { MORE_ADDRESSES } from "./containers/addresses.js";
 import { SAME_NODE } from "./containers/attached-volumes.js";
-import { PARALLEL_IMAGE_PULLS, PRE_PULLED_IMAGES, REGISTRY_MIRROR } from "./containers/images.js";
+import {
+  PARALLEL_IMAGE_PULLS,
+  PRE_PULLED_IMAGES,
+  pinnedImages,
+  REGISTRY_MIRROR,
+} from "./containers/images.js";
 import {
   DISTINCT_PORTS,
   FIRST_REPLICA,
@@ -84,13 +89,21 @@ import {
 import { enableServiceLinks, useClusterDns } from "./requests/discovery.js";
 import { ALLOW_TRAFFIC } from "./requests/network-policies.js";
 import { BOUNDED_QUEUE, CALLEE_REPLICAS } from "./requests/overload.js";
-import { ALL_ZONES, ofBackend, READY_ENDPOINTS, SERVICE_SELECTOR, TARGET_PORT } from "./requests/services.js";
+import {
+  ALL_ZONES,
+  NARROW_SELECTOR,
+  ofBackend,
+  READY_ENDPOINTS,
+  SERVICE_SELECTOR,
+  TARGET_PORT,
+} from "./requests/services.js";
 import { LEAVE_SLOW_NETWORK } from "./requests/slow-network.js";
 import { RESTART_AFTER_OUTAGE, RESTART_AFTER_REPAIR } from "./restart.js";
 import { RUNBOOK_STEP } from "./runbook-step.js";
 import { DELETE_LOST_NODES, RECOVER_ETCD_SPACE, ROLLBACK } from "./runbooks/new-runbooks.js";
 import { STEP_ORDER } from "./runbooks/step-order.js";
 import { SURGE_UPGRADE } from "./runbooks/surge-upgrade.js";
+import { takeoversForRestores } from "./runbooks/takeovers.js";
 import {
   ADD_MEMBER_AFTER_REPAIR,
   REBUILD_BEFORE_SWITCHOVER,
@@ -98,6 +111,7 @@ import {
   RETURN_TO_SYNC_REPLICATION,
 } from "./runbooks/way-back.js";
 import { DNS_REPLICAS, FULL_STANDBY, LARGER_DISKS, ONE_AUTOSCALER } from "./scheduling/capacity-settings.js";
+import { HIGHER_CLUSTER_LIMIT } from "./scheduling/cluster-limits.js";
 import { LARGER_NODES } from "./scheduling/larger-nodes.js";
 import {
   LONGER_BACK_OFF,
@@ -143,7 +157,7 @@ import { CLUSTER_TRAFFIC, LOCAL_TRAFFIC, ofManifests, pullIfNotPresent, unpinReg
 
 export const FIXES: Readonly<Record<FixName, Fix>> = {
   // Workloads
-  replicas: withInstancesApart(ofManifests(...candidatesOf("replicas"))),
+  replicas: forStores(ofManifests(...candidatesOf("replicas"))),
   spareReplicas: SPARE_REPLICAS,
   maxReplicas: MAX_REPLICAS,
   spread: SPREAD,
@@ -156,7 +170,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   unblockRollout: ofManifests(...candidatesOf("unblockRollout")),
   preStop: ofManifests(...candidatesOf("preStop")),
   readinessProbe: ofManifests(...candidatesOf("readinessProbe")),
-  pullPolicy: ofManifests([pullIfNotPresent]),
+  pullPolicy: { alternatives: [...ofManifests([pullIfNotPresent]).alternatives, [pinnedImages]] },
   exemptWebhook: EXEMPT_WEBHOOK,
   dataMember: { alternatives: [REPLACE_ARBITER, ...DATA_MEMBER.alternatives] },
   unpin: ofManifests(...candidatesOf("unpin"), [unpinRegion, requireSpread]),
@@ -194,6 +208,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   allZones: ALL_ZONES,
   spreadBackends: ofBackend(ofManifests([requireSpread], ...candidatesOf("replicas"))),
   serviceSelector: SERVICE_SELECTOR,
+  narrowSelector: NARROW_SELECTOR,
   targetPort: TARGET_PORT,
   clusterDns: ofManifests([useClusterDns]),
   serviceLinks: ofManifests([enableServiceLinks]),
@@ -212,7 +227,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
 
   // Stores
   etcdLayout: OTHER_ETCD_LAYOUT,
-  members: withInstancesApart(ofManifests(...candidatesOf("members"))),
+  members: forStores(ofManifests(...candidatesOf("members"))),
   syncReplication: SYNC_REPLICATION,
   weakerReplication: WEAKER_REPLICATION,
   quorumCommit: QUORUM_COMMIT,
@@ -297,6 +312,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   preferPods: PREFER_PODS,
   scheduleAnyway: SCHEDULE_ANYWAY,
   zonalGroups: ZONAL_GROUPS,
+  clusterLimit: HIGHER_CLUSTER_LIMIT,
   longerProvisionTime: LONGER_PROVISION_TIME,
   shorterProvisionTime: SHORTER_PROVISION_TIME,
   longerBackOff: LONGER_BACK_OFF,
@@ -353,6 +369,7 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   adviceOnly: ADVICE_ONLY,
 };
 
-function withInstancesApart({ alternatives }: Fix): Fix {
-  return { alternatives: alternatives.map((one) => [...one, instancesOverZones]) };
+/** A store needs more than a higher number of replicas. */
+function forStores({ alternatives }: Fix): Fix {
+  return { alternatives: alternatives.map((one) => [...one, instancesOverZones, takeoversForRestores]) };
 }

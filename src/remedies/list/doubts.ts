@@ -1,6 +1,7 @@
 /**
  * The fixes that take away what the worse reading of a doubt needs. That reading is simulated with stand-ins, such as a slow
  * failover for a smart shutdown, so the causes of its run do not lead to these fixes. Those for the causes follow them.
+ * Some simplifications have no worse reading at all, and only these fixes.
  */
 import type { SimplificationName } from "../../base/simplification-names.js";
 import type { FixName, Need } from "./remedy.js";
@@ -10,6 +11,7 @@ const DOUBT_FIXES: Readonly<Partial<Record<SimplificationName, readonly FixName[
   deletedPrimary: ["smartShutdown"],
   laggingReplica: ["syncReplication"],
   lostAutoscaler: ["replicas", "spread"],
+  strayEndpoints: ["narrowSelector"],
 };
 
 /**

@@ -117,7 +117,7 @@ function otherPlaces(of: string): Remedies {
   if (kind === "etcd") return fix("etcdLayout");
   return kind === "external" || kind === "storageclass"
     ? [fix("placedReplicas"), fix("standby")]
-    : [fix("spread"), fix("members")];
+    : [fix("spread"), fix("members"), fix("replicatedStore")];
 }
 
 function twoWriters(of: string, conditions: readonly ConditionRow[], stores: StoreTraits): Loss | undefined {

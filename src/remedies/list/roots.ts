@@ -90,7 +90,10 @@ export const ROOT_REMEDIES: {
   noNewNode: ({ groupToSplit }) =>
     groupToSplit
       ? fix("zonalGroups", `replace node group ${groupToSplit} with one node group for each zone`)
-      : fix("nodes", "remove what keeps the autoscaler from adding a node, or lower the requests"),
+      : worded("remove what keeps the autoscaler from adding a node, or lower the requests", [
+          fix("clusterLimit"),
+          fix("nodes"),
+        ]),
   sharedClaim: () =>
     worded("give each replica its own claim and replicate the data, or use a ReadWriteMany volume", [
       fix("spanningStorage"),
@@ -314,9 +317,10 @@ export const ROOT_REMEDIES: {
   },
 };
 
-/** A quorum that survives needs no runbook, so it can meet an RTO that people cannot. Only the search tries it. */
+/** A quorum or a replica that survives needs no runbook, so it can meet an RTO that people cannot. Only the search tries it. */
 function withoutPeople(step: RecoveryStep): Remedies {
   if (step === "forceNewCluster") return fix("thirdPlaceForEtcd", "", "etcd");
+  if (step === "restoreData") return [fix("replicas"), fix("replicatedStore")];
   return step === "forceQuorum" ? fix("thirdPlace") : "";
 }
 

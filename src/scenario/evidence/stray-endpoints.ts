@@ -8,7 +8,7 @@
 import { listText, nameText } from "../../base/words.js";
 import type { HiddenDependency } from "../../cluster/model/dependencies.js";
 import type { PodSpec } from "../../kube/api/pods.js";
-import type { ServicePort } from "../../kube/api/services.js";
+import type { Service, ServicePort } from "../../kube/api/services.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import { isManagedByOperator } from "../../kube/rules/operator-managed.js";
 import { isMetricsPort } from "../../kube/rules/service-clients.js";
@@ -22,16 +22,9 @@ export function strayEndpoints({ model, graph }: Evidence): HiddenDependency[] {
     [...model.traffic, ...(model.discovery?.calls ?? [])].map((one) => `${one.namespace}/${one.service}`),
   );
   return [...graph.backends].flatMap(([service, workloads]): HiddenDependency[] => {
-    // The clients of a headless Service choose their port, and the ports of an operator's pods are not known.
-    if (!requested.has(nameOf(service)) || service.headless || workloads.some(isManagedByOperator)) return [];
-    const ports = service.ports.filter((port) => !isMetricsPort(port));
-    const declares = ({ template }: WorkloadObject, port: ServicePort): boolean =>
-      targetContainer(template.spec, port) !== undefined || isProbed(template.spec, port);
-    const declared = ports.filter((port) => workloads.some((one) => declares(one, port)));
-    const stray = workloads.filter((one) => !declared.some((port) => declares(one, port)));
-    const targets = declared.map(({ port, targetPort = port }) => targetPort);
-    const target = targets.find((one) => typeof one === "number") ?? targets[0];
-    if (target === undefined || stray.length === 0) return [];
+    const found = requested.has(nameOf(service)) ? strayBackends(service, workloads) : undefined;
+    if (found === undefined) return [];
+    const { stray, target } = found;
     const names = listText(stray.map((one) => nameText(subjectOf(one))));
     const serving = workloads.filter((one) => !stray.includes(one)).map(subjectOf);
     return [
@@ -43,6 +36,23 @@ export function strayEndpoints({ model, graph }: Evidence): HiddenDependency[] {
       },
     ];
   });
+}
+
+/** Returns those of the Service's `workloads` that declare none of its ports, and a target port that the others declare. */
+export function strayBackends(
+  service: Service,
+  workloads: readonly WorkloadObject[],
+): { stray: WorkloadObject[]; target: number | string } | undefined {
+  // The clients of a headless Service choose their port, and the ports of an operator's pods are not known.
+  if (service.headless || workloads.some(isManagedByOperator)) return undefined;
+  const ports = service.ports.filter((port) => !isMetricsPort(port));
+  const declares = ({ template }: WorkloadObject, port: ServicePort): boolean =>
+    targetContainer(template.spec, port) !== undefined || isProbed(template.spec, port);
+  const declared = ports.filter((port) => workloads.some((one) => declares(one, port)));
+  const stray = workloads.filter((one) => !declared.some((port) => declares(one, port)));
+  const targets = declared.map(({ port, targetPort = port }) => targetPort);
+  const target = targets.find((one) => typeof one === "number") ?? targets[0];
+  return target === undefined || stray.length === 0 ? undefined : { stray, target };
 }
 
 /** A pod that passes a probe on a port listens on it. */

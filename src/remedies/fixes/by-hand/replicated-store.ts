@@ -18,14 +18,23 @@ import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../../kube/api/well
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { ASSUMED_PROVISIONER } from "../../../kube/read/storage.js";
 import { dataStoreKind, imageName } from "../../../scenario/applications/data-stores.js";
+import { CLOUDNATIVEPG } from "../../../scenario/applications/profiles/cloudnativepg.js";
 import { PATRONI } from "../../../scenario/applications/profiles/patroni.js";
+import { STANDALONE } from "../../../scenario/applications/single-stores.js";
 import type { Edit, WrittenObject } from "../../manifests/edits.js";
-import { applicationOf } from "../../manifests/replication.js";
+import {
+  applicationOf,
+  hasClaimTemplate,
+  votersOf,
+  whyVolumeIsExclusive,
+} from "../../manifests/replication.js";
 import { type FixTarget, servicesOf } from "../../manifests/targets.js";
 import { itemsAt, selectorOf, setMembers } from "../../workloads/remedy.js";
 import { withConstraint } from "../../workloads/spread-constraints.js";
-import { failuresBehind, fixOf, type Situation } from "../fix.js";
+import { type Change, type Fix, failuresBehind, type Proposal, type Situation } from "../fix.js";
+import { takeoversForRestores } from "../runbooks/takeovers.js";
 import { domainCount } from "../spread.js";
+import { ruleOf, storeIn } from "../store.js";
 import { withKind } from "./other-kind.js";
 import { claimOf, dataVolumesIn, newClass, onlyPodOf, POD_PATH, sizeOfVolume } from "./single-pod.js";
 
@@ -96,7 +105,14 @@ const PRODUCTS: readonly Product[] = [
   },
 ];
 
-export const REPLICATED_STORE = fixOf((situation) => {
+export const REPLICATED_STORE: Fix = {
+  alternatives: [
+    [asReplicatedProduct, takeoversForRestores],
+    [withMoreMembers, takeoversForRestores],
+  ],
+};
+
+function asReplicatedProduct(situation: Situation): ReturnType<Proposal> {
   const { files, model, subject } = situation;
   const { target, source } = onlyPodOf(situation) ?? {};
   const product = target && productOf(target);
@@ -111,8 +127,7 @@ export const REPLICATED_STORE = fixOf((situation) => {
   const rule = {
     of: `statefulset/${target.name}`,
     profile: product.profile,
-    // With two zones, the loss of one can take both standbys, and writes must then go on without them.
-    ...(isPostgres && { replication: { mode: zones === 2 ? "semiSync" : "sync" } }),
+    ...(isPostgres && { replication: { mode: synchronousMode(zones) } }),
     ...(cachesOf(model).includes(subject) && { cache: true }),
   };
   const rules = itemsAt(files.with(kindEdits).field(["applications", "rules"]), []);
@@ -134,7 +149,51 @@ export const REPLICATED_STORE = fixOf((situation) => {
       `Stop the writes to ${of}, copy its data, and point its clients to the new members.`,
     ],
   };
-});
+}
+
+/**
+ * For a pod whose profile is only stated, as in a table of services. Nothing shows that it is set up for others to join it, so
+ * the fix `replicas` does not apply.
+ */
+function withMoreMembers(situation: Situation): Change | undefined {
+  const { files, model, subject } = situation;
+  const { target, source } = onlyPodOf(situation) ?? {};
+  const application = model.applications?.find(({ name }) => name === subject);
+  if (target === undefined || source === undefined || application?.members.length !== 1) return undefined;
+  const title = applicationOf(target)?.profile?.title;
+  if (title === undefined || application.profile === STANDALONE.name) return undefined;
+  if (votersOf(target) !== undefined || !hasClaimTemplate(target) || whyVolumeIsExclusive(target))
+    return undefined;
+
+  const zones = domainCount(situation, LABEL_ZONE);
+  const hasStandby =
+    application.profile === PATRONI.name || application.profile === CLOUDNATIVEPG.name
+      ? storeIn(files, application).stated.replication?.mode === undefined
+      : false;
+  const rule = ruleOf(files, application);
+  const of = nameText(subject);
+  return {
+    of,
+    summary: `run ${MEMBERS} members of ${title}${hasStandby ? " with a synchronous standby" : ""}`,
+    edits: [
+      ...setMembers(source, ["spec"], { replicas: MEMBERS }),
+      ...setMembers(source, POD_PATH, { topologySpreadConstraints: constraintsFor(situation, target) }),
+      ...(hasStandby && files.field(rule) === undefined ? files.set(rule, { of: subject }) : []),
+      ...(hasStandby ? files.set([...rule, "replication"], { mode: synchronousMode(zones) }) : []),
+    ],
+    isWorkByHand: true,
+    assumes: "its clients follow a failover",
+    caveats: [`Each member needs a volume of its own.${hasStandby ? " Writes wait for a standby." : ""}`],
+    manualSteps: [
+      `Take a backup of ${of}, add the members with the procedure of ${title}, and spread them over ${zones > 1 ? "zones" : "nodes"}. More replicas alone may not share the data.`,
+    ],
+  };
+}
+
+/** With two zones, the loss of one can take both standbys, and writes must then go on without them. */
+function synchronousMode(zones: number): "sync" | "semiSync" {
+  return zones === 2 ? "semiSync" : "sync";
+}
 
 /** A database in a sidecar cannot be replicated with its pod. */
 function productOf({ workload }: FixTarget): Product | undefined {

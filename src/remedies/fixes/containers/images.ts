@@ -1,12 +1,36 @@
-/** Changes to how nodes get their images. They are made in the registry and on the nodes, so no patch has them. */
-import { countText } from "../../../base/words.js";
+/** Changes to how nodes get their images. They are made in the registry, on the nodes or in the releases, so no patch has them. */
+import { countText, listText, nameText } from "../../../base/words.js";
+import { isLatest, pullsAlways } from "../../../kube/api/containers.js";
 import { fixOf, type Proposal } from "../fix.js";
 import { sparedCentres } from "../store.js";
+import { ofWorkload, pullIfNotPresent } from "../workloads.js";
 
 const PARALLEL_PULLS = [3, 10] as const;
 
 /** How much the pulls gain depends on `kubelet.pullsAtFullSpeed`, which is a fact about the nodes, and stays as it is. */
 export const PARALLEL_IMAGE_PULLS = fixOf(...PARALLEL_PULLS.map(parallelPulls));
+
+/** Only people know which release `latest` stands for. The edits describe a pinned image by its pull policy. */
+export const pinnedImages: Proposal = (situation) => {
+  const { initContainers = [], containers = [] } =
+    situation.files.manifests().target(situation.subject)?.workload.template.spec ?? {};
+  const moving = [...initContainers, ...containers].filter((one) => pullsAlways(one) && isLatest(one.image));
+  const change = moving.length > 0 ? ofWorkload(pullIfNotPresent)(situation) : undefined;
+  if (change === undefined || "obstacle" in change) return undefined;
+  const names = listText(moving.map(({ name }) => name));
+  return {
+    of: nameText(situation.subject),
+    summary: `pin the image of ${names} to a version or a digest`,
+    edits: change.edits,
+    isWorkByHand: true,
+    assumes: "each node that has the image gets that version",
+    caveats: ["Each release must then change the manifest."],
+    // The API server sets the default only when the object is created.
+    manualSteps: [
+      `Pin the image of ${names}, and set imagePullPolicy: IfNotPresent in every container of ${nameText(situation.subject)}. A running workload keeps Always when its tag changes.`,
+    ],
+  };
+};
 
 /** The mirror goes to a centre with nodes that the failure spares, and to another site if there is one. */
 export const REGISTRY_MIRROR = fixOf((situation) => {

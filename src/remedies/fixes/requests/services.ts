@@ -1,15 +1,21 @@
 /** Changes to which pods a Service sends requests to. The subject is the Service, unless a fix says otherwise. */
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { valueAt } from "../../../base/units/plain-data.js";
-import { nameText } from "../../../base/words.js";
+import { listText, nameText } from "../../../base/words.js";
 import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import type { Service } from "../../../kube/api/services.js";
 import { HINT_ANNOTATIONS } from "../../../kube/read/kinds/cluster.js";
+import { targetContainer } from "../../../kube/rules/target-ports.js";
 import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { strayBackends } from "../../../scenario/evidence/stray-endpoints.js";
 import { manifestKey, type WrittenObject } from "../../manifests/edits.js";
+import { questionFor } from "../../safety.js";
 import { itemsAt, setMembers } from "../../workloads/remedy.js";
 import { type Alternative, type Fix, fixOf, type Proposal, type Situation } from "../fix.js";
 import { OWN_MANIFESTS } from "../workloads.js";
+
+/** A Service that selects such a label would miss the pods of the next release. */
+const RELEASE_LABEL = /version|revision|hash|chart|track|colou?r/i;
 
 /** The subject is a workload whose Service keeps requests in their zone. */
 export const ALL_ZONES = fixOf((situation) => {
@@ -64,6 +70,54 @@ export const SERVICE_SELECTOR = fixOf(
     };
   }),
 );
+
+/** The subject is any workload behind a Service that also selects pods without its port. */
+export const NARROW_SELECTOR = fixOf((situation) => {
+  const { traffic, discovery } = situation.model;
+  const requested = [...traffic, ...(discovery?.calls ?? [])].map(
+    ({ namespace, service }) => `service/${namespace}/${service}`,
+  );
+  const answers = servicesBefore(situation)
+    .filter((subject) => requested.includes(subject))
+    .flatMap((subject) => withoutStrayPods({ ...situation, subject }) ?? []);
+  return answers.find((answer) => "edits" in answer) ?? answers[0];
+});
+
+const withoutStrayPods = ofService((source, service, situation) => {
+  const name = nameText(situation.subject);
+  const backends = backendsOf(service, situation);
+  const { stray, target } = strayBackends(service, backends) ?? {};
+  if (stray === undefined) return undefined;
+  const names = listText(stray.map((one) => nameText(subjectOf(one))));
+  // The other labels of a template can change with each release, and the Service would then select nothing.
+  const [first = {}, ...others] = backends
+    .filter((one) => !stray.includes(one))
+    .map((one) => ("selector" in one ? one.selector.matchLabels : {}));
+  const labels = Object.entries(first).filter(
+    ([key, value]) =>
+      others.every((own) => own[key] === value) &&
+      stray.every(({ template }) => template.labels[key] !== value),
+  );
+  const [key, value] = labels.find(([one]) => !RELEASE_LABEL.test(one)) ?? [];
+  if (key === undefined)
+    return {
+      obstacle: `No label of a selector separates the pods that serve ${name} from those of ${names}.`,
+    };
+  const used = service.ports.find((port) =>
+    stray.some(({ template }) => targetContainer(template.spec, port)),
+  );
+  const text = `May Service ${name} stop selecting the pods of ${names}?`;
+  return {
+    summary: `select only ${key}=${value}`,
+    edits: setMembers(source, ["spec", "selector"], { [key]: value }),
+    caveats: [`The pods of ${names} then get no requests through it.`],
+    questions: [
+      used
+        ? questionFor(text, `They serve its port ${used.port}, and would need a Service of their own.`, true)
+        : questionFor(text, `They do not declare port ${target}, but may listen on it.`, false),
+    ],
+  };
+});
 
 export const TARGET_PORT = fixOf(
   ofService((source, service, situation) => {

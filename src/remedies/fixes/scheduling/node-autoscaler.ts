@@ -97,7 +97,7 @@ function timer(field: keyof typeof FLAGS, changed: (oldUs: number) => number, co
 }
 
 /** A cluster's own settings replace the shared ones. */
-function settingsOf({ files, cause }: Situation): YamlPath {
+export function settingsOf({ files, cause }: Situation): YamlPath {
   const { clusters = [] } = files.opened.parsed.scenario.spec;
   const index = clusters.findIndex(
     ({ name, autoscaling }) => name === (cause?.cluster ?? name) && autoscaling?.nodes,

@@ -7,6 +7,40 @@ import { compile } from "../../../scenario/compile/compile.js";
 import { fixOf } from "../fix.js";
 import { ruleOf, storeIn } from "../store.js";
 
+interface Correction {
+  /** It matches the words in which scenario/applications/settings reports the setting. */
+  readonly setting: RegExp;
+  readonly summary: string;
+  readonly step: string;
+  readonly cost: string;
+  readonly assumes: string;
+}
+
+/** The settings whose name does not say what must take their place. */
+const CORRECTIONS: readonly Correction[] = [
+  {
+    setting: /^no seal stanza$/,
+    summary: "unseal automatically, with a seal stanza",
+    step: "Take a snapshot, add a seal stanza for a key service or an HSM, and migrate the seal one pod at a time with operator unseal -migrate.",
+    cost: "No pod can then start without the key service, and neither the data nor a snapshot can be read without its key.",
+    assumes: "the key service survives the failure",
+  },
+  {
+    setting: /^(a classic queue|the classic Queue .*)$/,
+    summary: "replace its classic queues with quorum queues",
+    step: "Declare quorum queues, and move the messages and clients to them. The type of a queue cannot change, and default_queue_type applies only to new ones.",
+    cost: "Messages then wait for a majority, and a quorum queue cannot be exclusive or transient.",
+    assumes: "each queue has a replica on every member",
+  },
+  {
+    setting: /^priority=0 for /,
+    summary: "give its secondaries a priority above 0",
+    step: "Give each member that may become the primary a priority above 0. The highest priority is still preferred.",
+    cost: "The primary can then move to those members. A hidden or delayed member must keep priority 0.",
+    assumes: "every member can become the primary",
+  },
+];
+
 export const CORRECTED_SETTING = fixOf(({ files, subject, root }) => {
   // The run of a worse reading simulates the setting, so its model no longer lists it.
   const { parsed, from } = files.edited();
@@ -24,16 +58,32 @@ export const CORRECTED_SETTING = fixOf(({ files, subject, root }) => {
   if (settings.length === 0) return undefined;
   const [name, path] = [nameText(owner), ruleOf(files, application)];
   const corrected = [...(storeIn(files, application).settings.corrected ?? []), ...settings];
+  const corrections = [...new Set(settings.flatMap(knownCorrection))];
+  const others = settings.filter((setting) => knownCorrection(setting).length === 0);
+  const all = others.length > 0 ? [...corrections, generalCorrection(name, others)] : corrections;
   return {
     of: name,
-    summary: `correct the setting (${listText(settings)})`,
+    summary: all.map(({ summary }) => summary).join(", "),
     edits: [
       ...(files.field(path) === undefined ? files.set(path, { of: application.name }) : []),
       ...files.set(path, { corrected }),
     ],
-    caveats: ["What the store already holds may have to be migrated."],
-    manualSteps: [`Change ${name} so that it no longer runs with ${listText(settings)}.`],
-    assumes: `${name} then behaves as its profile does by default`,
+    caveats: all.map(({ cost }) => cost),
+    manualSteps: all.map(({ step }) => step),
+    assumes: listText(all.map(({ assumes }) => assumes)),
     isWorkByHand: true,
   };
 });
+
+function knownCorrection(setting: string): Correction[] {
+  return CORRECTIONS.filter((correction) => correction.setting.test(setting));
+}
+
+function generalCorrection(name: string, settings: readonly string[]): Omit<Correction, "setting"> {
+  return {
+    summary: `correct the setting (${listText(settings)})`,
+    step: `Change ${name} so that it no longer runs with ${listText(settings)}.`,
+    cost: "What the store already holds may have to be migrated.",
+    assumes: `${name} then behaves as its profile does by default`,
+  };
+}
