@@ -13,7 +13,7 @@ import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from ".
 const root = fileURLToPath(new URL("..", import.meta.url));
 const library = { loadScenario, loadEtcdStudy, fileSource, simulate, runEtcdVariant };
 export const REGENERATE =
-  "The run of a shipped scenario changed. If that is meant, say why in CHANGELOG.md and regenerate the file: npm run digests -- --write";
+  "The run of a shipped scenario changed. If that is meant, say why in CHANGELOG.md and regenerate the file: npm run digests -- --write. Also rewrite the gallery: SEATRIAL_SCENARIOS=all npm run wording -- docs/gallery";
 
 export const RECORDED = JSON.parse(readFileSync(join(root, "test/digests.json"), "utf8")) as Record<
   string,

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 import { describe, expect, it } from "vitest";
 import { main } from "../../src/app/cli/program.js";
+import { commandText, GALLERY, GALLERY_PAGE } from "../../tools/gallery/list.js";
 import { captures, GUIDES, markdownFiles, ROOT, readPage } from "./pages.js";
 
 describe("the manual", () => {
@@ -28,11 +29,18 @@ describe("the manual", () => {
   });
 
   it("lists every shipped scenario, and no other", () => {
-    const listed = captures(readPage("docs/how-to/run-shipped-scenarios.md"), /^\| \[([\w-]+)\]/gm);
+    const listed = captures(readPage(GALLERY_PAGE), /^<!-- generated: ([\w-]+) -->$/gm);
     const shipped = readdirSync(join(ROOT, "scenarios"), { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .map(({ name }) => name);
     expect(listed.sort()).toEqual(shipped.sort());
+    expect(Object.keys(GALLERY).sort()).toEqual(shipped);
+  });
+
+  it("shows the command of each answer in the gallery, also of those that only the nightly runs", () => {
+    const page = readPage(GALLERY_PAGE);
+    const commands = Object.entries(GALLERY).map(([name, entry]) => commandText(name, entry));
+    expect(commands.filter((command) => !page.includes(command))).toEqual([]);
   });
 
   it("links to every page from its index", () => {

@@ -186,6 +186,7 @@ export function nightlySteps(seed) {
       "app/web/page.slow",
       "app/web/study-page.slow",
       "app/cli/determinism.slow",
+      "docs/gallery.slow",
     ),
     // The two longest groups come last, so that a failure of another step shows early.
     ...parts("combinations", { count: 8, size: 250, firstSeed: Number(seed) }, (first, size) =>
