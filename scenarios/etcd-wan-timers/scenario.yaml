@@ -2,8 +2,8 @@
 #
 # Short timers detect a dead leader sooner, but also depose healthy leaders. Three regions are 15, 40 or 100
 # ms apart one way, with jitter of half that delay and some packet loss. The leader is killed every 25 s and
-# restarted 8 s later. The plot shows the time without writes against the number of unnecessary elections, so
-# the lower left corner is best. etcd recommends a heartbeat of about one round trip and an election timeout
+# restarted 8 s later. The report shows the time without writes and the number of unnecessary elections for
+# each pair of timers and link. etcd recommends a heartbeat of about one round trip and an election timeout
 # of at least ten, which gives 30ms/300ms, 100ms/1s and 300ms/3s for these links. With 10ms/100ms no leader
 # can be elected over the 100 ms link.
 apiVersion: seatrial.dev/v1alpha1

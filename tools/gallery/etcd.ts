@@ -9,7 +9,6 @@ import { cellsOf, numberIn } from "./results.js";
 export const ETCD: Entries = {
   "etcd-layouts": {
     command: "etcd etcd-layouts",
-    isNightly: true,
     answer(results) {
       const outage = (layout: string) =>
         results.mean("writeOutageLongest", "clients", { layout, lost: "production" });
@@ -40,7 +39,7 @@ export const ETCD: Entries = {
       assert(results.mean("elections", "group", shortest("100ms")) === 0, "they elect no leader");
       return [
         `That depends on the delay: with 1 % packet loss and a leader that keeps crashing, the best pair is ${listText(best)} of one-way delay.`,
-        `Timers that are too short depose healthy leaders: \`10ms/100ms\` causes ${wholeText(results.mean("falseElections", "group", shortest("40ms")))} unnecessary elections in a run at 40ms, and elects no leader at 100ms.`,
+        `Timers that are too short depose healthy leaders: \`10ms/100ms\` causes ${countText(results.mean("falseElections", "group", shortest("40ms")), "unnecessary election")} in an average run at 40ms, and elects no leader at 100ms.`,
       ];
     },
   },

@@ -82,7 +82,6 @@ export const OUTAGES: Entries = {
 
   layouts: {
     command: "compare layouts --replications 1",
-    isNightly: true,
     answer(results) {
       const under = (failure: string) => results.rows("recovery.csv", { failure, of: "service/shop/web" });
       const recovers = (row: Row) => row.rtoEndedBy === "automatic";
@@ -163,7 +162,6 @@ export const OUTAGES: Entries = {
 
   "recovery-strategies": {
     command: "compare recovery-strategies --replications 1",
-    isNightly: true,
     answer(results) {
       const strategies = ["backup-restore", "pilot-light", "warm-standby", "active-active"].map((layout) => {
         const rto = results.rtoSeconds({ layout, of: "service/shop/portal" });

@@ -73,7 +73,6 @@ export const SCHEDULING: Entries = {
 
   "gpu-fragmentation": {
     command: "compare gpu-fragmentation",
-    isNightly: true,
     answer(results) {
       const { best, close, ranking } = allocations(results);
       const worst = present(ranking.at(-1), "there is a policy");

@@ -3,23 +3,25 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { openReport, ROOT, saveElement } from "./capture.mjs";
 
+/** A page of the manual would shrink the text of a wider picture. */
+const WIDTH = 1200;
+/** At this width, charts are no longer side by side, so each has more space. */
+const ONE_COLUMN_WIDTH = 860;
+
 /** The title of the card that answers the question, and the fold that holds it. */
 const PICTURES = {
   "production-centre-lost": { fold: "replay", card: "Timeline" },
   layouts: { card: "Recovery from each failure" },
-  "front-doors": { card: "Recovery time (RTO) of shop/web" },
+  "front-doors": { card: "Recovery time (RTO) of shop/web", width: ONE_COLUMN_WIDTH },
   "retry-storm": { fold: "replay", card: "Timeline" },
   "gpu-fragmentation": { card: "Trade-off" },
-  "etcd-wan-timers": { card: "Write outage (total), by variant" },
+  "etcd-wan-timers": { card: "Write outage (total), by variant", width: ONE_COLUMN_WIDTH },
 };
-
-/** A page of the manual is narrower than a report, and would shrink a wider picture's text. */
-const VIEWPORT = { width: 1200, height: 900 };
 
 export async function gallery(page) {
   const { GALLERY } = await import(pathToFileURL(join(ROOT, "build/tools/gallery/list.js")).href);
-  await page.setViewportSize(VIEWPORT);
-  for (const [name, { fold, card }] of Object.entries(PICTURES)) {
+  for (const [name, { fold, card, width = WIDTH }] of Object.entries(PICTURES)) {
+    await page.setViewportSize({ ...page.viewportSize(), width });
     const words = GALLERY[name].command.split(" ");
     await openReport(
       page,
