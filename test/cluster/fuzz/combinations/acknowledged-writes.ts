@@ -102,10 +102,12 @@ class AcknowledgedWrites {
     const running = members.running.map(({ pod }) => pod.name);
     // A process whose volume hangs takes no part in its application, but has not lost its data.
     const started = members.all.flatMap(({ pod }) => (this.#cluster.kubelets.isServing(pod) ? pod.name : []));
-    // A mirror without a quorum lets no pod start, but it still has a copy of each volume.
+    // A mirror without a quorum, or beyond the reach of the pods, lets none start, but it still has a copy of each volume.
     const isLockedOut = conditions.some(
-      ({ of, untilUs, detail }) =>
-        of === model.name && untilUs === null && /^StorageClass .* no quorum/.test(detail ?? ""),
+      ({ of, untilUs, facts }) =>
+        of === model.name &&
+        untilUs === null &&
+        ["noQuorum", "noAccess"].includes(facts?.storage?.reason ?? ""),
     );
     const intact = isLockedOut ? this.#held.keys() : started;
     const last = running.find((name) => name === this.#lastPrimary?.name && this.#held.has(name));
