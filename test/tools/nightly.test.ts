@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 
 /** The script is JavaScript that needs no build, so it runs in a process of its own. */
@@ -24,6 +24,15 @@ describe("the nightly script", () => {
       for (const name of ["combinations", "combinations/2", "combi"])
         console.log(stepsNamed(steps, name).map((step) => steps[step].env.SEATRIAL_SEED).join());`);
     expect(output).toBe("7,257,507,757,1007,1257,1507,1757\n257\n\n");
+  });
+
+  it("gives every law new seeds", () => {
+    const seeded = evaluated(`
+      import { nightlySteps } from "./tools/nightly/steps.mjs";
+      for (const { env, args } of Object.values(nightlySteps("1"))) if (env?.SEATRIAL_SEED) console.log(args.join(" "));`);
+    const laws = readdirSync("test/laws").filter((file) => file.endsWith(".test.ts"));
+    // This file has another seed of the law in confirmed-plans.
+    expect(laws.filter((file) => !seeded.includes(file))).toEqual(["confirmed-tenants.slow.test.ts"]);
   });
 
   it("names only scripts and files that exist, because vitest ignores a missing file beside another one", () => {

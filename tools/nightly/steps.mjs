@@ -98,11 +98,13 @@ export function nightlySteps(seed) {
       "laws/nothing-crosses-a-cut",
       "laws/nothing-crosses-a-cut-etcd",
       "laws/nothing-crosses-a-cut-places",
+      "laws/nothing-crosses-a-cut-single",
       "laws/one-store",
       "laws/overload",
       "laws/replication-is-no-backup",
       "laws/stated-facts",
       "laws/stated-facts-add-ons",
+      "laws/stated-facts-storage",
       "laws/stated-facts-stores",
       "laws/steps-act",
       "cluster/load/steady-load",
@@ -126,6 +128,8 @@ export function nightlySteps(seed) {
     ...laws(2, ["laws/same-judgement"], 24),
     // A seed has a search, and a challenge for each of its changes.
     ...laws(1, ["laws/fixes-do-no-harm", "laws/fixes-pass"], 20),
+    // A seed has three plans for a large cluster.
+    ...laws(1, ["laws/confirmed-large-plans"], 6),
     placements: tests(
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
       "laws/same-verdict.slow",
