@@ -128,7 +128,7 @@ export function nightlySteps(seed) {
     ...laws(2, ["laws/same-judgement"], 24),
     // A seed has a search, and a challenge for each of its changes.
     ...laws(1, ["laws/fixes-do-no-harm", "laws/fixes-pass"], 20),
-    // A seed has three plans for a large cluster.
+    // A seed has two plans for a large cluster.
     ...laws(1, ["laws/confirmed-large-plans"], 6),
     placements: tests(
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },

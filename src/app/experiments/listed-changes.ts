@@ -82,10 +82,10 @@ async function withOwnPatch(
   listed: ListedChanges,
 ): Promise<SolutionChange> {
   const needs = neededBy(index, listed);
-  const own = chosenChanges(listed, [...needs, index]);
-  if (own === undefined) return change;
-  const patch = await wholePatchOf(own);
-  const restated = restatedLoadOf(own);
+  const withNeeded = chosenChanges(listed, [...needs, index]);
+  if (withNeeded === undefined) return change;
+  const patch = await wholePatchOf(withNeeded);
+  const restated = restatedLoadOf(withNeeded);
   const others = needs.length > 0 ? chosenChanges(listed, needs) : undefined;
   const restatesLoad = restated.length > 0 && (others === undefined || restatedLoadOf(others).length === 0);
   return {

@@ -173,10 +173,10 @@ function columnsOf(outcomes: readonly FailureOutcome[], input: ScenarioResults, 
   const ordered = outcomes.toSorted(
     (a, b) => rankOf(a) - rankOf(b) || written.indexOf(a.failure) - written.indexOf(b.failure),
   );
-  const own = outcomes.filter((outcome) => kindTitle(outcome, input, model) === undefined);
+  const withoutKind = outcomes.filter((outcome) => kindTitle(outcome, input, model) === undefined);
   const titleOf = (outcome: FailureOutcome): string =>
     kindTitle(outcome, input, model) ??
-    (own.length > OWN_COLUMNS_MAX ? `${outcome.kind ?? "Other"} failures` : outcome.failure);
+    (withoutKind.length > OWN_COLUMNS_MAX ? `${outcome.kind ?? "Other"} failures` : outcome.failure);
   return Array.from(groupedBy(ordered, titleOf), ([title, members]) => ({
     title,
     noun: members[0]?.class ? classNoun(members[0].class, input.terms) : title,

@@ -118,12 +118,12 @@ function titlesOf(parts: readonly { readonly title: string }[]): string {
 
 /** An alternative adds only what the study has not said. */
 export function dataCaveats(base: PrintedRun, alternatives: readonly Alternative[]): string[] {
-  const own = base.printed.dataCaveats;
+  const baseCaveats = base.printed.dataCaveats;
   return judgedParts(base, alternatives).flatMap(({ title, run }) =>
     run === base
-      ? own
+      ? baseCaveats
       : run.printed.dataCaveats
-          .filter((text) => !own.some((said) => said.startsWith(text)))
+          .filter((text) => !baseCaveats.some((said) => said.startsWith(text)))
           .map((text) => `${title}: ${text}`),
   );
 }

@@ -55,12 +55,13 @@ export function withAutoscalerFlags(
     const setting = settingOf(flag);
     if (typeof setting === "string") continue;
     const { path, value } = setting;
-    const own = valueAt(stated, path);
-    if (own === undefined) {
+    const statedValue = valueAt(stated, path);
+    if (statedValue === undefined) {
       nodes = withSetting(nodes, path, value);
       used.push(flag);
-    } else if (!isDeepEqual(comparable(own), comparable(value))) {
-      const isTooHigh = LIMITS.includes(flag.name) && Number(comparable(own)) > Number(comparable(value));
+    } else if (!isDeepEqual(comparable(statedValue), comparable(value))) {
+      const isTooHigh =
+        LIMITS.includes(flag.name) && Number(comparable(statedValue)) > Number(comparable(value));
       const message = `${path.join(".")} is simulated as stated, although the Cluster Autoscaler has ${textOf(flag)}`;
       addProblem(here, path, { message, warning: isTooHigh ? "optimisticSetting" : "overridden" }, problems);
     }

@@ -65,14 +65,14 @@ export function alternativesOf(path: string, files: readonly TextFile[]): StudyA
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
   if (path !== folder + GENERATED_FILE) return [];
   return KINDS.flatMap(({ files: pattern, verb, eachFailure = false, ...words }) => {
-    const own = files
+    const ofStudy = files
       .filter((file) => file.path.startsWith(folder) && pattern.test(file.path.slice(folder.length)))
       .filter(extendsStudy)
       .map((file) => file.path)
       // This is the order in which they are generated, however the folder was listed.
       .sort((a, b) => (a < b ? 1 : -1));
-    if (own.length === 0) return [];
-    const paths = verb === "compare" ? [path, ...own] : own;
+    if (ofStudy.length === 0) return [];
+    const paths = verb === "compare" ? [path, ...ofStudy] : ofStudy;
     const names = paths.map((other) => other.slice(folder.length));
     const command = commandLine([verb, ...names, ...(eachFailure ? ["--each-failure"] : [])]);
     return { ...words, paths, eachFailure, command };

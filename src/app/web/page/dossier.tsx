@@ -46,11 +46,11 @@ export function PrintedResult({ view }: DossierProps) {
     outcome: results.get(study, alternative.topic).outcome,
   }));
   // The commands of a study's parts are all run in its folder.
-  const own =
+  const shownCommand =
     alternatives.length > 0
       ? command.replace(`./${study.path}`, () => study.path.replace(/^.*\//, ""))
       : command;
-  return <PrintedDocument data={report} command={own} alternatives={alternatives} />;
+  return <PrintedDocument data={report} command={shownCommand} alternatives={alternatives} />;
 }
 
 function studyOf(view: ExperimentView): Study {

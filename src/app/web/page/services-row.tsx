@@ -74,14 +74,14 @@ function Row(props: RowProps & { readonly id: string }) {
       <tr>
         {columns.map((shown, at) => {
           const { key, column, index } = shown;
-          const own = notes.filter((note) => note.at === at);
+          const cellNotes = notes.filter((note) => note.at === at);
           const reading = review?.service?.readings[column];
-          const described = [...own.map((note) => note.id), ...(reading ? [`${id}-${key}`] : [])];
+          const described = [...cellNotes.map((note) => note.id), ...(reading ? [`${id}-${key}`] : [])];
           const field = {
             "aria-label": `${COLUMN_WORDS[column].label} of ${name}`,
-            "aria-invalid": own.some(({ severity }) => severity === "error"),
+            "aria-invalid": cellNotes.some(({ severity }) => severity === "error"),
             "aria-describedby": described.join(" ") || undefined,
-            "data-warned": own.some(({ severity }) => severity === "warning"),
+            "data-warned": cellNotes.some(({ severity }) => severity === "warning"),
           };
           const text = row.cells[index] ?? "";
           const example =

@@ -91,12 +91,12 @@ export function useSteps(
       (error: unknown) => setRevision({ at: location, failure: viewOfFailure(error) }),
     );
   };
-  const own = revision?.at === location ? revision : undefined;
+  const revisionHere = revision?.at === location ? revision : undefined;
   const steps: Steps = {
     study,
     drafts,
-    progress: own && own.failure === undefined ? REVISING : undefined,
-    failure: own?.failure,
+    progress: revisionHere && revisionHere.failure === undefined ? REVISING : undefined,
+    failure: revisionHere?.failure,
     hasLostDraft: lostDraftOf.current === draftKey(address),
     open(step) {
       const form = document.getElementById(STEP_FORM);

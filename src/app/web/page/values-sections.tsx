@@ -55,13 +55,13 @@ export function isFolded({ section }: ValueField): boolean {
 
 export function Sections({ form, fields, state, shortage }: SectionsProps) {
   return Object.entries(HEADINGS).map(([section, heading]) => {
-    const own = fields.filter((field) => field.section === section);
-    if (own.length === 0) return null;
+    const sectionFields = fields.filter((field) => field.section === section);
+    if (sectionFields.length === 0) return null;
     const Frame = heading.isFolded ? Fold : OpenSection;
-    const { "": alone = [], ...tables } = Object.fromEntries(groupedBy(own, ({ table }) => table));
+    const { "": alone = [], ...tables } = Object.fromEntries(groupedBy(sectionFields, ({ table }) => table));
     const isObjectives = section === "Objectives";
     return (
-      <Frame key={section} heading={heading} fields={own} state={state}>
+      <Frame key={section} heading={heading} fields={sectionFields} state={state}>
         {Object.entries(tables).map(([table, cells]) => (
           <Table key={table} fields={cells} state={state} ofRows={isObjectives ? form.rowObjectives : []} />
         ))}
@@ -126,10 +126,10 @@ function Fold({ heading, fields, state, children }: FrameProps) {
 }
 
 function Confirm({ heading, fields, state: { entries, onEntries } }: Omit<FrameProps, "children">) {
-  const own = confirmable(fields, entries);
-  if (own.length === 0) return null;
-  const isConfirmed = !own.some((field) => isInvented(field, entries));
-  const text = `Confirm ${countText(own.length, "value")}`;
+  const toConfirm = confirmable(fields, entries);
+  if (toConfirm.length === 0) return null;
+  const isConfirmed = !toConfirm.some((field) => isInvented(field, entries));
+  const text = `Confirm ${countText(toConfirm.length, "value")}`;
   return (
     <label class="values-confirm">
       <input

@@ -29,9 +29,9 @@ function dividedSheet(path: string, text: string): Omit<Sheet, "newline"> {
   const { line: headerLine, separator, isData } = headerPlace(text);
   const records = [...recordsOf(cleanLines(text), separator)].filter(({ line }) => line >= headerLine);
   const all = records.map(({ cells, line, lineCount, hasUnclosedQuote }): SheetRow => {
-    const own = lines.slice(line - 1, line - 1 + lineCount);
-    const texts = hasUnclosedQuote ? own.join("").replaceAll('"', "").split(separator) : cells;
-    return { id: line, cells: texts.map(fromTextCell), lines: own };
+    const rowLines = lines.slice(line - 1, line - 1 + lineCount);
+    const texts = hasUnclosedQuote ? rowLines.join("").replaceAll('"', "").split(separator) : cells;
+    return { id: line, cells: texts.map(fromTextCell), lines: rowLines };
   });
   const [first = { id: 0, cells: [] }] = all;
   const header = isData ? { id: 0, cells: first.cells.map((_, index) => `Column ${index + 1}`) } : first;

@@ -34,10 +34,10 @@ export function withComments(
     code,
     comment: paths.some((path) => marked.has(path)) ? comment : unmarked(comment),
   }));
-  const own = linesOf(current);
-  for (const [index, { code, comment, paths }] of own.entries()) {
+  const currentLines = linesOf(current);
+  for (const [index, { code, comment, paths }] of currentLines.entries()) {
     if (known.has(unmarked(comment))) continue;
-    const anchors = own.slice(index).find((line) => line.paths.length > 0)?.paths;
+    const anchors = currentLines.slice(index).find((line) => line.paths.length > 0)?.paths;
     const at = lines.findIndex((line) => line.paths.some((path) => anchors?.includes(path)));
     const target = edited[at];
     if (target === undefined) onLoss(comment);
@@ -83,12 +83,16 @@ function linesOf({ text, data }: StudyDocument): Line[] {
   return text.split("\n").map((line) => {
     const start = end + 1;
     end = start + line.length;
-    const own = spans.filter((span) => span.start < end && span.end > start);
+    const lineSpans = spans.filter((span) => span.start < end && span.end > start);
     const isInValue = (offset: number): boolean =>
-      own.some((span) => offset >= span.start && offset < span.end);
+      lineSpans.some((span) => offset >= span.start && offset < span.end);
     const at =
       [...line.matchAll(/(?<=^|\s)#/g)].find(({ index }) => !isInValue(start + index))?.index ?? line.length;
-    return { code: line.slice(0, at), comment: line.slice(at), paths: own.map(({ path }) => keyed(path)) };
+    return {
+      code: line.slice(0, at),
+      comment: line.slice(at),
+      paths: lineSpans.map(({ path }) => keyed(path)),
+    };
   });
 }
 

@@ -41,8 +41,8 @@ function recipeOf(spec: ScenarioSpec, out: string, files: readonly TextFile[]): 
     ? files.filter(({ path, text }) => isTable(path, from) && hasServiceColumns(text))
     : [];
   // `init --out` leaves the table outside the study's folder. Without it, its manifests count as the user's own.
-  const own = tables.length === 0 ? manifests : manifests.filter((file) => !isFromTable(file));
-  const sources = [...tables, ...own];
+  const uploaded = tables.length === 0 ? manifests : manifests.filter((file) => !isFromTable(file));
+  const sources = [...tables, ...uploaded];
   return sources.length === 0 ? undefined : { sources, sites, out };
 }
 

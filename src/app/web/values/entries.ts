@@ -38,9 +38,9 @@ export function withConfirmed(
   fields: readonly ValueField[],
   isConfirmed: boolean,
 ): ValueEntries {
-  const own = confirmable(fields, entries);
-  const others = Object.entries(entries).filter(([key]) => !own.some(({ id }) => id === key));
-  return Object.fromEntries([...others, ...(isConfirmed ? own.map(({ id, text }) => [id, text]) : [])]);
+  const toConfirm = confirmable(fields, entries);
+  const others = Object.entries(entries).filter(([key]) => !toConfirm.some(({ id }) => id === key));
+  return Object.fromEntries([...others, ...(isConfirmed ? toConfirm.map(({ id, text }) => [id, text]) : [])]);
 }
 
 /** It is "" while the field has no valid currency. */

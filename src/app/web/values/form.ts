@@ -60,16 +60,16 @@ function readStudy(folder: Folder): OpenedStudy | undefined {
   const spec = main.spec();
   const facts = { stores: model.applications ?? [], names: model.displayNames ?? {} };
   const ofRows = objectivesOfRows(spec);
-  const own = valueFields([{ file: folder.path, spec }], facts).filter(
+  const studyFields = valueFields([{ file: folder.path, spec }], facts).filter(
     ({ places }) => !places.some(({ path }) => path[0] === "objectives" && ofRows.has(Number(path[1]))),
   );
   const further = [...groupedBy(others.map(sourceOf), ({ section }) => section).values()]
     .flatMap((sources) => valueFields(sources, facts))
-    .map((field) => (field.section === "Layouts" ? withLayouts(field) : withLeader(field, own)))
-    .map((field) => withDistinctLabel(field, own));
+    .map((field) => (field.section === "Layouts" ? withLayouts(field) : withLeader(field, studyFields)))
+    .map((field) => withDistinctLabel(field, studyFields));
   const form: ValuesForm = {
     kind: "valuesForm",
-    fields: [...labelFields(main.data), ...own, ...further],
+    fields: [...labelFields(main.data), ...studyFields, ...further],
     rowObjectives: [...ofRows.values()].map((objective) => rowObjectiveOf(objective, facts.names)),
     withoutRpo: withoutRpo(parsed.scenario.spec, model),
     exemption: exemptionText(parsed.scenario.spec, model),

@@ -98,10 +98,10 @@ function poolText(
   const { name, centres = [] } = present(spec.topology?.sites?.[site], "the path leads to a site");
   const pools = centres[centre]?.nodePools ?? [];
   const isShared = centres.every((one) => isDeepEqual(one.nodePools?.[index], pools[index]));
-  const own = isShared ? centres : centres.slice(centre, centre + 1);
+  const poolCentres = isShared ? centres : centres.slice(centre, centre + 1);
   const [ofSite, ofCentres] = [
     placeName(name, names),
-    listText(own.map((one) => placeName(one.name, names))),
+    listText(poolCentres.map((one) => placeName(one.name, names))),
   ];
   const place = ofSite === ofCentres ? ofSite : `${ofSite}: ${ofCentres}`;
   const hasOthers = pools.length > 1 || valueAt(spec, ["extends"]) !== undefined;

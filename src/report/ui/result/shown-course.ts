@@ -15,12 +15,12 @@ export function shownCourse(
   const ofFailure = brief.courses.find(({ failure }) => failure === cell?.failure);
   if (row === undefined || cell?.stages === undefined || ofFailure?.name === row.name)
     return ofFailure ?? brief.course;
-  const own = { failure: cell.failure, name: row.name, tables: [cell.stages], notes: [] };
+  const ofCell = { failure: cell.failure, name: row.name, tables: [cell.stages], notes: [] };
   const hasRunbook = ofFailure?.tables.some(({ rows }) => rows.some(({ kind }) => kind !== "cluster"));
   // Nothing else on the screen shows the steps of the runbook.
   return ofFailure && hasRunbook
-    ? { ...own, tables: [...own.tables, ...ofFailure.tables], notes: ofFailure.notes }
-    : own;
+    ? { ...ofCell, tables: [...ofCell.tables, ...ofFailure.tables], notes: ofFailure.notes }
+    : ofCell;
 }
 
 export function courseLabel({ name, failure }: Course): string {

@@ -50,6 +50,6 @@ export function dataSignOf(
 }
 
 function describesStore(text: string): boolean {
-  const own = text.replace(/(?:[;,，；]|\.\s).*/s, "").replace(OTHERS, "");
-  return storeIn(own)?.isVague === false && technologyOf(own)?.profile !== "";
+  const firstClause = text.replace(/(?:[;,，；]|\.\s).*/s, "").replace(OTHERS, "");
+  return storeIn(firstClause)?.isVague === false && technologyOf(firstClause)?.profile !== "";
 }
