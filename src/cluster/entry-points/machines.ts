@@ -2,6 +2,7 @@
  * Tracks which machines are up. After its power returns, a machine must boot first, whether it is a dedicated
  * entry point host or a cluster node.
  */
+import { present } from "../../base/assert.js";
 import { shortLived } from "../../base/units/short-lived.js";
 import { quantile } from "../../engine/variates.js";
 import { clusterOfCentre } from "../../topology/topology.js";
@@ -25,7 +26,10 @@ export class Machines {
   /** With several clusters: whether each has a node that is up. */
   #liveClusters: readonly boolean[] | undefined;
 
-  /** `changed` is called when a machine has gone down or finished booting, or has changed {@link answersAt}. */
+  /**
+   * `changed` is called when a machine has gone down or finished booting, or has changed {@link answersAt} or
+   * {@link areAllNodesDownIn}.
+   */
   constructor(core: ClusterCore, views: DelayedViews, changed: () => void) {
     this.#core = core;
     this.#views = views;
@@ -33,12 +37,11 @@ export class Machines {
       this.#findLiveClusters();
       changed();
     });
-    if (core.model.clusters === undefined) return;
     // The change is announced in an event of its own, because the store is in the middle of a write.
     const announcement = views.add(this.#changed);
     core.store.listen((change) => {
       if (change.type !== "nodeAdded" && change.type !== "nodeRemoved") return;
-      if (this.#findLiveClusters()) views.suspend(announcement, 0);
+      if (this.#findLiveClusters() || this.#isAloneInCentre(change.node)) views.suspend(announcement, 0);
     });
   }
 
@@ -70,15 +73,21 @@ export class Machines {
   }
 
   /** It is false for a centre that has never had a node, such as that of a standby which is not simulated. */
-  areAllNodesDownIn(centre: number): boolean {
+  areAllNodesDownIn(centre: number, exceptNode = -1): boolean {
     const { network, model, store } = this.#core;
     let hasLostNode = false;
     for (const node of model.topology.nodes) {
-      if (node.centre !== centre) continue;
+      if (node.centre !== centre || node.id === exceptNode) continue;
       if (!network.nodeOnNetwork(node.id)) hasLostNode = true;
       else if (store.node(node.id).exists) return false;
     }
     return hasLostNode;
+  }
+
+  /** Whether all other nodes of its centre are down, so that this one decides whether users can enter there. */
+  #isAloneInCentre(node: number): boolean {
+    const { centre } = present(this.#core.model.topology.nodes[node], "the node is in the topology");
+    return this.areAllNodesDownIn(centre, node);
   }
 
   /** Returns whether the result has changed. */

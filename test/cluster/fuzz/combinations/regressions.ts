@@ -7,4 +7,5 @@ export const REGRESSIONS: readonly (readonly [situation: string, seed: number])[
   ["a promotion at a fixed time ends an outage from before the failure", 93200627],
   ["a quorum is lost while there is no scheduler", 1798701139],
   ["the best copy of damaged data is a delayed replica", 1799440022],
+  ["a node joins a centre whose other nodes are down, behind a DNS name", 1799440100],
 ];
