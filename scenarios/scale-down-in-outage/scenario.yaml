@@ -14,7 +14,8 @@ spec:
   replications: 4
   warmUp: 5m
   horizon: 50m
-  primary: { metric: rto, of: deployment/shop/follows }
+  # No policy can serve the users while they are cut off, so the recovery time would be "until repair" for both.
+  primary: { metric: availability, of: service/shop/follows }
   also: [{ metric: replicasMin, of: deployment/shop/follows }, { metric: cost }]
   topology:
     sites:
