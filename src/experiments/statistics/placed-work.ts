@@ -22,7 +22,7 @@ const EARLIER_ALLOCATION = "utilisationBeforeFailure";
  * Requires a candidate to place as much of the requested resources as any other. Counting pods would favour one that
  * places only small ones, so they are counted only if the allocations cannot be compared, or if another places all.
  * `hasPlaceholders` means that some pods are meant to stay Pending. If the `primary` metric itself measures the placed
- * work, as the GPU allocation does, a lower allocation of another resource does not count.
+ * work, as the GPU allocation does, its ranking compares the allocations, and a second test could only contradict it.
  */
 export function placingAsMuch(
   rows: readonly WorkRow[],
@@ -41,9 +41,14 @@ export function placingAsMuch(
     ((fewest.mean === 0 && own.runs?.every(({ value }) => value > 0) === true) ||
       ((resources.length === 0 || (hasFailures && !isWorkAsked)) &&
         isClearlyBelow(fewest, own, comparisons)));
-  const asked = resources.filter(([row]) => !isWorkAsked || row?.of === primary.of);
+  // A lower allocation is no unplaced work if nearly every run places all pods. Another policy may repeat preempted jobs.
+  const oftenLeavesPods = (own: WorkRow): boolean => {
+    const { runs = [] } = own;
+    const runsWithPending = runs.filter(({ value }) => value > 0).length;
+    return 2 * runsWithPending >= runs.length || isClearlyBelow(fewest, own, comparisons);
+  };
   const allocatesLess = (policy: string): boolean =>
-    asked.some((resource) => {
+    resources.some((resource) => {
       const most = resource.at(-1)?.policy ?? policy;
       const isBelow = (own: readonly WorkRow[], a: string, b: string, gap?: number): boolean =>
         isClearlyBelow(rowOf(own, a), rowOf(own, b), comparisons, gap);
@@ -58,7 +63,11 @@ export function placingAsMuch(
   const short = new Map(
     pending
       .filter((own) => own.mean !== 0)
-      .filter((own) => (!hasPlaceholders && leavesMorePods(own)) || allocatesLess(own.policy))
+      .filter(
+        (own) =>
+          (!hasPlaceholders && leavesMorePods(own)) ||
+          (!isWorkAsked && oftenLeavesPods(own) && allocatesLess(own.policy)),
+      )
       .map(({ policy, mean }) => [policy, resources.length > 0 ? unallocated(policy) : mean]),
   );
   return { merit: "placement", cost: (name) => short.get(name) ?? 0 };

@@ -108,9 +108,21 @@ describe("a policy places less than another", () => {
   });
 
   it.each([
+    [1, false],
+    [4, true],
+  ])("by its lower allocation, if it leaves pods Pending in %d of 8 runs: %s", (runsWithPending, isLess) => {
+    const runs = [0, 1, 2, 3, 4, 5, 6, 7].flatMap((replication) => [
+      { policy: "own", replication, metrics: placed(replication < runsWithPending ? 4 : 0, 0.68) },
+      { policy: "other", replication, metrics: placed(0, 0.7) },
+    ]);
+    expect(placingAsMuch(summarise(["own", "other"], runs).rows).cost("own") > 0).toBe(isLess);
+  });
+
+  it.each([
     ["utilisationAtEnd", "resource/gpu", false],
     ["podsPlaced", "cluster", false],
-    ["utilisationAtEnd", "resource/cpu", true],
+    // The ranking by that metric decides.
+    ["utilisationAtEnd", "resource/cpu", false],
     ["nodesUsed", "cluster", true],
   ])("by its CPU alone, if the question is %s of %s: %s", (metric, of, isLess) => {
     const runs = [0, 1, 2].flatMap((replication) => [
