@@ -107,6 +107,8 @@ export interface ScenarioResults extends StoreTraits {
   /** The workloads whose pods are meant to wait. */
   readonly placeholders?: readonly string[];
   readonly lenientPolicies?: readonly LenientPolicy[];
+  /** The policies whose `without` turns off the enforcement of an isolation rule. */
+  readonly unruledPolicies?: readonly string[];
   /** The policies that plan with the actual run times of jobs. */
   readonly clairvoyantPolicies?: readonly string[];
   readonly trialFacts?: TrialFacts;
@@ -171,6 +173,9 @@ export function scenarioResultsOf(
       declaredMetrics,
       placeholders,
       lenientPolicies: lenientAmong(policies),
+      unruledPolicies: policies
+        .filter(({ without = [] }) => without.some((name) => /^isolation(?:\/|$)/.test(name)))
+        .map(({ name }) => name),
       clairvoyantPolicies: clairvoyantAmong(policies),
       ...storeTraitsOf(model),
       trialFacts,

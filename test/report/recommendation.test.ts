@@ -42,6 +42,37 @@ describe("a comparison", () => {
     expect(choice).toMatchObject({ chosen: ["packed", "other"], recommended: ["packed"] });
   });
 
+  it("does not call a policy a close second if its mean is worse than that of the beaten baseline", () => {
+    const { verdict } = compared({
+      default: [58, 59, 58, 59],
+      packed: [47, 46, 47, 46],
+      erratic: [30, 95, 35, 90],
+    });
+    expect(verdict.sentences.slice(1)).toEqual([expect.stringMatching(/erratic vary/)]);
+  });
+
+  it.each([
+    [1200, true],
+    [310, false],
+  ])("names a longest wait of %d s against 300 s as the price of a percentile: %s", (seconds, isNamed) => {
+    const runs = [0, 1, 2].flatMap((nth) =>
+      Object.entries({ default: { p99: 60, max: 300 }, starving: { p99: 5, max: seconds } }).map(
+        ([policy, { p99, max }]) => {
+          const noise = policy === "default" ? 0 : 100 * (nth - 1);
+          const metrics = [
+            measurement("schedulingWaitP99", "cluster", p99),
+            measurement("schedulingWaitMax", "cluster", max + noise),
+          ];
+          return runOf(nth, [], { policy, metrics });
+        },
+      ),
+    );
+    const declaredMetrics = [{ metric: "schedulingWaitP99", of: "cluster" }];
+    const { headline } = summaryOf(inputOf(runs, [], { declaredMetrics })).verdict;
+    expect(headline).toMatch(/^Choose starving/);
+    expect(/but .*longest.* 5m with default/.test(headline)).toBe(isNamed);
+  });
+
   it("relates its runs to the replications if the failures take turns, and explains the cost", () => {
     const summary = compared({ default: [10, 12, 11], other: [9, 13, 9] }, "cost");
     const { rows, metrics, ...rest } = present(summary.policyTable, "policies are compared");
@@ -92,6 +123,63 @@ spec:
     - { name: shortest, plugin: ShortestJobFirst, args: { times: actual } }
 `);
     expect(clairvoyantAmong(policies)).toEqual(["easy", "shortest"]);
+  });
+});
+
+describe("a comparison with required isolation rules", () => {
+  interface Outcome {
+    readonly broken?: readonly string[];
+    readonly pending?: number;
+    /** The objective allows 10 nodes. It is missed in the last run only. */
+    readonly nodes?: number;
+  }
+  function comparedUnderRules(outcomes: Readonly<Record<string, Outcome>>) {
+    const runs = Object.entries(outcomes).flatMap(([policy, { broken = [], pending = 0, nodes = 5 }]) =>
+      [0, 1, 2].map((nth) => {
+        const metrics = [
+          ...["a", "b"].map((rule) =>
+            measurement("violation", `isolation/${rule}`, Number(broken.includes(rule))),
+          ),
+          measurement("podsPendingAtEnd", "cluster", pending),
+          measurement("nodesUsed", "cluster", nth === 2 ? nodes : Math.min(nodes, 5)),
+        ];
+        return runOf(nth, [], { policy, metrics });
+      }),
+    );
+    const objective = { metric: "nodesUsed", of: "cluster", atMost: 10, runsFraction: 1 };
+    return summaryOf(inputOf(runs, [objective], { unruledPolicies: ["unruled"] }));
+  }
+
+  it("chooses the policy that keeps a rule, even if the rule leaves pods Pending", () => {
+    const { choice, verdict } = comparedUnderRules({
+      unruled: { broken: ["a", "b"] },
+      default: { broken: ["b"], pending: 2 },
+    });
+    expect(choice?.recommended).toEqual(["default"]);
+    expect(verdict.text).toMatch(/Avoid unruled, .* default keeps: a\./);
+  });
+
+  it.each<[string, Record<string, Outcome>, RegExp]>([
+    ["misses an objective", { unruled: { broken: ["a"] }, keeper: { nodes: 11 } }, /rules and meets/],
+    ["merely places less", { default: { broken: ["a"] }, keeper: { pending: 8 } }, /all the work/],
+  ])("recommends none if the only policy that keeps a rule %s", (_, outcomes, reason) => {
+    const { choice, verdict } = comparedUnderRules(outcomes);
+    expect(choice).toMatchObject({ passes: false, chosen: ["keeper"], recommended: [] });
+    expect(verdict.headline).toMatch(reason);
+  });
+
+  it("leaves the choice between two rules to the user", () => {
+    const { choice, verdict } = comparedUnderRules({
+      default: { broken: ["a"] },
+      packed: { broken: ["b"], nodes: 2 },
+    });
+    expect(choice).toMatchObject({ chosen: ["packed"], recommended: [] });
+    expect(verdict.text).toMatch(/^Consider packed.* b, which default keeps; default breaks a /);
+  });
+
+  it("explains a FAIL by the runs that miss the objective, and not by those that break a rule", () => {
+    const { verdict } = comparedUnderRules({ default: {}, unruled: { broken: ["a"], nodes: 11 } });
+    expect(verdict.detail).toMatch(/FAIL.* 1 of 3 runs/);
   });
 });
 

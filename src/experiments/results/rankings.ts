@@ -40,7 +40,10 @@ export function policyRankings(
   const [primary, ...also] = measured.length > 0 ? measured : contestsOf(batchMetrics(summary));
   if (primary !== undefined) {
     const ranked = [primary, ...also].map(({ metric, of }) => ({ metric: metric.name, of }));
-    const prices = priceMetrics(primary, summary).filter((name) => !ranked.some((one) => isOf(name, one)));
+    const longest = longestWaitsOf({ metric: primary.metric.name, of: primary.of });
+    const prices = [...longest, ...priceMetrics(primary, summary)].filter(
+      (name) => !ranked.some((one) => isOf(name, one)),
+    );
     return [...rankAll([primary]), ...rankAll([...also, ...contestsOf(prices)])];
   }
   const suitable = rankAll(
@@ -84,6 +87,17 @@ export function rankedMetric(
     sumOf(summary, (row) => (isOf(ref, row) ? row.n + row.censored : 0));
   const before = beforeFailure(name);
   return runsOf(before) >= Math.max(1, runsOf(name)) ? before : name;
+}
+
+const LONGEST_WAITS: Readonly<Record<string, string>> = {
+  schedulingWaitP99: "schedulingWaitMax",
+  jobWaitP95: "jobWaitMax",
+};
+
+/** A policy can improve a percentile of the wait by starving the few pods beyond it. Returns nothing for other metrics. */
+export function longestWaitsOf({ metric, of }: MetricRef): MetricRef[] {
+  const longest = LONGEST_WAITS[metric];
+  return longest === undefined ? [] : [{ metric: longest, of }];
 }
 
 /** Fairness can be bought with longer waits and the reverse, so a job log is always ranked by both. */

@@ -11,10 +11,15 @@ import {
   MEAN_WAIT,
   type PolicyChoice,
   type PolicyFault,
+  WAIT_RESOLUTION_SECONDS,
 } from "../../assessment/choice/policies/policy-choice.js";
 import { figuresOf, type PolicyFigures } from "../../assessment/choice/policies/policy-figures.js";
-import { rowsOf } from "../../assessment/choice/policies/policy-gain.js";
-import { recoverySeconds, type SlowestRecovery } from "../../assessment/choice/policies/policy-harms.js";
+import { isLessWork, rowsOf } from "../../assessment/choice/policies/policy-gain.js";
+import {
+  type RuleTrade,
+  recoverySeconds,
+  type SlowestRecovery,
+} from "../../assessment/choice/policies/policy-harms.js";
 import { slowerThanRival } from "../../assessment/choice/policies/policy-reliability.js";
 import { isOfPlannedClusters, type PolicyTable } from "../../assessment/choice/policies/policy-table.js";
 import { fails } from "../../assessment/label.js";
@@ -25,6 +30,7 @@ import { infiniteText } from "../../base/metrics/run-values.js";
 import { unmodelledIn } from "../../base/released-problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
+import { longestWaitsOf } from "../../experiments/results/rankings.js";
 import type { Choice } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
@@ -36,7 +42,7 @@ import { lossesText } from "../plan/words.js";
 import { needClause, untriedSentence, weaknessSentence } from "./challenge-text.js";
 import { whenText } from "./objective-text.js";
 import { verdictOf } from "./prose.js";
-import { phraseOf, unconfirmedSentence, waitedText } from "./ranking-text.js";
+import { phraseOf, runnerUpSentences, unconfirmedSentence, waitedText } from "./ranking-text.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
 import type { Headline, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
@@ -77,7 +83,9 @@ export function adviceText(
   );
   if (advice.ground === "nearest") {
     const isOpen = choice.figures.some(({ isUndecided }) => isUndecided);
-    const lead = isOpen ? undecidedSentence("policy") : nearestSentence(choice, chosen, "policy");
+    const lead = isOpen
+      ? undecidedSentence("policy")
+      : nearestSentence(choice, chosen, "policy", choice.doesLessWork);
     const outage = slowerRecoveryText(choice);
     const price = outage === undefined ? [] : [`With ${chosen[0]}, ${outage}.`];
     return { sentences: [lead, ...price, ...avoided] };
@@ -97,6 +105,8 @@ export function adviceText(
 
 function reservationSentence(reservation: ChoiceReservation): string {
   switch (reservation.kind) {
+    case "brokenRule":
+      return ruleTradeSentence(reservation.trade);
     case "weakness":
       return weaknessSentence(reservation.weakness);
     case "untried":
@@ -108,6 +118,11 @@ function reservationSentence(reservation: ChoiceReservation): string {
     case "unconfirmedGain":
       return unconfirmedSentence(reservation.gain.best, reservation.gain.ranking);
   }
+}
+
+function ruleTradeSentence({ policy, rules, rival, rivalRules }: RuleTrade): string {
+  const [own, other] = [rules, rivalRules].map((names) => listText(names.map(nameText)));
+  return `${policy} breaks the required isolation ${rules.length === 1 ? "rule" : "rules"} ${own}, which ${rival} keeps; ${rival} breaks ${other} instead.`;
 }
 
 function faultSentences(
@@ -157,7 +172,12 @@ function gainSentences(
   terms: TopologyTerms | undefined,
 ): string[] {
   const { ranking, best, rival } = gain;
-  const close = choice.chosen.filter((name) => !leaders.includes(name) && name !== baseline?.name);
+  const tied = rowsOf(ranking, choice.chosen).filter(
+    (row) => !leaders.includes(row.name) && row !== baseline,
+  );
+  // A policy whose mean is worse than that of the beaten rival is no close second.
+  const scattered = tied.filter((row) => ranking.rows.indexOf(row) > ranking.rows.indexOf(rival));
+  const close = tied.filter((row) => !scattered.includes(row));
   const price = priceText(best.name, rival.name, choice, rankings, ranking, terms);
   // Shards of earlier releases have only the mean of the whole run, in which a node that is down is not in use.
   const basis =
@@ -171,9 +191,7 @@ function gainSentences(
     `${favoursLeaders ? chooseText(leaders, reservations.length > 0) : best.name} ${gainText(best, rival, ranking)}${basis}${price}.`,
     ...(choice.isFairByDelay ? ["Even its worst-served user waits longer, so it is not recommended."] : []),
     ...reservations.map(reservationSentence),
-    ...(close.length === 0
-      ? []
-      : [`${listText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind.`]),
+    ...runnerUpSentences(close, scattered, rowsOf(ranking, leaders)),
   ];
 }
 
@@ -230,11 +248,14 @@ export function nearestSentence(
   { steps }: Choice<unknown, unknown>,
   chosen: readonly string[],
   noun: string,
+  doesLessWork = false,
 ): string {
-  const work = steps.some(({ merit }) => merit === "placement" || merit === "jobs" || merit === "work")
-    ? "does all the work and "
-    : "";
-  const opening = `No ${noun} ${work}meets every objective`;
+  const demands = [
+    ...(steps.some(({ merit }) => merit === "isolation") ? ["keeps the isolation rules"] : []),
+    ...(steps.some(({ merit }) => isLessWork(merit)) || doesLessWork ? ["does all the work"] : []),
+    "meets every objective",
+  ];
+  const opening = `No ${noun} ${listText(demands)}`;
   if (steps.length === 0) return `${opening}, and none is clearly better than another.`;
   return `${opening}; ${listText(chosen)} ${chosen.length === 1 ? "comes" : "come"} nearest.`;
 }
@@ -275,6 +296,8 @@ function priceText(
   if (choice.challenge?.weakness?.harm.measure === "rto") return "";
   const outage = slowerRecoveryText(choice, name);
   if (outage !== undefined) return `, but ${outage}`;
+  const longestWait = longestWaitText(name, gain, rankings);
+  if (longestWait !== undefined) return `, but ${longestWait}`;
   const waits = rankings.find((one) => isOf(MEAN_WAIT, one));
   const [slower, quickest] = waits ? rowsOf(waits, [name, choice.quicker ?? ""]) : [];
   if (waits && slower && quickest)
@@ -293,6 +316,18 @@ function priceText(
     !choice.challenge?.weakness
     ? `, and recovers as fast${fromAnyLoss(choice, terms)}`
     : "";
+}
+
+/** Describes the longest wait of a policy that has won by a percentile, if that of any other policy is clearly shorter. */
+function longestWaitText(name: string, gain: Ranking, rankings: readonly Ranking[]): string | undefined {
+  const longest = rankings.find((ranking) => longestWaitsOf(gain).some((wait) => isOf(wait, ranking)));
+  if (longest === undefined) return undefined;
+  const [[shortest], [own]] = [longest.rows, rowsOf(longest, [name])];
+  if (shortest?.mean == null || own === undefined) return undefined;
+  // These are the worst cases of the runs, which vary too much for a paired test to find even a multiple.
+  if (!isClearlyLower(shortest.mean, own.mean ?? own.meanAtLeast ?? 0, WAIT_RESOLUTION_SECONDS))
+    return undefined;
+  return `its longest wait is ${meanText(own, longest)}, against ${meanText(shortest, longest)} with ${shortest.name}`;
 }
 
 /** Returns nothing unless the policy is clearly worse than its rival. `factor` is the ratio of their means, at least 1. */
@@ -367,7 +402,7 @@ function avoidSentence(
     case "survival":
       return `${avoid}, for which no number of nodes was confirmed to survive.`;
     case "isolation":
-      return avoidInRuns(names, `which ${verb("breaks", "break")} more isolation rules`, table);
+      return `${avoid}, which ${verb("breaks", "break")} ${extraRulesText(names, best?.policy, table)}.`;
     case "failedJobs":
       return avoidInRuns(names, "under which more Jobs failed", table);
     case "podProblems":
@@ -382,6 +417,20 @@ function avoidSentence(
       return `${avoid}: ${basis && `${basis}, `}${outage}.`;
     }
   }
+}
+
+/** Names the rules that hold with the `winner`, and that all of the other policies break. */
+function extraRulesText(names: readonly string[], winner: string | undefined, { rows }: PolicyTable): string {
+  const brokenBy = (name: string | undefined) =>
+    rows.find(({ policy }) => policy === name)?.brokenRules ?? [];
+  const rules = brokenBy(names[0])
+    .filter(
+      (rule) => !brokenBy(winner).includes(rule) && names.every((name) => brokenBy(name).includes(rule)),
+    )
+    .map(nameText);
+  if (rules.length === 0) return `more required isolation rules than ${winner}`;
+  const noun = rules.length === 1 ? "a required isolation rule" : "required isolation rules";
+  return `${noun} that ${winner} keeps: ${listText(rules, NAMES_MAX)}`;
 }
 
 /** After a FAIL, the choice comes first, so this sentence must say that the label is not about it. */

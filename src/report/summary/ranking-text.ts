@@ -174,6 +174,25 @@ function bestMeanSentences(measured: readonly RankedRow[], unit: string): string
   return [`${namesText(leaders)} ${verb} the best mean, which ${runs} runs cannot confirm.`];
 }
 
+/** Names the candidates that the runs do not separate from the leaders. Those that are `scattered` have much worse means. */
+export function runnerUpSentences(
+  close: readonly RankedRow[],
+  scattered: readonly RankedRow[],
+  leaders: readonly RankedRow[],
+  where = "",
+): string[] {
+  return [
+    ...(close.length === 0
+      ? []
+      : [`${namesText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind${where}.`]),
+    ...(scattered.length === 0
+      ? []
+      : [
+          `The runs of ${namesText(scattered)} vary too much${where} to confirm a difference from ${namesText(leaders)}.`,
+        ]),
+  ];
+}
+
 /** Contrasts the best candidate with the baseline, or else with the worst, and names those that may be as good. */
 function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst: boolean): string[] {
   const { label, unit, better } = ranking;
@@ -189,16 +208,7 @@ function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst
   const scattered = tied
     .slice(leaders.length)
     .filter((row) => row === measured.at(-1) || areFarApart([...leaders, row], unit));
-  const caveats = [
-    ...(close.length === 0
-      ? []
-      : [`${namesText(close)} ${close.length === 1 ? "is" : "are"} not clearly behind${where}.`]),
-    ...(scattered.length === 0
-      ? []
-      : [
-          `The runs of ${namesText(scattered)} vary too much${where} to confirm a difference from ${namesText(leaders)}.`,
-        ]),
-  ];
+  const caveats = runnerUpSentences(close, scattered, leaders, where);
   const others = behind.some(({ isBaseline }) => isBaseline)
     ? behind.filter(({ isBaseline }) => isBaseline)
     : behind.slice(-1);

@@ -14,8 +14,9 @@ import { recoveryTimeOf } from "../../../outages/recovery-time.js";
 import { isChosen } from "../../challenge/chosen-runs.js";
 import { brokenRulesIn } from "../../judgement/isolation.js";
 import { isMissed } from "../../judgement/judge.js";
-import { factsOf } from "../../judgement/judge-scenario.js";
+import { factsOf, judgePolicy } from "../../judgement/judge-scenario.js";
 import { isJobFailure } from "../../judgement/run-conditions.js";
+import { fails } from "../../label.js";
 import type { ScenarioResults } from "../../scenario-results.js";
 import { otherOutcomes } from "../loss-trials.js";
 import { resultsOfPolicy } from "./planned-results.js";
@@ -47,6 +48,9 @@ export function faultRunsOf(
     case "objectives":
       return missedObjectiveRuns(results, policy);
     case "isolation":
+      // The answer names the rules, and counts the runs only to explain a FAIL.
+      if (fails(judgePolicy(resultsOfPolicy(results, policy), policy)))
+        return missedObjectiveRuns(results, policy);
       return countAmong(ownRunsUnder(results, policy), (run) => brokenRulesIn(run).length > 0);
     case "failedJobs":
       return countAmong(ownRunsUnder(results, policy), ({ conditions = [] }) =>

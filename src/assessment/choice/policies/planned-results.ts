@@ -24,6 +24,7 @@ export function plannedComparison(results: ScenarioResults): ScenarioResults | u
     policies,
     needs: results.needs,
     lenientPolicies: results.lenientPolicies ?? [],
+    unruledPolicies: results.unruledPolicies ?? [],
     clairvoyantPolicies: results.clairvoyantPolicies ?? [],
     // These two would describe only the first cluster.
     separateFailures: [],

@@ -14,6 +14,7 @@ import type { ScenarioResults } from "../../scenario-results.js";
 import type { PolicyWeakness } from "../weakness.js";
 import type { PolicyChoice, PolicyFault } from "./policy-choice.js";
 import { decidingGainOf, type Gain, isConfirmed, lastFault, rowsOf } from "./policy-gain.js";
+import type { RuleTrade } from "./policy-harms.js";
 
 export type PolicyAdvice =
   /** The policies tie, or the winner had an unfair advantage. */
@@ -44,6 +45,7 @@ export interface AdviceByGain {
 
 /** Something that speaks against the winner, but does not rule it out. */
 export type ChoiceReservation =
+  | { readonly kind: "brokenRule"; readonly trade: RuleTrade }
   | { readonly kind: "weakness"; readonly weakness: PolicyWeakness }
   | { readonly kind: "untried"; readonly policy: string; readonly error: string }
   | { readonly kind: "pendingPods"; readonly risk: PendingRisk }
@@ -92,8 +94,9 @@ export function recommendedPolicies({ chosen }: PolicyChoice, advice: PolicyAdvi
 }
 
 export function reservationsAbout(choice: PolicyChoice, gain: Gain | undefined): ChoiceReservation[] {
-  const { challenge, risk, clairvoyant } = choice;
+  const { challenge, risk, clairvoyant, ruleTrade } = choice;
   const reservations: ChoiceReservation[] = [];
+  if (ruleTrade) reservations.push({ kind: "brokenRule", trade: ruleTrade });
   if (challenge?.weakness) reservations.push({ kind: "weakness", weakness: challenge.weakness });
   if (challenge?.untried) reservations.push({ kind: "untried", ...challenge.untried });
   if (risk) reservations.push({ kind: "pendingPods", risk });

@@ -49,11 +49,14 @@ import type { MetricSummary, ScenarioResults } from "../../scenario-results.js";
 import type { PolicyWeakness } from "../weakness.js";
 import { lacksPlannedCluster, resultsOfPolicy } from "./planned-results.js";
 import { collectFigures, figuresOf, type PolicyFigures } from "./policy-figures.js";
+import { isLessWork } from "./policy-gain.js";
 import {
-  brokenRuleCount,
+  excessBrokenRuleCount,
   failedJobCount,
   podProblemRunCount,
+  type RuleTrade,
   recoverySeconds,
+  ruleTradeOf,
   slowestRecoveryOf,
 } from "./policy-harms.js";
 import { costOfNeed, needOf, unconfirmedCostOf } from "./policy-needs.js";
@@ -86,6 +89,10 @@ export interface PolicyChoice extends Choice<string, PolicyMerit> {
   readonly isFairByDelay?: true;
   /** Set if a chosen policy left pods Pending in some runs, but in too few to rule it out. */
   readonly risk?: PendingRisk | undefined;
+  /** Set if a chosen policy breaks a required isolation rule that another keeps. */
+  readonly ruleTrade?: RuleTrade;
+  /** Set if even the nearest policy does less of the work than another, such as one that breaks more isolation rules. */
+  readonly doesLessWork?: true;
   /** Those of `chosen` that the verdict says to choose. They come from policy-advice.ts. */
   readonly recommended?: readonly string[];
   /** The best policy, if it plans with the actual run times of jobs. */
@@ -112,17 +119,36 @@ export const MEAN_WAIT: MetricRef = { metric: "jobWaitMean", of: "cluster" };
 export function choosePolicy(results: ScenarioResults): PolicyChoice {
   const { policies, rankings = [], placeholders = [], clairvoyantPolicies = [] } = results;
   const { summary, runs } = comparedRuns(results);
-  const choice = chooseByCriteria(policies, requirements(results, summary), preferences(results, summary));
+  const work = comparableWork(results, summary);
+  const required = requirements(results, work);
+  const choice = chooseByCriteria(policies, required, preferences(results, summary));
+  const doesLessWork = required.some(
+    ({ merit, cost }) => isLessWork(merit) && choice.chosen.some((policy) => cost(policy) > 0),
+  );
+  const ruleTrade = ruleTradeOf(results, choice);
   const figures = choice.ranked.map((policy) => collectFigures(results, summary, policy));
   return {
     ...choice,
     figures,
+    ...(ruleTrade && { ruleTrade }),
+    ...(doesLessWork && { doesLessWork }),
     // Placeholder pods are meant to stay Pending.
-    risk: placeholders.length > 0 ? undefined : pendingRisk(summary, choice.chosen),
+    risk: placeholders.length > 0 ? undefined : pendingRisk(work, choice.chosen),
     clairvoyant: clairvoyantPolicies.find((policy) => policy === choice.chosen[0]),
     hasFailures: runs.some(({ failures }) => failures.length > 0),
     ...priceOfFairness({ ...choice, figures }, rankings),
   };
+}
+
+/**
+ * Enforcing a rule can keep pods waiting, so a policy that turns it off and then breaks it sets no standard for the work of
+ * the others. One that breaks it despite enforcement does, or a policy could win by placing no pods at all.
+ */
+function comparableWork(results: ScenarioResults, summary: readonly MetricSummary[]): MetricSummary[] {
+  const { unruledPolicies = [], lenientPolicies = [] } = results;
+  const unenforcing = [...unruledPolicies, ...lenientPolicies.map(({ policy }) => policy)];
+  const excluded = unenforcing.filter((policy) => excessBrokenRuleCount(results, policy) > 0);
+  return summary.filter(({ policy }) => !excluded.includes(policy));
 }
 
 /** A policy that fails one of these is chosen only if all do, and then merely as the nearest. */
@@ -143,6 +169,8 @@ function requirements(results: ScenarioResults, summary: readonly MetricSummary[
     // It has results to compare. Here, `survival` means that `--survive` has found a cluster for it.
     { merit: "survival", cost: (policy) => Number(lacksPlannedCluster(results, policy)) },
     { merit: "finished", cost: (policy) => Number(!runs.some((run) => run.policy === policy)) },
+    // It keeps as many required isolation rules as any other policy. A failure can break some under all of them.
+    { merit: "isolation", cost: (policy) => excessBrokenRuleCount(results, policy) },
     // It does as much work as any other policy. To do less would improve most metrics.
     placingAsMuch(summary, hasPlaceholders, declaredMetrics[0]),
     ...(isJobMetric(firstMetric ?? "") ? [completingAsMany(summary)] : []),
@@ -158,11 +186,11 @@ function requirements(results: ScenarioResults, summary: readonly MetricSummary[
 /** These decide among the policies that are equal in the requirements. An earlier one outweighs all later ones. */
 function preferences(results: ScenarioResults, summary: readonly MetricSummary[]): PolicyCriterion[] {
   const { policies, rankings = [], declaredMetrics = [] } = results;
-  const safety: PolicyCriterion[] = [
-    { merit: "isolation", cost: (policy) => brokenRuleCount(results, policy) },
-    // Here, `survival` means that the simulations have confirmed that cluster.
-    { merit: "survival", cost: (policy) => unconfirmedCostOf(needOf(results, policy)) },
-  ];
+  // Here, `survival` means that the simulations have confirmed that cluster.
+  const safety: PolicyCriterion = {
+    merit: "survival",
+    cost: (policy) => unconfirmedCostOf(needOf(results, policy)),
+  };
   const slowestSeconds = (policy: string): number => recoverySeconds(slowestRecoveryOf(results, policy));
   const harms: PolicyCriterion[] = [
     measured("failedJobs", (policy) => failedJobCount(results, policy)),
@@ -179,11 +207,11 @@ function preferences(results: ScenarioResults, summary: readonly MetricSummary[]
     ),
   );
   // If the user has declared a primary metric, it decides. Otherwise an outage weighs more than any mean.
-  if (declaredMetrics.length > 0) return [...safety, ...means.slice(0, 1), ...harms, servers];
-  return [...safety, ...harms, servers, ...means];
+  if (declaredMetrics.length > 0) return [safety, ...means.slice(0, 1), ...harms, servers];
+  return [safety, ...harms, servers, ...means];
 }
 
-const WAIT_RESOLUTION_SECONDS = 1;
+export const WAIT_RESOLUTION_SECONDS = 1;
 
 /** A policy can be the fairest because it makes all users wait equally long. This finds a policy that shows that. */
 function priceOfFairness(

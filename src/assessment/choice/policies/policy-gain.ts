@@ -54,8 +54,15 @@ export function isConfirmed({ best, rival }: Gain): boolean {
 
 /** Returns the last fault that ruled out a policy. It is no ground for a choice that a rival has no results. */
 export function lastFault({ steps }: PolicyChoice): Exclude<PolicyFault, "finished"> | undefined {
-  const fault = steps.map(({ merit }) => merit).findLast((merit) => typeof merit === "string");
+  const faults = steps.map(({ merit }) => merit).filter((merit) => typeof merit === "string");
+  const fault = faults.at(-1);
+  // A policy that breaks more rules may do more work than the winner, which then cannot be said to do the most.
+  if (isLessWork(fault) && faults.includes("isolation")) return "isolation";
   return fault === "finished" ? undefined : fault;
+}
+
+export function isLessWork(merit: unknown): boolean {
+  return merit === "placement" || merit === "jobs" || merit === "work";
 }
 
 /** Returns the rows in the order of `names`. */

@@ -2,8 +2,10 @@
  * Measures the harm that occurs under a policy. These are counts and worst cases, because a mean would hide a harm that
  * occurs in only a few runs. A failure that no objective or requirement covers decides no choice, so it is left out.
  */
+import { present } from "../../../base/assert.js";
 import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { sumOf } from "../../../base/units/lists.js";
+import type { Choice } from "../../../experiments/statistics/choice.js";
 import { failureOfRun } from "../../../experiments/statistics/failure-runs.js";
 import type { FailureOutcome, RecoveryRow } from "../../../outages/types.js";
 import { brokenRulesIn } from "../../judgement/isolation.js";
@@ -47,9 +49,46 @@ export function recoverySeconds(recovery: SlowestRecovery | null): number {
   return rto?.course === "recovers" && !wasDown ? rto.value : Number.POSITIVE_INFINITY;
 }
 
-/** Counts the required isolation rules that any run broke. */
-export function brokenRuleCount(results: ScenarioResults, policy: string): number {
-  return new Set(coveredRunsOf(results, policy).flatMap(brokenRulesIn)).size;
+/** Counts how many more required isolation rules a policy breaks than the one that breaks the fewest. */
+export function excessBrokenRuleCount(results: ScenarioResults, policy: string): number {
+  const count = brokenRulesOf(results, policy).length;
+  if (count === 0) return 0;
+  // A policy without finished runs breaks no rule only because it has no results.
+  const finished = results.policies.filter((name) => results.runs.some((run) => run.policy === name));
+  return count - Math.min(...finished.map((name) => brokenRulesOf(results, name).length));
+}
+
+/** Two policies, each of which breaks required isolation rules that the other keeps. */
+export interface RuleTrade {
+  readonly policy: string;
+  readonly rules: readonly string[];
+  readonly rival: string;
+  readonly rivalRules: readonly string[];
+}
+
+/** Only the user knows which rule matters more, so a count of rules cannot settle such a trade. */
+export function ruleTradeOf(
+  results: ScenarioResults,
+  { chosen, ranked }: Choice<string, unknown>,
+): RuleTrade | undefined {
+  const broken = new Map(ranked.map((name) => [name, brokenRulesOf(results, name)]));
+  const brokenOnlyBy = (name: string, other: string): string[] =>
+    present(broken.get(name), "every policy is ranked").filter((rule) => !broken.get(other)?.includes(rule));
+  return chosen
+    .flatMap((policy) =>
+      ranked.map((rival) => ({
+        policy,
+        rules: brokenOnlyBy(policy, rival),
+        rival,
+        rivalRules: brokenOnlyBy(rival, policy),
+      })),
+    )
+    .find(({ rules, rivalRules }) => rules.length > 0 && rivalRules.length > 0);
+}
+
+/** Returns the required isolation rules that any run broke. */
+function brokenRulesOf(results: ScenarioResults, policy: string): string[] {
+  return [...new Set(coveredRunsOf(results, policy).flatMap(brokenRulesIn))];
 }
 
 /** Counts the failed Jobs of all runs. */

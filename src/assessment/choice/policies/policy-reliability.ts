@@ -20,7 +20,7 @@ import type { ScenarioResults } from "../../scenario-results.js";
 import { reservationsAbout } from "./policy-advice.js";
 import type { PolicyChoice } from "./policy-choice.js";
 import { figuresOf } from "./policy-figures.js";
-import { decidingGainOf, lastFault } from "./policy-gain.js";
+import { decidingGainOf, isLessWork, lastFault } from "./policy-gain.js";
 import { recoverySeconds, type SlowestRecovery } from "./policy-harms.js";
 
 /**
@@ -69,9 +69,7 @@ function isComparisonMisleading(
 
 /** Returns a policy that leads by the first metric, but is ruled out because it does less of the work. */
 export function idleLeader({ steps }: PolicyChoice, rankings: readonly Ranking[]): string | undefined {
-  const idlePolicies = steps
-    .filter(({ merit }) => merit === "placement" || merit === "jobs" || merit === "work")
-    .flatMap(({ removed }) => removed);
+  const idlePolicies = steps.filter(({ merit }) => isLessWork(merit)).flatMap(({ removed }) => removed);
   return rankings[0]?.rows.find(({ name, isBehindBest }) => !isBehindBest && idlePolicies.includes(name))
     ?.name;
 }
