@@ -260,7 +260,10 @@ function backendWorkloads(
   );
 }
 
-function podOf({ metadata, template }: WorkloadObject, objects: readonly KubernetesObject[]): PolicyPod {
+export function podOf(
+  { metadata, template }: WorkloadObject,
+  objects: readonly KubernetesObject[],
+): PolicyPod {
   const { namespace } = metadata;
   const labels: Labels =
     objects.find((object) => object.kind === "Namespace" && object.metadata.name === namespace)?.metadata

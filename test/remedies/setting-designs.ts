@@ -33,13 +33,16 @@ export function autoscaled(args: readonly string[], nodes: Fields = {}): string 
 }
 
 /** The Service web selects `app: web`. Its Deployment also has the labels of `own`, and the StatefulSet indexer those of `other`. */
-export function sharedLabel(own: Fields, other: Fields, indexerPorts: readonly object[] = []): string {
-  const labelled = (name: string, kind: string, matchLabels: Fields, ports: readonly object[]) =>
+export function sharedLabel(own: Fields, other: Fields, indexer: Fields = {}): string {
+  const labelled = (name: string, kind: string, matchLabels: Fields, container: Fields) =>
     object("apps/v1", kind, name, {
       replicas: 2,
       ...(kind === "StatefulSet" && { serviceName: name }),
       selector: { matchLabels },
-      template: { metadata: { labels: matchLabels }, spec: { containers: [{ name, image: name, ports }] } },
+      template: {
+        metadata: { labels: matchLabels },
+        spec: { containers: [{ name, image: name, ...container }] },
+      },
     });
   const ports = [
     { name: "http", port: 80 },
@@ -47,8 +50,8 @@ export function sharedLabel(own: Fields, other: Fields, indexerPorts: readonly o
   ];
   return scenarioOf({
     objects: [
-      labelled("web", "Deployment", { app: "web", ...own }, [{ containerPort: 80 }]),
-      labelled("indexer", "StatefulSet", other, indexerPorts),
+      labelled("web", "Deployment", { app: "web", ...own }, { ports: [{ containerPort: 80 }] }),
+      labelled("indexer", "StatefulSet", other, indexer),
       object("v1", "Service", "front", { selector: { app: "web" }, ports }),
     ],
     workload: { traffic: [{ service: "default/front", from: { eu: "20/s" } }] },
@@ -58,14 +61,14 @@ export function sharedLabel(own: Fields, other: Fields, indexerPorts: readonly o
 
 export const COREDNS = "deployment/kube-system/coredns";
 
-/** An ingress policy of the DNS server admits these ports from every namespace. */
-export function guardedDns(ports: readonly object[]): string {
+/** An ingress policy of the DNS server admits these ports from every namespace, after its `earlier` rules. */
+export function guardedDns(ports: readonly object[], earlier: readonly object[] = []): string {
   const inSystem = (manifest: object, name: string) => ({
     ...manifest,
     metadata: { name, namespace: "kube-system" },
   });
   const dnsPorts = ["UDP", "TCP"].map((protocol) => ({ name: protocol.toLowerCase(), port: 53, protocol }));
-  const ingress = [{ from: [{ namespaceSelector: {} }], ports }];
+  const ingress = [...earlier, { from: [{ namespaceSelector: {} }], ports }];
   return scenarioOf({
     objects: [
       workload("web", 2),
@@ -84,11 +87,11 @@ export function guardedDns(ports: readonly object[]): string {
 }
 
 /** The registry is lost with zone a, and an init container of web has this image. */
-export function initImage(image: string): string {
+export function initImage(image: string, container: Fields = { image: "web:1" }): string {
   return scenarioOf({
     objects: [
       workload("web", 3, {
-        container: { image: "web:1" },
+        container,
         pod: { initContainers: [{ name: "setup", image }] },
       }),
     ],

@@ -53,13 +53,19 @@ describe("a Service that selects pods without its port", () => {
     expect(found).toMatchObject([{ values: ["front"], safety: "uncertain" }]);
   });
 
-  it("is not narrowed by default if those pods serve another of its ports", async () => {
-    const text = designs.sharedLabel({ tier: "front" }, shared, [{ containerPort: 9090 }]);
-    expect(await offered("narrowSelector", text)).toMatchObject([{ safety: "unsafe" }]);
+  it.each([
+    ["serve another of its ports", { ports: [{ containerPort: 9090 }] }, "unsafe"],
+    ["run another version of the same program", { image: "web:2" }, "unsafe"],
+    ["run another program of the same image", { image: "web", args: ["index"] }, "uncertain"],
+  ])("is narrowed with care if those pods %s", async (_, indexer, safety) => {
+    const text = designs.sharedLabel({ tier: "front" }, shared, indexer);
+    expect(await offered("narrowSelector", text)).toMatchObject([{ safety }]);
   });
 
   it.each([
     ["only a version separates them", { version: "2" }, shared],
+    ["only the slot of a release does", { slot: "a" }, shared],
+    ["only a role that a canary would lack does", { role: "stable" }, shared],
     ["it selects no such pods", { tier: "front" }, { app: "indexer" }],
   ])("stays if %s", async (_, own, other) => {
     expect(await offered("narrowSelector", designs.sharedLabel(own, other))).toEqual([]);
@@ -74,6 +80,23 @@ it.each([
 ])("a policy with the ports %j is opened for DNS by changes that are %j", async (ports, safeties) => {
   const found = await offered("allowTraffic", designs.guardedDns(ports), designs.COREDNS);
   expect(found.map(({ safety }) => safety)).toEqual(safeties);
+});
+
+it("adds UDP only to the rule whose peers make the lookups", async () => {
+  const forPartner = { from: [{ ipBlock: { cidr: "203.0.113.0/24" } }], ports: [{ port: 53 }] };
+  const text = designs.guardedDns([{ port: 53 }], [forPartner]);
+  const [found] = await offered("allowTraffic", text, designs.COREDNS);
+  const rules = found?.candidate.files.edits.map((edit) => edit.op === "set" && edit.path.slice(0, 3));
+  expect(rules).toEqual([["spec", "ingress", 1]]);
+});
+
+it.each([
+  ["web:main", true],
+  ["web:1.4.2", false],
+])("%s, which is always pulled, must be pinned too: %s", async (image, isPinned) => {
+  const text = designs.initImage("busybox", { image, imagePullPolicy: "Always" });
+  const found = await offered("pullPolicy", text);
+  expect(found.at(-1)?.text.includes("setup and web")).toBe(isPinned);
 });
 
 it("leaves the version of an image without a tag to people", async () => {

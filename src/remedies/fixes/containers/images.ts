@@ -7,16 +7,24 @@ import { ofWorkload, pullIfNotPresent } from "../workloads.js";
 
 const PARALLEL_PULLS = [3, 10] as const;
 
+/** It has a digest, or a tag with all three numbers of a version. A shorter one, such as `1.27`, usually moves. */
+const VERSIONED_IMAGE = /@|:v?\d+\.\d+\.\d+[^/]*$/;
+
 /** How much the pulls gain depends on `kubelet.pullsAtFullSpeed`, which is a fact about the nodes, and stays as it is. */
 export const PARALLEL_IMAGE_PULLS = fixOf(...PARALLEL_PULLS.map(parallelPulls));
 
-/** Only people know which release `latest` stands for. The edits describe a pinned image by its pull policy. */
+/**
+ * Only people know which release `latest` stands for. The edits describe a pinned image by its pull policy. Another image that is
+ * always pulled must be pinned too, because a tag such as `main` moves as well.
+ */
 export const pinnedImages: Proposal = (situation) => {
   const { initContainers = [], containers = [] } =
     situation.files.manifests().target(situation.subject)?.workload.template.spec ?? {};
-  const moving = [...initContainers, ...containers].filter((one) => pullsAlways(one) && isLatest(one.image));
-  const change = moving.length > 0 ? ofWorkload(pullIfNotPresent)(situation) : undefined;
+  const pulling = [...initContainers, ...containers].filter(pullsAlways);
+  const hasLatest = pulling.some(({ image }) => isLatest(image));
+  const change = hasLatest ? ofWorkload(pullIfNotPresent)(situation) : undefined;
   if (change === undefined || "obstacle" in change) return undefined;
+  const moving = pulling.filter(({ image }) => !VERSIONED_IMAGE.test(image));
   const names = listText(moving.map(({ name }) => name));
   return {
     of: nameText(situation.subject),

@@ -1,9 +1,16 @@
 /** Allows the requests that a NetworkPolicy drops. The subject is the workload that they were sent to. */
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import { nameText } from "../../../base/words.js";
-import { portsText } from "../../../cluster/container-network/rules/network-policies.js";
+import {
+  forbiddenBy,
+  type PolicyPod,
+  portsText,
+  type TargetPort,
+} from "../../../cluster/container-network/rules/network-policies.js";
+import type { NetworkPolicy } from "../../../kube/api/network-policies.js";
 import { compileLabelSelector } from "../../../kube/api/selectors.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
+import { podOf } from "../../../scenario/network-policies.js";
 import type { Edit, WrittenObject } from "../../manifests/edits.js";
 import type { FixTarget } from "../../manifests/targets.js";
 import { questionFor } from "../../safety.js";
@@ -13,9 +20,12 @@ import { OWN_MANIFESTS } from "../workloads.js";
 
 type Direction = "ingress" | "egress";
 
-interface Port {
-  readonly protocol: string;
-  readonly port: number;
+/** DNS lookups that the `policies` block on these `ports`. */
+interface Lookups {
+  readonly from: PolicyPod;
+  readonly to: PolicyPod;
+  readonly ports: readonly TargetPort[];
+  readonly policies: readonly string[];
 }
 
 export const ALLOW_TRAFFIC = fixOf(missingProtocol, newRule);
@@ -26,13 +36,15 @@ function missingProtocol({ files, model, subject }: Situation): Change | undefin
   if (!files.canEditManifests || flow?.lookups === undefined) return undefined;
   const [caller, callee] = [flow.from, subject].map((one) => files.manifests().target(one));
   if (caller === undefined || callee === undefined) return undefined;
-  const { ports } = flow.lookups;
-  const edits = [...withProtocols(callee, "ingress", ports), ...withProtocols(caller, "egress", ports)];
+  const ports = flow.lookups.ports.filter(({ protocol }) => protocol !== "TCP");
+  const [from, to] = [podOf(caller.workload, model.objects), podOf(callee.workload, model.objects)];
+  const lookups = { from, to, ports, policies: flow.lookups.policies };
+  const edits = [...withProtocols(callee, "ingress", lookups), ...withProtocols(caller, "egress", lookups)];
   return {
     of: nameText(flow.from),
     summary: `allow ${portsText(ports)} in the NetworkPolicy rule for that port`,
     edits,
-    caveats: ["The rule also applies to the other pods that its policy selects."],
+    caveats: ["That opens the port for all peers of the rule, and for all pods that its policy selects."],
     questions: [
       questionFor(
         `Is that rule meant to allow the DNS lookups of ${caller.name}?`,
@@ -43,21 +55,25 @@ function missingProtocol({ files, model, subject }: Situation): Change | undefin
   };
 }
 
-function withProtocols(target: FixTarget, direction: Direction, blocked: readonly Port[]): Edit[] {
-  return policiesOf(target, direction).flatMap((source) =>
-    itemsAt(source.manifest, ["spec", direction]).flatMap((rule, index) => {
-      const written = itemsAt(rule, ["ports"]);
-      const missing = blocked
+/** Edits only the first rule that allows the lookups over TCP. Another one with that port is for other peers. */
+function withProtocols(target: FixTarget, direction: Direction, lookups: Lookups): Edit[] {
+  const { from, to, ports, policies } = lookups;
+  for (const { policy, source } of policiesOf(target, direction)) {
+    const { kind, metadata, podSelector } = policy;
+    if (!policies.includes(`${metadata.namespace}/${metadata.name}`)) continue;
+    for (const [index, rule] of (policy[direction] ?? []).entries()) {
+      const alone = { kind, metadata, podSelector, [direction]: [rule] };
+      const written = itemsAt(source.manifest, ["spec", direction, index, "ports"]);
+      const missing = ports
         .map(({ port, protocol }) => ({ port, protocol }))
-        .filter(
-          ({ port, protocol }) => protocol !== "TCP" && written.some((one) => isDeepEqual(one, { port })),
-        )
-        .filter((port) => !written.some((one) => isDeepEqual(one, port)));
-      return missing.length > 0
-        ? setMembers(source, ["spec", direction, index], { ports: [...written, ...missing] })
-        : [];
-    }),
-  );
+        .filter(({ port }) => written.some((one) => isDeepEqual(one, { port })))
+        .filter(({ port }) => forbiddenBy([alone], from, to, { port, protocol: "TCP" }).length === 0);
+      if (missing.length === 0) continue;
+      const added = missing.filter((port) => !written.some((one) => isDeepEqual(one, port)));
+      return setMembers(source, ["spec", direction, index], { ports: [...written, ...added] });
+    }
+  }
+  return [];
 }
 
 /** A rule is added to a policy that already isolates the pods. A new policy would isolate pods that are open now. */
@@ -86,22 +102,27 @@ function newRule({ files, model, subject }: Situation): ReturnType<Proposal> {
 }
 
 function withRule(target: FixTarget, direction: Direction, rule: Mapping): Edit[] {
-  const [source] = policiesOf(target, direction);
+  const { source } = policiesOf(target, direction)[0] ?? {};
   if (source === undefined) return [];
   const others = itemsAt(source.manifest, ["spec", direction]).filter((other) => !isDeepEqual(other, rule));
   return setMembers(source, ["spec"], { [direction]: [...others, rule] });
 }
 
 /** Returns the policies that isolate the workload's pods, and that can be edited. */
-function policiesOf({ workload, neighbours, manifests }: FixTarget, direction: Direction): WrittenObject[] {
+function policiesOf(
+  { workload, neighbours, manifests }: FixTarget,
+  direction: Direction,
+): { policy: NetworkPolicy; source: WrittenObject }[] {
   return neighbours
+    .filter((object) => object.kind === "NetworkPolicy")
     .filter(
-      (object) =>
-        object.kind === "NetworkPolicy" &&
-        object[direction] !== undefined &&
-        compileLabelSelector(object.podSelector)(workload.template.labels),
+      (policy) =>
+        policy[direction] !== undefined && compileLabelSelector(policy.podSelector)(workload.template.labels),
     )
-    .flatMap((policy) => manifests.editable("networking.k8s.io", policy) ?? []);
+    .flatMap((policy) => {
+      const source = manifests.editable("networking.k8s.io", policy);
+      return source ? { policy, source } : [];
+    });
 }
 
 function peerOf(target: FixTarget): Mapping {

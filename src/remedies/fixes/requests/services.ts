@@ -1,12 +1,14 @@
 /** Changes to which pods a Service sends requests to. The subject is the Service, unless a fix says otherwise. */
 import { parseSubject } from "../../../base/metrics/subject.js";
-import { valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
 import { listText, nameText } from "../../../base/words.js";
 import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import type { Service } from "../../../kube/api/services.js";
+import type { WorkloadObject } from "../../../kube/api/workloads.js";
 import { HINT_ANNOTATIONS } from "../../../kube/read/kinds/cluster.js";
 import { targetContainer } from "../../../kube/rules/target-ports.js";
 import { isWorkload, subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { imageName } from "../../../scenario/applications/data-stores.js";
 import { strayBackends } from "../../../scenario/evidence/stray-endpoints.js";
 import { manifestKey, type WrittenObject } from "../../manifests/edits.js";
 import { questionFor } from "../../safety.js";
@@ -14,8 +16,11 @@ import { itemsAt, setMembers } from "../../workloads/remedy.js";
 import { type Alternative, type Fix, fixOf, type Proposal, type Situation } from "../fix.js";
 import { OWN_MANIFESTS } from "../workloads.js";
 
-/** A Service that selects such a label would miss the pods of the next release. */
-const RELEASE_LABEL = /version|revision|hash|chart|track|colou?r/i;
+/** These keys say which part of an application a pod is. Another key, such as `slot`, may differ in the next release. */
+const PART_KEY = /(?:^|[/._-])(?:app|application|component|name|process|role|service|tier|type)$/i;
+/** A Service that selects such a value, as in `role: stable` or `name: web-blue`, would miss a canary or the next release. */
+const RELEASE_VALUE =
+  /(?:^|[._-])(?:active|baseline|blue|canary|current|green|live|preview|primary|stable|v?\d+)(?:$|[._-])/i;
 
 /** The subject is a workload whose Service keeps requests in their zone. */
 export const ALL_ZONES = fixOf((situation) => {
@@ -89,35 +94,56 @@ const withoutStrayPods = ofService((source, service, situation) => {
   const { stray, target } = strayBackends(service, backends) ?? {};
   if (stray === undefined) return undefined;
   const names = listText(stray.map((one) => nameText(subjectOf(one))));
+  const serving = backends.filter((one) => !stray.includes(one));
+  const alike = stray.find((one) => serving.some((other) => startsAlike(one, other, situation)));
   // The other labels of a template can change with each release, and the Service would then select nothing.
-  const [first = {}, ...others] = backends
-    .filter((one) => !stray.includes(one))
-    .map((one) => ("selector" in one ? one.selector.matchLabels : {}));
+  const [first = {}, ...others] = serving.map((one) => ("selector" in one ? one.selector.matchLabels : {}));
   const labels = Object.entries(first).filter(
     ([key, value]) =>
       others.every((own) => own[key] === value) &&
       stray.every(({ template }) => template.labels[key] !== value),
   );
-  const [key, value] = labels.find(([one]) => !RELEASE_LABEL.test(one)) ?? [];
+  const [key, value] = labels.find((one) => PART_KEY.test(one[0]) && !RELEASE_VALUE.test(one[1])) ?? [];
   if (key === undefined)
     return {
-      obstacle: `No label of a selector separates the pods that serve ${name} from those of ${names}.`,
+      obstacle: `No label that every release keeps, such as component, separates the pods that serve ${name} from those of ${names}.`,
     };
   const used = service.ports.find((port) =>
     stray.some(({ template }) => targetContainer(template.spec, port)),
   );
   const text = `May Service ${name} stop selecting the pods of ${names}?`;
+  const objection = used
+    ? `They serve its port ${used.port}, and would need a Service of their own.`
+    : alike &&
+      `${nameText(subjectOf(alike))} has the image and the command of the pods that serve it, so it probably listens too.`;
   return {
     summary: `select only ${key}=${value}`,
     edits: setMembers(source, ["spec", "selector"], { [key]: value }),
     caveats: [`The pods of ${names} then get no requests through it.`],
     questions: [
-      used
-        ? questionFor(text, `They serve its port ${used.port}, and would need a Service of their own.`, true)
+      objection
+        ? questionFor(text, objection, true)
         : questionFor(text, `They do not declare port ${target}, but may listen on it.`, false),
     ],
   };
 });
+
+/** Whether two workloads run the same program, perhaps in different versions, as a canary does. */
+function startsAlike(a: WorkloadObject, b: WorkloadObject, { files }: Situation): boolean {
+  const manifests = files.manifests();
+  const programOf = (one: WorkloadObject): string[] => {
+    const workload = manifests.target(subjectOf(one))?.workload ?? one;
+    return [
+      ...workload.template.spec.containers.map(({ image }) => imageName(image)),
+      ...manifests.configuration
+        .settingsOf(workload)
+        .flatMap(({ name, text, isForStart }) =>
+          (name === "command" || name === "args") && !isForStart ? text : [],
+        ),
+    ];
+  };
+  return isDeepEqual(programOf(a), programOf(b));
+}
 
 export const TARGET_PORT = fixOf(
   ofService((source, service, situation) => {
