@@ -158,6 +158,7 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     lostAnnouncers: main.facts?.lostAnnouncers,
     hasLostAllNodes: main.facts?.hasLostAllNodes,
     uncheckedKind: main.facts?.uncheckedKind,
+    isolatedStore: main.facts?.isolatedStore && subjectText(main.facts.isolatedStore.of),
     isPlaced: isPlacedStore(main.object),
   };
   const share = failedIn(rows) / total;
@@ -272,7 +273,7 @@ function isAlike(a: CauseRow, b: CauseRow): boolean {
 function reasonText({ chain, cause }: Diagnosis): string {
   const isKnown = (root: Root): boolean =>
     root.kind === "maxReplicas" ||
-    (root.kind === "oneReplica" && cause.kind === "allReplicasLost") ||
+    (root.kind === "oneReplica" && (cause.kind === "allReplicasLost" || cause.kind === "partition")) ||
     (root.kind === "needsRunbook" && chain.length === 1);
   const text = chainText(chain.filter((root) => !isKnown(root)));
   return text === "" ? "" : `reason: ${text}`;

@@ -104,6 +104,8 @@ export interface CauseFacts {
   readonly partition?: Partition;
   /** For a partition: set if the pods on the proxies' own side could have answered, with all their calls. */
   readonly canStayLocal?: true;
+  /** For a partition: a store that the requests need, and whose only pod is cut off. No other centre can then serve them. */
+  readonly isolatedStore?: { readonly of: string; readonly holdsData?: true };
   /** For a partition: set if the topology has routing. */
   readonly isRouted?: true;
   /**

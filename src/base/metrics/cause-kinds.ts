@@ -18,6 +18,8 @@ export interface CauseWords {
   readonly lostAnnouncers?: string | undefined;
   readonly hasLostAllNodes?: true | undefined;
   readonly uncheckedKind?: string | undefined;
+  /** It is formatted like `object`. */
+  readonly isolatedStore?: string | undefined;
 }
 
 export interface CauseKind {
@@ -63,10 +65,13 @@ export const CAUSE_KINDS = {
   },
   partition: {
     description: "Proxies sent requests to pods that they could not reach (detail: the proxies' centre).",
-    sentence: ({ object, allDetails, isPlaced }) =>
-      isPlaced
+    sentence: ({ object, allDetails, isPlaced, isolatedStore }) => {
+      if (isolatedStore)
+        return `the only pod of ${isolatedStore} was cut off, and no replica could take over`;
+      return isPlaced
         ? `callers in ${allDetails} could not reach the primary of ${object}`
-        : `proxies in ${allDetails} sent requests to pods of ${object} that they could not reach`,
+        : `proxies in ${allDetails} sent requests to pods of ${object} that they could not reach`;
+    },
     setting: "trafficDistribution",
   },
   packetLoss: {

@@ -3,6 +3,7 @@
 import type { CauseFacts, Partition } from "../../base/metrics/cause-facts.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { storeRulesOf } from "../applications/rules/places.js";
+import { dataStoragesOf } from "../model/data.js";
 import type { Model } from "../model/model.js";
 import { workloadsBehind } from "../requests/workload-replicas.js";
 import type { ClusterStore } from "../store/store.js";
@@ -17,19 +18,32 @@ export function partitionFacts(
   model: Model,
   store: ClusterStore,
   runsIn: (workload: string, centre: number) => boolean,
-): Pick<CauseFacts, "canStayLocal" | "isRouted" | "usersMoveBy"> {
+): Pick<CauseFacts, "canStayLocal" | "isolatedStore" | "isRouted" | "usersMoveBy"> {
   const applicationOf = (workload: string) =>
     storeRulesOf(model).find(({ members }) => members.some((one) => one.workload === workload));
   // Callers on the side that keeps running can use any member, unless only the primary answers.
+  const backends = backendsOfRequest(of, model, store);
   const canStayLocal =
     cutOff === "pods"
       ? applicationOf(object)?.serves !== "primary"
-      : backendsOfRequest(of, model, store).every((workloads) =>
+      : backends.every((workloads) =>
           workloads.some((one) => applicationOf(one) === undefined && runsIn(one, centre)),
         );
+  const isCutOff = (workload: string): boolean =>
+    cutOff === "pods" ? workload === object : cutOff === "proxies" && runsIn(workload, centre);
+  const isolated = dataStoragesOf(model).find(
+    (one) => one.hasOneCopy && backends.flat().includes(one.of) && isCutOff(one.of),
+  )?.of;
   const usersMoveBy = moverOf(of, model);
   return {
     ...(canStayLocal && { canStayLocal }),
+    ...(!canStayLocal &&
+      isolated !== undefined && {
+        isolatedStore: {
+          of: isolated,
+          ...(model.unreplicatedStores?.includes(isolated) && { holdsData: true }),
+        },
+      }),
     ...(model.topology.routing && { isRouted: true }),
     ...(usersMoveBy && { usersMoveBy }),
   };

@@ -74,7 +74,7 @@ const RUNBOOK_MIN_US = 5 * MINUTE;
 /** Explains the requests that failed for one cause. */
 export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
   const run = seenFrom(whole, cause);
-  const object = cause.facts?.operator?.of ?? cause.object;
+  const object = (cause.facts?.operator ?? cause.facts?.isolatedStore)?.of ?? cause.object;
   const atEnd = cause.ongoing ? refusalsToScale(run) : [];
   const conditions = [...new Set([...conditionsDuring(run, cause), ...atEnd])];
   const direct = commitChain(run, cause) ?? chainOf(conditions, cause);
@@ -180,6 +180,8 @@ function chainOf(
 ): Root[] {
   if (facts.shortage !== undefined) return [shortageRoot(object, facts.shortage)];
   if (facts.lastHealthyPod) return [{ kind: "neverReady", lastHealthyPod: facts.lastHealthyPod }];
+  // The users have nowhere to move to.
+  if (facts.isolatedStore !== undefined) return [{ kind: "oneReplica", autoscaler: undefined }];
   const cutOff = facts.partition?.cutOff;
   if (cutOff === "link") return [{ kind: "notRerouted", isRouted: facts.isRouted === true }];
   if (cutOff === "proxies" && facts.canStayLocal !== true)
@@ -292,7 +294,8 @@ function runbookChain(
   if (root !== undefined) return [];
   if (outage === "noCandidate" || outage === "lagAboveLimit" || outage === "fenced")
     return replaces("primary", "promoteReplica", "restoreData");
-  if (outage === "noCopy" || outage === "dataDamaged") return needs("restoreData");
+  if (outage === "noCopy" || outage === "dataDamaged" || outage === "startedEmpty")
+    return needs("restoreData");
   if (outage === "notPromoted") return replaces("cluster", "promoteReplica", "forceQuorum", "restoreData");
   return outage === "noSyncReplica" ? replaces("replica", "relaxReplication") : [];
 }

@@ -1,5 +1,6 @@
 /** Looks up the remedies for a diagnosis. Its root selects the entry, or its cause if it has no root. */
 
+import type { CauseFacts } from "../../base/metrics/cause-facts.js";
 import type { Cause, CauseRow } from "../../base/metrics/causes.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { subjectText } from "../../base/words.js";
@@ -79,11 +80,18 @@ function partsOf({ chain, cause, damage }: Diagnosed, words: Words): Remedies[] 
 
 function wordsOf({ object, cause, field }: Diagnosed, causes: RunCauses): Words {
   const { detail = "", effect = "noReadyPod", facts: own = {} } = cause ?? {};
-  // The other facts describe the application, and not its operator.
-  const facts = own.operator ? { replicas: own.operator.replicas } : own;
+  const facts = factsOfObject(own);
   const services = cause && "fromUs" in cause && { service: cause.of, callee: cause.via ?? cause.of };
   const { kind } = parseSubject(object);
   return { object: subjectText(object), kind, detail, effect, facts, field, causes, ...services };
+}
+
+/** If an operator or a store is blamed in place of the cause's own object, the other facts do not describe it. */
+function factsOfObject(facts: CauseFacts): CauseFacts {
+  const { operator, isolatedStore, partition } = facts;
+  if (operator) return { replicas: operator.replicas };
+  if (isolatedStore === undefined || partition === undefined) return facts;
+  return { replicas: 1, partition, ...(isolatedStore.holdsData && { holdsData: true }) };
 }
 
 function remediesOfRoot<Kind extends Root["kind"]>(

@@ -33,6 +33,7 @@ export function causeText(cause: Cause): string {
     lostAnnouncers: facts?.lostAnnouncers,
     hasLostAllNodes: facts?.hasLostAllNodes,
     uncheckedKind: facts?.uncheckedKind,
+    isolatedStore: facts?.isolatedStore && subjectText(facts.isolatedStore.of),
   });
   return withCluster(clause, cause, true);
 }

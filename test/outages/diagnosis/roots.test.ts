@@ -115,6 +115,24 @@ describe("the diagnosis", () => {
     expect([cause?.sentence, cause?.remedy]).toMatchSnapshot();
   });
 
+  it.each([
+    [1, "oneReplica", "the only pod of"],
+    [2, "usersCutOff", "proxies in"],
+  ])("explains the isolation of a store with %i replicas by %s", (replicas, root, words) => {
+    const parts = {
+      nodes: [2, 1, 1],
+      objects: [...app("web", { replicas: 3, pod: spread("web") }), ...app("db", { replicas, pod: IN_A })],
+      workload: ["calls: [{ from: deployment/default/web, to: default/db }]"],
+      spec: [
+        "applications: { rules: [{ of: deployment/default/db, profile: mongodb }] }",
+        "failures: [{ kind: isolate, scope: { zone: a }, at: 2m }]",
+      ],
+    };
+    const cause = rankCauses([run(parts)]).find(({ kind }) => kind === "partition");
+    expect(cause).toMatchObject({ roots: [root], clause: expect.stringContaining(words) });
+    expect(cause?.remedy.includes("Deployment db")).toBe(replicas === 1);
+  });
+
   it("names minDomains if the cluster has too few zones", () => {
     const objects = app("web", { replicas: 3, pod: spread("web", "minDomains: 3") });
     const { conditions = [] } = run({ nodes: [2, 2], objects });
