@@ -69,6 +69,9 @@ export interface FixVerdict extends Pick<Solution, "label" | "meetsObjectives" |
 /**
  * The goal is `pass` if an objective is threatened, or if something is required and a harm prevents the PASS, such as a Pending
  * pod or a risky setting. No change settles a reason such as an untested failure, so that leaves the goal `gain`.
+ *
+ * The exception is a scenario that promises more than its manifests do, such as a backup that nothing takes. A gain, such as a
+ * shorter interval, would then improve something that does not exist.
  */
 export function goalFor(results: VersionResults): FixGoal {
   const { whole } = results;
@@ -80,7 +83,8 @@ export function goalFor(results: VersionResults): FixGoal {
       isCorrectableSetting(reason, results) ||
       (harmKindOf(reason) !== undefined && !isUnboundedHarm(reason)),
   );
-  return hasFixableHarm && requiresAnything(requirementsIn(whole)) ? "pass" : "gain";
+  const isContradicted = whole.unmodelled?.some(({ warning }) => warning === "optimisticSetting") === true;
+  return (hasFixableHarm || isContradicted) && requiresAnything(requirementsIn(whole)) ? "pass" : "gain";
 }
 
 export function recommend(
