@@ -14,6 +14,8 @@ export interface StoreTraits {
   readonly dataStorages?: readonly StoredData[];
   /** Those with clients that wait for no replica. */
   readonly storesWithAsyncClients?: readonly string[];
+  /** The settings that keep an application from waiting for a replica, although it is set up for that. */
+  readonly asyncSettings?: readonly { readonly of: string; readonly settings: readonly string[] }[];
   /** The applications that wait for some replicas. */
   readonly syncStores?: readonly SyncStore[];
   readonly storage?: Model["storage"];
@@ -40,6 +42,9 @@ export interface StandbyStore {
 }
 
 export function storeTraitsOf(model: Model): StoreTraits {
+  const asyncSettings = (model.applications ?? []).flatMap(({ name, asyncSettings: settings }) =>
+    settings ? { of: name, settings } : [],
+  );
   return {
     asyncOnlyStores: model.applications?.flatMap(({ name, isAsyncOnly }) => (isAsyncOnly ? name : [])) ?? [],
     quorumStores:
@@ -49,6 +54,7 @@ export function storeTraitsOf(model: Model): StoreTraits {
     storesWithAsyncClients:
       model.applications?.flatMap((application) => (application.unreplicatedUs ? application.name : [])) ??
       [],
+    ...(asyncSettings.length > 0 && { asyncSettings }),
     dataStorages: dataStoragesOf(model),
     syncStores: syncStoresOf(model),
     ...(model.storage && { storage: model.storage }),

@@ -143,6 +143,9 @@ const front = (spec: object): FixCase =>
   );
 
 const postgres = (spec?: Fields) => db(store.cloudNativePg(spec), { service: "db-rw" });
+const LOCAL_COMMIT = postgres({
+  postgresql: { synchronous: { method: "any", number: 1 }, parameters: { synchronous_commit: "local" } },
+});
 const ONE_INSTANCE = postgres({ instances: 1, affinity: undefined });
 const RESTORED_INSTANCE = inScenario(
   setting.restoredStore(store.cloudNativePg({ instances: 1 }), { service: "db-rw" }),
@@ -372,6 +375,7 @@ export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
     "a ConfigMap": producer("Deployment", {}),
     "an immutable ConfigMap": producer("Deployment", { immutable: true }),
     "Patroni's parameters": db(store.spilo("postgresql: { parameters: { synchronous_commit: off } }")),
+    CloudNativePG: LOCAL_COMMIT,
   },
   syncStandby: {
     "two clusters": db(store.spilo(), {
@@ -390,6 +394,7 @@ export const FIX_CASES: Readonly<Record<ListedFix, Cases>> = {
     "a quorum of all": db(store.redis("--min-replicas-to-write 2", { REDIS_SENTINEL_QUORUM: "3" })),
   },
   storeSetting: {
+    "a local commit": LOCAL_COMMIT,
     "a classic queue": db(store.classicQueues, {
       applications: { rules: [{ of: DB, profile: "rabbitmq" }] },
     }),

@@ -99,6 +99,31 @@ it.each([
   expect(found.at(-1)?.text.includes("setup and web")).toBe(isPinned);
 });
 
+describe("synchronous_commit=local in a synchronous Cluster", () => {
+  const synchronous = { method: "any", number: 1 };
+  const withSpec = (parameters: object, spec: object = {}) =>
+    scenario(cloudNativePg({ postgresql: { synchronous, parameters }, ...spec }), { service: "db-rw" });
+
+  it("is corrected in its parameters", async () => {
+    const found = await offered("confirmedWrites", withSpec({ synchronous_commit: "local" }), DB);
+    expect(found).toMatchObject([{ values: ["on"], safety: "safe" }]);
+  });
+
+  it("is left to people in a script that has run already", async () => {
+    const postInitSQL = ["ALTER ROLE app SET synchronous_commit = local"];
+    const text = withSpec({}, { bootstrap: { initdb: { postInitSQL } } });
+    expect(await offered("confirmedWrites", text, DB)).toEqual([]);
+    const [found] = await offered("storeSetting", text, DB);
+    expect(found?.text).toMatch(/^By hand.*synchronous_commit/);
+    const { model } = (await present(found, "it is offered").candidate.files.compile()).compiled;
+    expect(model.applications?.[0]?.replication.confirmations).toBe(1);
+  });
+
+  it.each(["confirmedWrites", "storeSetting"] as const)("is all that %s changes", async (fix) => {
+    expect(await offered(fix, withSpec({ synchronous_commit: "remote_apply" }), DB)).toEqual([]);
+  });
+});
+
 it("leaves the version of an image without a tag to people", async () => {
   const found = await offered("pullPolicy", designs.initImage("busybox"));
   expect(found.map(({ candidate, safety }) => (candidate.hasWorkByHand() ? "by hand" : safety))).toEqual([

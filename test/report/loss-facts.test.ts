@@ -34,6 +34,18 @@ describe("lost writes", () => {
     expect(sentenceOf({ replicas: 2, waitsForAll: true })).not.toContain("nearest");
   });
 
+  it.each([
+    ["a failover", []],
+    ["two writers", [row("twoWriters")]],
+    ["a smart shutdown", [{ ...row("twoWriters"), facts: { isSmartShutdown: true } } as const]],
+  ])("after %s are explained by the setting that defeats the replication", (_, conditions) => {
+    const setting = "synchronous_commit=local";
+    expect(causeOf({ conditions }, { asyncSettings: [{ of: DB, settings: [setting] }] })).toEqual({
+      sentence: expect.stringContaining(setting),
+      remedy: expect.stringContaining(setting),
+    });
+  });
+
   it.each<[string, RegExp, ConditionRow[], Partial<ScenarioResults>]>([
     ["an asynchronous standby", /synchronously/, [], standby],
     ["a synchronous store", /replication.replicas(?!.*mode sync)/, [], sync()],

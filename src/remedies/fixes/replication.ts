@@ -9,7 +9,14 @@ import { synchronousCopies } from "./data.js";
 import { fixOf, type Proposal } from "./fix.js";
 import { editsPatroniBootstrap } from "./manual-steps.js";
 import { placedMode } from "./placed-stores.js";
-import { patroniEdits, patroniSteps, rewritten, values, withVariables } from "./setting-text.js";
+import {
+  patroniEdits,
+  patroniSteps,
+  rewritten,
+  rewrittenFields,
+  values,
+  withVariables,
+} from "./setting-text.js";
 import { ofStore, resourceOf, type Store, type StoreChange } from "./store.js";
 
 type Mode = "sync" | "semiSync";
@@ -93,13 +100,12 @@ export const CONFIRMED_WRITES = fixOf(
         ),
       ) ?? []
     ).flatMap(({ from }) => manifests.target(subjectOf(from)) ?? []);
-    const edits = rewritten(
-      [...targets, ...clients],
-      values({ [pattern]: (old) => (weak.test(old) ? strong : old) }),
-    );
-    if (edits === undefined) return undefined;
+    const rewrite = values({ [pattern]: (old) => (weak.test(old) ? strong : old) });
+    const ofResource = rewrittenFields(targets, setting, rewrite);
+    const edits = [...ofResource, ...(rewritten([...targets, ...clients], rewrite) ?? [])];
+    if (edits.length === 0) return undefined;
     return {
-      summary: `${setting}=${strong} for its clients`,
+      summary: `${setting}=${strong}${edits.length > ofResource.length ? " for its clients" : ""}`,
       cost: COSTS.sync,
       edits,
       rule: {},

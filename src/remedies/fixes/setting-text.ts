@@ -1,7 +1,7 @@
 /** Edits the variables, arguments and files in which scenario/applications/settings reads a store's settings. Secrets stay as they are. */
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
+import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.js";
 import { nameText } from "../../base/words.js";
-import { type Edit, keyOfManifest } from "../manifests/edits.js";
+import { type Edit, keyOfManifest, type WrittenObject } from "../manifests/edits.js";
 import type { FixTarget } from "../manifests/targets.js";
 import { itemsAt, setMembers } from "../workloads/remedy.js";
 import { AFTER, PATRONI_DCS } from "./manual-steps.js";
@@ -29,6 +29,21 @@ export function rewritten(targets: readonly FixTarget[], rewrite: Rewrite): Edit
     }),
   );
   return places.length === 0 ? undefined : places.flat();
+}
+
+/**
+ * The same for the fields of an operator's resource that have the name of the setting, at any depth of its `spec`. A setting
+ * within another text stays, because a statement of a bootstrap script has no effect on a store that exists.
+ */
+export function rewrittenFields(targets: readonly FixTarget[], name: string, rewrite: Rewrite): Edit[] {
+  const editsAt = (source: WrittenObject, path: readonly string[]): Edit[] =>
+    Object.entries(mappingAt(source.manifest, ...path)).flatMap(([key, old]) => {
+      if (key !== name) return editsAt(source, [...path, key]);
+      const value = rewrite(`${key}=${old}`)?.slice(key.length + 1);
+      return value === undefined || value === String(old) ? [] : setMembers(source, path, { [key]: value });
+    });
+  const resources = targets.flatMap(({ source, manager }) => (source && manager !== undefined ? source : []));
+  return [...new Set(resources)].flatMap((source) => editsAt(source, ["spec"]));
 }
 
 /** Replaces the values of settings outside comments. In each name, which is a pattern, `_` stands for any separator or none. */

@@ -3,7 +3,7 @@
 import { CAUSES, type ConditionRow } from "../../base/metrics/conditions.js";
 import type { DamageFacts } from "../../base/metrics/damage-facts.js";
 import { parseSubject } from "../../base/metrics/subject.js";
-import { capitalised, nameText } from "../../base/words.js";
+import { capitalised, listText, nameText } from "../../base/words.js";
 import type { DataStorage } from "../../cluster/applications/rules/model.js";
 import type { DiagnosedRun } from "../../outages/diagnosis/types.js";
 import type { StoreTraits, SyncStore } from "../../outages/store-traits.js";
@@ -124,14 +124,18 @@ function twoWriters(of: string, conditions: readonly ConditionRow[], stores: Sto
   const name = nameText(of);
   const rows = conditions.filter((one) => one.of === of);
   const shutdown = rows.find(({ facts }) => facts?.isSmartShutdown);
-  if (shutdown !== undefined)
-    return [
-      `The isolated primary of ${name} in ${shutdown.detail} let its open sessions write while it shut down.`,
-      worded("Set `smartShutdownTimeout: 0` in the Cluster. To lose no writes, replicate synchronously.", [
-        fix("smartShutdown"),
-        fix("syncReplication"),
-      ]),
-    ];
+  if (shutdown !== undefined) {
+    const sentence = `The isolated primary of ${name} in ${shutdown.detail} let its open sessions write while it shut down.`;
+    return (
+      byAsyncSetting(of, sentence, stores) ?? [
+        sentence,
+        worded("Set `smartShutdownTimeout: 0` in the Cluster. To lose no writes, replicate synchronously.", [
+          fix("smartShutdown"),
+          fix("syncReplication"),
+        ]),
+      ]
+    );
+  }
   const rival = rows.find(({ condition }) => condition === "twoWriters");
   if (rival === undefined) return undefined;
   const sentence = `The old members of ${name} in ${rival.detail} could still accept writes.`;
@@ -153,6 +157,8 @@ function twoWriters(of: string, conditions: readonly ConditionRow[], stores: Sto
     ];
   const sync = stores.syncStores?.find((one) => one.of === of);
   if (sync !== undefined) return [sentence, syncRemedy(sync)];
+  const bySetting = byAsyncSetting(of, sentence, stores);
+  if (bySetting !== undefined) return bySetting;
   const isAsyncOnly = stores.asyncOnlyStores?.includes(of);
   return [
     sentence,
@@ -192,6 +198,8 @@ function missingWrites(
   if (standby?.centres.includes(row?.detail ?? "")) return [sentence, STANDBY_REMEDIES[standby.sync]];
   // Without a rate of writes, no row names the copy. Replicas that confirm writes do not lag as a standby does.
   if (row === undefined && sync && standby?.sync === "placed") return [sentence, STANDBY_REMEDIES.placed];
+  const bySetting = byAsyncSetting(of, sentence, stores);
+  if (bySetting !== undefined) return bySetting;
   if (stores.storesWithAsyncClients?.includes(of))
     return [
       `A leader of ${name} acknowledged writes that no replica had yet.`,
@@ -218,6 +226,21 @@ function missingWrites(
       "Replicate synchronously to a copy that survives this failure. Writes can then stop while too few copies are left.",
       [fix("confirmedWrites"), fix("syncReplication"), fix("dataMember")],
     ),
+  ];
+}
+
+/** Adds the setting that defeats the store's synchronous replication to the `sentence` about the loss, if there is one. */
+function byAsyncSetting(of: string, sentence: string, { asyncSettings }: StoreTraits): Loss | undefined {
+  const { settings } = asyncSettings?.find((one) => one.of === of) ?? {};
+  if (settings === undefined) return undefined;
+  const names = listText(settings);
+  return [
+    `${sentence} With ${names}, writes do not wait for a replica.`,
+    worded(`Change ${names}, so that writes wait for a replica. They can then stop while too few are left.`, [
+      fix("confirmedWrites"),
+      fix("syncReplication"),
+      fix("storeSetting"),
+    ]),
   ];
 }
 

@@ -85,6 +85,9 @@ export function compileApplications(
     checkReplication(application, problems);
     checkConfiguration(application, problems);
     const barring = election === "none" && simulated.find(({ overriddenBy }) => overriddenBy === "election");
+    const asyncSettings = simulated.flatMap(({ setting, overriddenBy }) =>
+      overriddenBy === "replication" && settings.replication?.mode === "async" ? setting : [],
+    );
     const model: ApplicationModel = {
       name: (members.find(({ role }) => ROLES[role].canLead) ?? members[0])?.workload.subject ?? "",
       ...(profile === undefined ? {} : { profile: profile.name }),
@@ -124,6 +127,7 @@ export function compileApplications(
       primaryIn: centresOf(application, settings, topology, problems),
       ...(firstPrimary === undefined ? {} : { firstPrimary }),
       replication: replicationOf(shards ? { serves: "primary" } : settings, derived),
+      ...(asyncSettings.length > 0 && { asyncSettings }),
       ...(unreplicatedUs > 0 && { unreplicatedUs }),
       reportsData: serves === "primary" || shards !== undefined,
       ...(profile?.asyncOnly === true && { isAsyncOnly: true }),

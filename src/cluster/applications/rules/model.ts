@@ -63,6 +63,8 @@ export interface ApplicationModel {
   readonly hasDefaultLag?: true;
   /** The product's setting that has switched its failover off, in words. Only the diagnosis reads it. */
   readonly noFailoverSetting?: string;
+  /** The same for the settings because of which its writes wait for no replica, although it is set up for that. */
+  readonly asyncSettings?: readonly string[];
   /** The part of the detection time that is CloudNativePG's `failoverDelay`. Only the diagnosis reads it. */
   readonly failoverDelayUs?: Micros;
   /** The time from then until the new leader serves, in µs. */

@@ -3,8 +3,11 @@
  * be declared again, and a seal must be migrated.
  */
 import { listText, nameText } from "../../../base/words.js";
+import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
+import type { Model } from "../../../cluster/model/model.js";
 import { compile } from "../../../scenario/compile/compile.js";
-import { fixOf } from "../fix.js";
+import type { EditedFiles } from "../files.js";
+import { type Change, fixOf, type Situation } from "../fix.js";
 import { ruleOf, storeIn } from "../store.js";
 
 interface Correction {
@@ -33,6 +36,13 @@ const CORRECTIONS: readonly Correction[] = [
     assumes: "each queue has a replica on every member",
   },
   {
+    setting: /^synchronous_commit=/,
+    summary: "set synchronous_commit to on",
+    step: "Set synchronous_commit to on for the server, its roles and its clients.",
+    cost: "Writes then wait for the disk and for any synchronous standby.",
+    assumes: "no session overrides it",
+  },
+  {
     setting: /^priority=0 for /,
     summary: "give its secondaries a priority above 0",
     step: "Give each member that may become the primary a priority above 0. The highest priority is still preferred.",
@@ -41,10 +51,10 @@ const CORRECTIONS: readonly Correction[] = [
   },
 ];
 
-export const CORRECTED_SETTING = fixOf(({ files, subject, root }) => {
-  // The run of a worse reading simulates the setting, so its model no longer lists it.
-  const { parsed, from } = files.edited();
-  const { applications = [], storeRisks = [] } = compile(parsed, from).compiled?.model ?? {};
+export const CORRECTED_SETTING = fixOf(harmfulSetting, asyncSetting);
+
+function harmfulSetting({ files, subject, root }: Situation): Change | undefined {
+  const { applications = [], storeRisks = [] } = modelOf(files) ?? {};
   const risks = root ? [] : storeRisks.filter(({ of, client }) => subject === of || subject === client);
   const doubted = risks.filter(({ worse }) => worse !== undefined);
   const candidates = doubted.length > 0 ? doubted : risks;
@@ -54,7 +64,27 @@ export const CORRECTED_SETTING = fixOf(({ files, subject, root }) => {
   const found = root
     ? [application.noFailoverSetting ?? []].flat()
     : candidates.flatMap(({ of, setting }) => (of === owner ? setting : []));
-  const settings = [...new Set(found)];
+  return correctionOf(files, application, owner, [...new Set(found)]);
+}
+
+/** For a setting that no patch can reach, as in a Secret. */
+function asyncSetting({ files, subject, root }: Situation): Change | undefined {
+  const application = root ? undefined : modelOf(files)?.applications?.find(({ name }) => name === subject);
+  return application && correctionOf(files, application, subject, application.asyncSettings ?? []);
+}
+
+/** The run of a worse reading simulates the setting, so the model of that run no longer lists it. */
+function modelOf(files: EditedFiles): Model | undefined {
+  const { parsed, from } = files.edited();
+  return compile(parsed, from).compiled?.model;
+}
+
+function correctionOf(
+  files: EditedFiles,
+  application: ApplicationModel,
+  owner: string,
+  settings: readonly string[],
+): Change | undefined {
   if (settings.length === 0) return undefined;
   const [name, path] = [nameText(owner), ruleOf(files, application)];
   const corrected = [...(storeIn(files, application).settings.corrected ?? []), ...settings];
@@ -73,7 +103,7 @@ export const CORRECTED_SETTING = fixOf(({ files, subject, root }) => {
     assumes: listText(all.map(({ assumes }) => assumes)),
     isWorkByHand: true,
   };
-});
+}
 
 function knownCorrection(setting: string): Correction[] {
   return CORRECTIONS.filter((correction) => correction.setting.test(setting));
