@@ -47,7 +47,7 @@ export function shortageExposures(
   cluster: ScreenedCluster,
   shortages: readonly LossShortage[],
 ): PlaceExposure[] {
-  return shortages.flatMap(({ pendingPods, daemons = [], stopped, ...loss }) => {
+  return shortages.flatMap(({ pendingPods, daemons = [], stopped, race, ...loss }) => {
     const place = placeOfLoss(loss, cluster.division);
     if (place === undefined) return [];
     const unplaced = (of: string) =>
@@ -78,12 +78,25 @@ export function shortageExposures(
         isRace: true,
       }),
     );
-    if (!cluster.countsPods || pendingPods === 0) return [...ofWorkloads, ...ofDaemons];
-    const size = cluster.layout.length;
+    const ofCluster = (count: number): PlaceExposure => ({
+      ...unplaced("cluster"),
+      count,
+      size: cluster.layout.length,
+      amount: count,
+      weight: WEIGHTS.role,
+    });
+    // Each run tries the race of all its losers, so they share one exposure.
+    const ofRace = race && {
+      ...ofCluster(race.pendingPods),
+      ...cluster.locate("race", place),
+      workloads: race.losers,
+      isRace: true,
+    };
     return [
       ...ofWorkloads,
       ...ofDaemons,
-      { ...unplaced("cluster"), count: pendingPods, size, amount: pendingPods, weight: WEIGHTS.role },
+      ...(cluster.countsPods && pendingPods > 0 ? [ofCluster(pendingPods)] : []),
+      ...(ofRace ? [ofRace] : []),
     ];
   });
 }

@@ -104,6 +104,7 @@ export async function startSampler(
       hasHistory,
       omitsNewClusters: inNewCluster === undefined,
       countsPods: screening.countsPods,
+      countedPods: screening.countedPods,
       ...(!unoptimised && {
         shortages: { inNewCluster: lostNodes(inNewCluster), afterHistory: lostNodes(afterHistory) },
       }),

@@ -7,10 +7,12 @@ import type { Model } from "../../cluster/model/model.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLocalRouting } from "../../outages/loss-screening.js";
 import type { PodLayout } from "../../placement/sampling/placer.js";
+import type { CountedPods } from "../../placement/sampling/races.js";
 import type { SampledPlacement } from "../../placement/sampling/samples.js";
 import type { MovableWorkload, StartedCluster } from "../../placement/sampling/started-cluster.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { crowdingExposures, pendingExposures, shortageExposures } from "./capacity-exposures.js";
+import { countedPodsOf } from "./counted-pods.js";
 import { type CpuSizes, cpuSizesOf } from "./crowding.js";
 import type { PlaceExposure, ScreenedCluster } from "./exposures.js";
 import { groupExposures } from "./group-exposures.js";
@@ -29,6 +31,8 @@ interface ClusterContents {
 export class Screening {
   /** Whether it matters how many pods are left. For an RTO or a loss of data, it matters only whether enough are left to serve. */
   readonly countsPods: boolean;
+  /** For each cluster, the pods whose race for the last free capacity is worth several runs. */
+  readonly countedPods: readonly CountedPods[];
   readonly #model: Model;
   readonly #clusters: readonly ClusterContents[];
   readonly #hasLocalRouting: boolean;
@@ -49,6 +53,9 @@ export class Screening {
         cpuSizes: model.load && cpuSizesOf(model, workloads),
       };
     });
+    this.countedPods = this.#clusters.map(({ workloads, groups }) =>
+      countedPodsOf(model, objectives, workloads, groups),
+    );
   }
 
   /** Returns the exposures by their place. Among those of equal weight, the first is blamed, so their order matters. */

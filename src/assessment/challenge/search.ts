@@ -14,8 +14,10 @@
  */
 
 import { greatest, sum } from "d3-array";
+import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import { wasDownBefore } from "../../outages/recovery-time.js";
+import { RACE_WINS } from "../../placement/sampling/races.js";
 import type { SampledPlacement } from "../../placement/sampling/samples.js";
 import { culpritsOf } from "./culprits.js";
 import { isFatal, isSerious, type PlaceExposure } from "./exposures.js";
@@ -49,14 +51,8 @@ const ATTEMPTS_MAX = 2;
 /** The limit for each pass, apart from won races. The serious suspects that are left then are reported as untried. */
 const RUNS_MAX = 12;
 
-/** A race that is lost one time in three is won this often in a row with a probability of 4 %. */
-const RACE_WINS = 8;
-
-/**
- * The same for a race that is lost one time in eight. A workload is left without pods only if each of its replacements comes
- * too late, which is rarer, and lasts until the repair.
- */
-const FATAL_RACE_WINS = 24;
+/** A DaemonSet's pod that is preempted one time in three is spared this often in a row with a probability of 4 %. */
+const PREEMPTION_WINS = 8;
 
 /** Divides the score of a placement with a known culprit. It misses anyway, which can hide what its other suspects do. */
 const MASKED_PENALTY = 1000;
@@ -76,9 +72,10 @@ export class FamilySearch {
   readonly #raceWins = new Map<string, number>();
   readonly #simulated = new WeakSet<SuspectPlacement>();
   #candidates: SuspectPlacement[] = [];
-  /** The runs of this pass, and those of them that have won a fatal race. */
+  /** The runs of this pass, and those of them that have won a race for all pods of a workload, or only one for some. */
   #runCount = 0;
   #fatalRaceRunCount = 0;
+  #partialRaceRunCount = 0;
 
   constructor(family: FailureFamily, screening: Screening) {
     this.family = family;
@@ -99,10 +96,11 @@ export class FamilySearch {
     this.#attempts.clear();
     this.#runCount = 0;
     this.#fatalRaceRunCount = 0;
+    this.#partialRaceRunCount = 0;
     this.#candidates = placements.flatMap((sample, index) =>
       [...this.#exposuresOf(sample)].flatMap(([place, exposures]) => {
         const suspects = this.#suspectsAmong(exposures);
-        const placement = suspects.some(isFatalRace) ? withRunSeed(sample, index) : sample;
+        const placement = suspects.some(isCapacityRace) ? withRunSeed(sample, index) : sample;
         return suspects.length > 0 ? { placement, place, suspects, failure: this.family.aimedAt(place) } : [];
       }),
     );
@@ -110,8 +108,15 @@ export class FamilySearch {
 
   /** Returns the candidate to simulate next, or undefined if the pass is over. Of equal candidates, the first offered wins. */
   next(): SuspectPlacement | undefined {
-    if (this.#runCount >= RUNS_MAX + Math.min(this.#fatalRaceRunCount, FATAL_RACE_WINS)) return undefined;
-    const worst = new HighestAmounts(this.#candidates.flatMap((candidate) => this.#suspectsToTry(candidate)));
+    // Each workload can have a fatal race of its own, whereas a place has only one other.
+    const freeRunCount = Math.min(this.#fatalRaceRunCount, RACE_WINS) + this.#partialRaceRunCount;
+    if (this.#runCount >= RUNS_MAX + freeRunCount) return undefined;
+    // A race goes on with lower amounts once the placements with the highest have been simulated.
+    const worst = new HighestAmounts(
+      this.#candidates.flatMap((candidate) =>
+        this.#suspectsToTry(candidate).filter(({ isRace }) => !(isRace && this.#simulated.has(candidate))),
+      ),
+    );
     const scoreOf = (candidate: SuspectPlacement): number => {
       const atTheirWorst = this.#suspectsToTry(candidate).filter(
         ({ key, amount }) => amount === worst.of(key),
@@ -179,11 +184,12 @@ export class FamilySearch {
   #recordHarmless(tested: readonly PlaceExposure[], result: TrialResult): void {
     for (const { key, isRace } of tested) if (isRace) increment(this.#raceWins, key);
     if (tested.some(isFatalRace)) this.#fatalRaceRunCount++;
+    else if (tested.some(isCapacityRace)) this.#partialRaceRunCount++;
     this.#harmless.raise(
       tested.filter(
         (suspect) =>
           !suspect.isRace ||
-          this.#raceWins.get(suspect.key) === winsToClear(suspect) ||
+          present(this.#raceWins.get(suspect.key), "its win was counted") >= winsToClear(suspect) ||
           wasPreempted(suspect, result),
       ),
     );
@@ -247,8 +253,12 @@ class HighestAmounts {
   }
 }
 
+function isCapacityRace({ kind, isRace }: PlaceExposure): boolean {
+  return kind === "unplaced" && isRace === true;
+}
+
 function isFatalRace(exposure: PlaceExposure): boolean {
-  return exposure.isRace === true && isFatal(exposure);
+  return isCapacityRace(exposure) && isFatal(exposure);
 }
 
 /**
@@ -260,7 +270,7 @@ function withRunSeed(placement: SampledPlacement, index: number): SampledPlaceme
 }
 
 function winsToClear(race: PlaceExposure): number {
-  return isFatal(race) ? FATAL_RACE_WINS : RACE_WINS;
+  return isCapacityRace(race) ? RACE_WINS : PREEMPTION_WINS;
 }
 
 function increment(counts: Map<string, number>, key: string): void {

@@ -90,7 +90,10 @@ export function secondsUntilCapacity(outcome: PolicyOutcome, recovery: RequiredR
 }
 
 /** For a pattern that names pods, the workload is represented by its first pod. */
-export function mayStayPending(workload: string, { allowPending }: RequiredRecovery): boolean {
+export function mayStayPending(
+  workload: string,
+  { allowPending }: Pick<RequiredRecovery, "allowPending">,
+): boolean {
   const name = qualifiedName(workload);
   return podSelection(allowPending)(`${name}-0`, name);
 }

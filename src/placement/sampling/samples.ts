@@ -10,6 +10,7 @@ import { HARD_ORDERS } from "../orders.js";
 import { settleDescheduler } from "./descheduling.js";
 import { buildInOrder, canHave, HISTORIES } from "./histories.js";
 import type { PodLayout } from "./placer.js";
+import { type CountedPods, RACE_WINS } from "./races.js";
 import { Rehearsal } from "./rehearsal.js";
 import type { AssignedRoles } from "./roles.js";
 import {
@@ -54,6 +55,8 @@ export interface SampleOptions {
   /** Set if the samples of new clusters have been taken already. Each history still begins with one. */
   readonly omitsNewClusters?: boolean;
   readonly countsPods: boolean;
+  /** For each cluster. Without it, only a race for all pods of a workload is found. */
+  readonly countedPods?: readonly CountedPods[];
   /**
    * Whether a sample needs its shortage after this loss, which takes a copy of the cluster. Without it, every loss is
    * rehearsed, even one that counting decides.
@@ -110,7 +113,8 @@ export function samplingSteps(
   started: readonly StartedCluster[],
   options: SampleOptions,
 ): (() => SampledPlacement[])[] {
-  const { model, policy, registry, hasHistory, omitsNewClusters, countsPods, needsShortage } = options;
+  const { model, policy, registry, hasHistory, omitsNewClusters, countsPods, countedPods, needsShortage } =
+    options;
   const workloads = started.flatMap((one) => one.workloads);
   const size = workloads.reduce((sum, { replicas }) => sum + replicas.length, 0);
   if (size === 0) return [];
@@ -147,6 +151,7 @@ export function samplingSteps(
         drains,
         (loss, nodes) =>
           needsShortage === undefined || (needsShortage(loss, history) && !proofs[cluster]?.survives(nodes)),
+        countedPods?.[cluster],
       ),
     }));
     // The update has moved no pod, so anything else that the sample shows is true of a new cluster.
@@ -181,11 +186,22 @@ export function samplingSteps(
     const built = after("new", countOf("new") + index, empty, (one) => buildInOrder(one, order));
     return built ? [built.sample] : [];
   });
-  return omitsNewClusters ? rehearsed : [...starts, ...rehearsed, ...hard];
+  // A simulated start has no shortages, and pinned pods have no other sample, but their replacements can race all the same.
+  const racing = () => {
+    const sample = after("new", 0, actual, () => {})?.sample;
+    return sample && hasRace(sample) ? range(RACE_WINS).map(() => sample) : [];
+  };
+  return omitsNewClusters ? rehearsed : [...starts, ...rehearsed, ...hard, ...(isRehearsed ? [] : [racing])];
 }
 
 export function simplestFirst(samples: readonly SampledPlacement[]): SampledPlacement[] {
   return samples.toSorted((a, b) => SIMPLEST_FIRST.indexOf(a.history) - SIMPLEST_FIRST.indexOf(b.history));
+}
+
+function hasRace({ clusters }: SampledPlacement): boolean {
+  return clusters
+    .flatMap(({ shortages = [] }) => shortages)
+    .some(({ race, stopped }) => race !== undefined || stopped.some(({ isRace }) => isRace));
 }
 
 /** Nodes that join late and manual actions decide a placement too, and only a simulation has them. */

@@ -6,14 +6,22 @@ import { nodeNamesOf } from "../../cluster/failures/failure-targets.js";
 import type { Model } from "../../cluster/model/model.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
 import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.js";
-import { afterLoss } from "../after-loss.js";
+import { afterLoss, type PodOrder } from "../after-loss.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "../cluster.js";
 import { Counting, slotsOn } from "../counting.js";
 import { fateOnFailedNode } from "../displacement.js";
 import { isDaemonPod } from "../nodes.js";
-import { differInSize } from "../orders.js";
+import { differInSize, HARD_ORDERS } from "../orders.js";
 import { pendingPods } from "../schedule.js";
 import { type PreemptedDaemons, preemptedDaemons } from "./daemon-updates.js";
+import {
+  type CapacityRace,
+  type CountedPods,
+  type LeftPods,
+  NO_COUNTED_PODS,
+  ordersAround,
+  raceIn,
+} from "./races.js";
 import type { Rehearsal } from "./rehearsal.js";
 
 /** The loss of the nodes that share a label with `node`. */
@@ -28,6 +36,8 @@ export interface LossShortage extends DomainLoss {
   readonly daemons?: readonly PreemptedDaemons[];
   /** The workloads that can be left without any pod. In a race, that depends on which replacements come first. */
   readonly stopped: readonly { readonly workload: string; readonly isRace: boolean }[];
+  /** Set if that order also decides how many pods a workload gets back, and their number counts. */
+  readonly race?: CapacityRace;
 }
 
 /** The nodes that are drained when others are lost, by the sorted names of those. */
@@ -36,12 +46,13 @@ export type Drains = ReadonlyMap<string, readonly string[]>;
 /** Each loss takes a copy of the cluster, so only the nodes and racks with the least free capacity around them are tried. */
 const MACHINES_MAX = 3;
 
-/** Without `countsPods`, only the losses that take every pod of a Deployment matter. */
+/** Without `countsPods`, only the losses that take every pod of a Deployment, or a quorum, matter. */
 export function shortagesOf(
   rehearsal: Rehearsal,
   countsPods: boolean,
   drains: Drains,
   isWanted: (loss: DomainLoss, nodes: readonly string[]) => boolean = () => true,
+  counted: CountedPods = NO_COUNTED_PODS,
 ): LossShortage[] {
   const { cluster, started } = rehearsal;
   const keysOf = new Map(
@@ -54,6 +65,8 @@ export function shortagesOf(
     started.workloads,
     ({ replicas }) => replicas.filter(({ node }) => node === undefined).length,
   );
+  const withoutQuorum = (nodes: readonly string[]): string[] =>
+    membersWithoutQuorum(nodes, rehearsal, counted.quorums).filter((workload) => keysOf.has(workload));
   return [LABEL_REGION, LABEL_ZONE, LABEL_RACK, LABEL_HOSTNAME].flatMap((topologyKey) => {
     const domainOf = (node = ""): string | undefined => cluster.node(node)?.metadata.labels[topologyKey];
     const gathered = groupedBy(
@@ -67,9 +80,10 @@ export function shortagesOf(
       cluster.nodes.map(({ metadata }) => metadata.name),
       domainOf,
     );
-    const losses = [...domains].flatMap(([domain, nodes]) =>
-      domain !== undefined && domains.size > 1 && (countsPods || gathered.has(domain)) ? [nodes] : [],
-    );
+    const losses = [...domains].flatMap(([domain, nodes]) => {
+      if (domain === undefined || domains.size < 2) return [];
+      return countsPods || gathered.has(domain) || withoutQuorum(nodes).length > 0 ? [nodes] : [];
+    });
     const isMachine = topologyKey === LABEL_RACK || topologyKey === LABEL_HOSTNAME;
     return (isMachine ? tightest(rehearsal, losses, drains) : losses).flatMap((nodes): LossShortage | [] => {
       const loss = { topologyKey, node: present(nodes[0], "a domain has a node") };
@@ -80,17 +94,26 @@ export function shortagesOf(
         const daemons = preemptedDaemons(rehearsal, { nodes, drained });
         return daemons.length > 0 ? { ...loss, pendingPods: 0, daemons, stopped: [] } : [];
       }
-      const leftIn = (order: typeof pendingPods): Set<string> =>
+      const leftIn = (order: PodOrder): LeftPods =>
         new Set(pendingPods(afterLoss(cluster, { nodes, drained }, order)).map(({ key }) => key));
+      const isShort = ({ size }: LeftPods): boolean =>
+        size > Math.min(pendingAnyway, rehearsal.pending.length);
+      const countedNames = new Set([...counted.workloads, ...withoutQuorum(nodes)]);
+      const countedKeys = new Map([...keysOf].filter(([workload]) => countedNames.has(workload)));
       const first = leftIn(pendingPods);
-      if (first.size <= Math.min(pendingAnyway, rehearsal.pending.length)) return [];
+      const bySize = counted.hasTotal || countedKeys.size > 0 ? ordersBySize(rehearsal, nodes, drains) : [];
+      const general = [first, ...bySize.map(leftIn)];
+      if (!general.some(isShort)) return [];
+      const around = ordersAround([...countedKeys.values()].flat()).map(leftIn);
+      const race = raceIn([...general, ...around], countedKeys, counted.hasTotal);
+      if (!isShort(first)) return race ? { ...loss, pendingPods: 0, stopped: [], race } : [];
       const own = gathered.get(domainOf(loss.node)) ?? [];
-      const lefts = [first, ...hardOrders(own.flatMap(({ keys }) => keys)).map(leftIn)];
+      const lefts = [first, ...ordersAround(own.flatMap(({ keys }) => keys)).map(leftIn)];
       const stopped = own.flatMap(({ workload, keys }) => {
         const { length } = lefts.filter((left) => keys.every((key) => left.has(key)));
         return length > 0 ? { workload, isRace: length < lefts.length } : [];
       });
-      return { ...loss, pendingPods: first.size, stopped };
+      return { ...loss, pendingPods: first.size, stopped, ...(race && { race }) };
     });
   });
 }
@@ -129,17 +152,29 @@ export class LossProofs {
   }
 }
 
-/** Nodes are tainted one by one, so replacements can come in any order. These have the given pods first, and last in both directions. */
-function hardOrders(keys: readonly string[]): (typeof pendingPods)[] {
-  if (keys.length === 0) return [];
-  const given = new Set(keys);
-  const last = (pods: readonly PlacedPod[]): PlacedPod[] =>
-    pods.toSorted((a, b) => Number(given.has(a.key)) - Number(given.has(b.key)));
-  return [
-    (cluster) => last(pendingPods(cluster)).reverse(),
-    (cluster) => last(pendingPods(cluster)),
-    (cluster) => last(pendingPods(cluster).reverse()),
-  ];
+/** Returns the workloads of the stores that need a replacement for their quorum after the loss of the nodes. */
+function membersWithoutQuorum(
+  nodes: readonly string[],
+  rehearsal: Rehearsal,
+  quorums: CountedPods["quorums"],
+): string[] {
+  return quorums.flatMap(({ workloads, needed }) => {
+    const survivors = rehearsal.started.workloads
+      .filter(({ name }) => workloads.includes(name))
+      .flatMap(({ replicas }) => replicas.flatMap((replica) => rehearsal.nodeOf(replica) ?? []))
+      .filter((node) => !nodes.includes(node));
+    return survivors.length < needed ? workloads : [];
+  });
+}
+
+/** Pods of different sizes can fit in one order and not in another, unless there is a place of the largest size for each. */
+function ordersBySize(rehearsal: Rehearsal, nodes: readonly string[], drains: Drains): PodOrder[] {
+  const { cluster } = rehearsal;
+  const displaced = [...nodes, ...drainedWith(nodes, drains).filter((name) => cluster.node(name))]
+    .flatMap((node) => cluster.podsOn(node))
+    .filter(({ object }) => !isDaemonPod(object));
+  if (!differInSize(displaced) || tightest(rehearsal, [nodes], drains).length === 0) return [];
+  return HARD_ORDERS.map((sorted) => (after) => sorted(pendingPods(after)));
 }
 
 /** A sample has no failure, so it lacks the drains that come only with one, as those of a plan do. */

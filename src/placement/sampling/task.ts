@@ -18,7 +18,7 @@ export interface SamplingTask extends Pick<SampleOptions, "model" | "policy" | "
   /** Set if the job of the first round also simulates the stated repairs of sites. */
   readonly simulatesRepairs?: boolean;
   /** Without it, a job starts the clusters of one round. With it, a job runs one of `parts` parts of the steps. */
-  readonly from?: Pick<SampleOptions, "hasHistory" | "omitsNewClusters" | "countsPods"> & {
+  readonly from?: Pick<SampleOptions, "hasHistory" | "omitsNewClusters" | "countsPods" | "countedPods"> & {
     readonly started: readonly StartedCluster[];
     readonly parts: number;
     readonly shortages?: { readonly inNewCluster: LostNodes; readonly afterHistory: LostNodes };

@@ -1,0 +1,51 @@
+/**
+ * Says of which workloads it matters how many pods come back after a loss, and not only whether any does.
+ *
+ * A race for the last free capacity (placement/sampling/races.ts) takes many runs, so it is tried only for those. For example,
+ * `web` keeps two of its three pods. Without a load model, they meet an RTO, but not an objective on the time to full capacity.
+ */
+
+import { namePattern } from "../../base/name-pattern.js";
+import type { Model } from "../../cluster/model/model.js";
+import type { CountedPods } from "../../placement/sampling/races.js";
+import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
+import type { Objective } from "../../scenario/objectives.js";
+import { mayStayPending } from "../judgement/required-recovery.js";
+import type { VitalPods } from "./pod-groups.js";
+
+/** The metrics that a pod changes by staying Pending, even if it carries no load. */
+const PENDING_METRICS: readonly string[] = [
+  "fullCapacity",
+  "podsPending",
+  "podsPendingMax",
+  "podsPendingAtEnd",
+  "podsReady",
+  "schedulingWaitMean",
+  "schedulingWaitP99",
+  "schedulingWaitMax",
+];
+
+export function countedPodsOf(
+  { load, requirements }: Model,
+  objectives: readonly Objective[],
+  workloads: readonly MovableWorkload[],
+  groups: readonly VitalPods[],
+): CountedPods {
+  const subjects = objectives
+    .filter(({ metric }) => PENDING_METRICS.includes(metric))
+    .map(({ of }) => namePattern(of));
+  const isBounded = (subject: string): boolean => subjects.some((pattern) => pattern.test(subject));
+  // With a lower `capacity`, it is open which of the pods stay Pending.
+  const needsNode = (name: string): boolean =>
+    requirements !== undefined && (requirements.capacity ?? 1) >= 1 && !mayStayPending(name, requirements);
+  const carriesLoad = (name: string): boolean => load?.costs.has(name) === true;
+  return {
+    workloads: workloads
+      .map(({ name }) => name)
+      .filter((name) => isBounded(name) || needsNode(name) || carriesLoad(name)),
+    quorums: groups.flatMap(({ kind, workloads: members, needed }) =>
+      kind === "members" && needed > 1 ? { workloads: members, needed } : [],
+    ),
+    hasTotal: isBounded("cluster"),
+  };
+}

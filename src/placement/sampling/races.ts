@@ -1,0 +1,75 @@
+/**
+ * Finds out whether the order of the replacements decides how many pods a workload gets back after a loss.
+ *
+ * Pods of one priority take the last free capacity in the order in which they are evicted, which differs from run to run. The
+ * loss is therefore rehearsed with the pods that count first, and with them last. It is a race if the outcomes differ.
+ *
+ * For example, a lost node had one pod of `web` and two of `worker`, and the other nodes have two places. `web` is complete in
+ * one order, and lacks a pod in another. With a higher priority it is complete in each, and with a required anti-affinity that
+ * leaves it no node it lacks the pod in each. Neither of those is a race.
+ */
+
+import { extent } from "d3-array";
+import { present } from "../../base/assert.js";
+import { sumOf } from "../../base/units/lists.js";
+import type { PodOrder } from "../after-loss.js";
+import type { PlacedPod } from "../cluster.js";
+import { pendingPods } from "../schedule.js";
+
+/** The pods of one cluster whose number can decide an objective, even if their workloads keep other pods. */
+export interface CountedPods {
+  /** Each pod of these workloads counts. */
+  readonly workloads: readonly string[];
+  /** The stores that serve only with several of their members. */
+  readonly quorums: readonly { readonly workloads: readonly string[]; readonly needed: number }[];
+  /** Whether the number of all Pending pods counts. */
+  readonly hasTotal: boolean;
+}
+
+export interface CapacityRace {
+  /** The workloads that can lose it, and `cluster` if the number of all Pending pods depends on it. */
+  readonly losers: readonly string[];
+  /** The most pods that count and stay Pending in one order. */
+  readonly pendingPods: number;
+}
+
+/** The keys of the pods that stay Pending in one order. */
+export type LeftPods = ReadonlySet<string>;
+
+/** A race that is lost one time in eight is won this often in a row with a probability of 4 %. */
+export const RACE_WINS = 24;
+
+export const NO_COUNTED_PODS: CountedPods = { workloads: [], quorums: [], hasTotal: false };
+
+/** `lefts` has the outcome of each order, and `keysOf` the pods of the workloads that count under this loss. */
+export function raceIn(
+  lefts: readonly LeftPods[],
+  keysOf: ReadonlyMap<string, readonly string[]>,
+  hasTotal: boolean,
+): CapacityRace | undefined {
+  const dependsOnOrder = (countIn: (left: LeftPods) => number): boolean => {
+    const [fewest, most] = extent(lefts, countIn);
+    return fewest !== most;
+  };
+  const pendingOf = (workload: string, left: LeftPods): number =>
+    present(keysOf.get(workload), "the workload counts").filter((key) => left.has(key)).length;
+  const workloads = [...keysOf.keys()].filter((name) => dependsOnOrder((left) => pendingOf(name, left)));
+  if (hasTotal && dependsOnOrder(({ size }) => size))
+    return { losers: [...workloads, "cluster"], pendingPods: Math.max(...lefts.map(({ size }) => size)) };
+  if (workloads.length === 0) return undefined;
+  const counts = lefts.map((left) => sumOf(workloads, (name) => pendingOf(name, left)));
+  return { losers: workloads, pendingPods: Math.max(...counts) };
+}
+
+/** Nodes are tainted one by one, so replacements can come in any order. These have the given pods first, and last in both directions. */
+export function ordersAround(keys: readonly string[]): PodOrder[] {
+  if (keys.length === 0) return [];
+  const given = new Set(keys);
+  const last = (pods: readonly PlacedPod[]): PlacedPod[] =>
+    pods.toSorted((a, b) => Number(given.has(a.key)) - Number(given.has(b.key)));
+  return [
+    (cluster) => last(pendingPods(cluster)).reverse(),
+    (cluster) => last(pendingPods(cluster)),
+    (cluster) => last(pendingPods(cluster).reverse()),
+  ];
+}
