@@ -49,6 +49,8 @@ export class StatedDay {
   readonly services: readonly ShapedService[];
   /** They are in the order of time, and each has other rates than the one before. Constant traffic has one moment. */
   readonly moments: readonly TrafficMoment[];
+  /** The time at which `holdAt` keeps all of these Services, if there is one. */
+  readonly heldAtUs: Micros | undefined;
   readonly #model: Model;
   /** What the users with a constant rate cause. */
   readonly #constantRates: ReadonlyMap<string, RequestRate>;
@@ -61,6 +63,8 @@ export class StatedDay {
       rates: requestRates(model, (service) => Number(service === name)),
     }));
     this.moments = distinctMoments(this.services.map(({ demand }) => demand));
+    const [heldAtUs, ...otherTimesUs] = new Set(this.services.map(({ demand }) => demand.heldAtUs));
+    this.heldAtUs = otherTimesUs.length === 0 ? heldAtUs : undefined;
     this.#model = model;
     this.#constantRates = requestRates(model, (service) =>
       Number(shaped.every(([name]) => name !== service)),

@@ -34,9 +34,11 @@ export interface JobTime {
   readonly moment: TrafficMoment;
 }
 
-/** The times are in minutes: `start` since the Unix epoch, and the others since the start of a run. */
+/** The times are in minutes: the first two since the Unix epoch, and the others since the start of a run. */
 interface RunTimes {
   readonly start: number;
+  /** From it, the shapes of the traffic count their times. */
+  readonly trafficStart: number;
   readonly failure: number;
   readonly horizon: number;
   readonly hasFailures: boolean;
@@ -74,13 +76,14 @@ export function jobTimesOf(
   if (!hasCronJobs(model) || failureUs >= model.horizonUs) return [];
   const run: RunTimes = {
     start: startMinuteOf(spec),
+    trafficStart: trafficStartMinuteOf(spec, day),
     failure: failureUs / MINUTE,
     horizon: model.horizonUs / MINUTE,
     hasFailures: model.failures.length > 0,
     hasJobsInProgress: spec.cronJobsInProgress ?? SCENARIO_DEFAULTS.cronJobsInProgress,
     isScaled: day.moments.length > 1 && workloads.some(({ scaling }) => scaling?.isStated),
   };
-  const lists = clustersOf(model).flatMap((cluster) => crowdingJobsIn(cluster, workloads, run.start));
+  const lists = clustersOf(model).flatMap((cluster) => crowdingJobsIn(cluster, workloads, run.trafficStart));
   return lists.flatMap((jobs) =>
     worstTimes(jobs, run, day).map(({ start, minute }) => ({
       jobs: { startsAt: dateText(start), of: activeAt(jobs, minute) },
@@ -89,9 +92,15 @@ export function jobTimesOf(
   );
 }
 
-/** Returns the `startsAt` of a run whose failure comes at that moment of the traffic. */
-export function startMeeting({ atUs }: TrafficMoment, spec: ScenarioSpec, failureUs: Micros): string {
-  return dateText(startMinuteOf(spec) + (atUs - failureUs) / MINUTE);
+/** Returns the `startsAt` of a run that starts at this time of the traffic, unless the scenario has it already. */
+export function startInTraffic(atUs: Micros, spec: ScenarioSpec, day: StatedDay): string | undefined {
+  const minute = trafficStartMinuteOf(spec, day) + atUs / MINUTE;
+  return minute === startMinuteOf(spec) ? undefined : dateText(minute);
+}
+
+/** A file with both `startsAt` and `holdAt`, such as `planned.yaml`, starts at the held time of its traffic. */
+function trafficStartMinuteOf(spec: ScenarioSpec, { heldAtUs = 0 }: StatedDay): number {
+  return startMinuteOf(spec) - (spec.startsAt === undefined ? 0 : heldAtUs / MINUTE);
 }
 
 function startMinuteOf({ startsAt = SCENARIO_DEFAULTS.startsAt }: ScenarioSpec): number {
@@ -154,7 +163,7 @@ function asNew(job: CrowdingJob, { start }: RunTimes): CrowdingJob | [] {
 
 /** The Jobs hold more only when one starts. A long one can also last until the peak of the traffic, or until it is nearer. */
 function candidateMinutes(jobs: readonly CrowdingJob[], run: RunTimes, day: StatedDay): number[] {
-  const peakMinute = run.start + day.busiest().atUs / MINUTE;
+  const peakMinute = run.trafficStart + day.busiest().atUs / MINUTE;
   const minutes = jobs
     .flatMap(({ periods }) => periods)
     .flatMap(({ fromMinute, untilMinute }) => {
@@ -163,7 +172,7 @@ function candidateMinutes(jobs: readonly CrowdingJob[], run: RunTimes, day: Stat
       const lastWholeRun = Math.max(fromMinute, untilMinute - (run.horizon - run.failure));
       return [fromMinute, peakMinute + days * DAY_MINUTES, lastWholeRun];
     });
-  return [...new Set(minutes)].filter((minute) => minute >= run.start).sort((a, b) => a - b);
+  return [...new Set(minutes)].filter((minute) => minute >= run.trafficStart).sort((a, b) => a - b);
 }
 
 /** The integral up to a time is the sum of the time since each start, less the time since each end. */
@@ -201,6 +210,6 @@ function activeAt(jobs: readonly CrowdingJob[], minute: number): string[] {
     .map(({ cronJob }) => subjectOf(cronJob));
 }
 
-function momentAt(minute: number, { start }: RunTimes, day: StatedDay): TrafficMoment {
-  return day.momentAt(Math.round((minute - start) * MINUTE));
+function momentAt(minute: number, { trafficStart }: RunTimes, day: StatedDay): TrafficMoment {
+  return day.momentAt(Math.round((minute - trafficStart) * MINUTE));
 }

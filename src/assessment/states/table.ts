@@ -21,7 +21,7 @@ import type { Model } from "../../cluster/model/model.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { factorAt, StatedDay, type TrafficMoment } from "./day.js";
-import { hasCronJobs, type JobTime, jobTimesOf, startMeeting } from "./job-times.js";
+import { hasCronJobs, type JobTime, jobTimesOf, startInTraffic } from "./job-times.js";
 import { type LoadedWorkload, loadedWorkloads } from "./loaded-workloads.js";
 
 interface StateRow {
@@ -82,14 +82,10 @@ export function statesOf(
       if (!found.some((earlier) => standsFor(earlier, state, sources))) found.push({ ...state, name });
   return found
     .filter((state) => !isAsWritten(state, sources, [...failureTimesUs, model.horizonUs]))
-    .map(({ name, ...state }) => {
-      // Otherwise a Job that is due at midnight would run in the traffic of noon.
-      const isLater = hasCronJobs(model) && state.jobs === undefined && state.moment.atUs > failureUs;
-      return {
-        ...describedState(name, state, sources, model),
-        ...(isLater && { startsAt: startMeeting(state.moment, spec, failureUs) }),
-      };
-    });
+    .map(({ name, ...state }) => ({
+      ...describedState(name, state, sources, model),
+      ...(!state.jobs && clockAt(Math.max(0, state.moment.atUs - failureUs), spec, model, sources.day)),
+    }));
 }
 
 /**
@@ -103,7 +99,21 @@ export function peakStateOf(spec: ScenarioSpec, model: Model): ClusterState | un
   const counts = sources.workloads.map(({ scaling, writtenReplicas }) =>
     Math.max(writtenReplicas, scaling?.mostAt(moment) ?? 0),
   );
-  return describedState("peak", { moment, counts }, sources, model);
+  return {
+    ...describedState("peak", { moment, counts }, sources, model),
+    ...clockAt(moment.atUs, spec, model, sources.day),
+  };
+}
+
+/** Moves the start to a time of the traffic. Otherwise a Job that is due at midnight would run in the traffic of noon. */
+function clockAt(
+  atUs: Micros,
+  spec: ScenarioSpec,
+  model: Model,
+  day: StatedDay,
+): Pick<ClusterState, "startsAt"> {
+  const startsAt = hasCronJobs(model) ? startInTraffic(atUs, spec, day) : undefined;
+  return startsAt === undefined ? {} : { startsAt };
 }
 
 function sourcesOf(spec: ScenarioSpec, model: Model, objectives: Version["objectives"]): StateSources {

@@ -373,7 +373,7 @@ const spec = z.strictObject({
     z.string().refine((text) => DATE.test(text) && Number.isFinite(Date.parse(text)), {
       error: 'expected a date and time such as "2026-03-02T22:00:00Z"',
     }),
-    "The date and time at which the run starts, in UTC. CronJob schedules are evaluated from it.",
+    "The date and time at which the run starts, in UTC. CronJob schedules are evaluated from it. If the traffic has `holdAt`, this is the date and time of the held moment.",
     SCENARIO_DEFAULTS.startsAt,
   ),
   cronJobsInProgress: optional(

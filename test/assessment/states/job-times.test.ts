@@ -2,8 +2,9 @@
 
 import { describe, expect, it } from "vitest";
 import { stateFields } from "../../../src/assessment/states/state-fields.js";
-import { statesOf } from "../../../src/assessment/states/table.js";
-import { MINUTE, SECOND } from "../../../src/base/units/time.js";
+import { peakStateOf, statesOf } from "../../../src/assessment/states/table.js";
+import { present } from "../../../src/base/assert.js";
+import { HOUR, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { runTimeOf } from "../../../src/scenario/compile/run-times.js";
 import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
 import { compiledOf } from "../../cluster/scenarios.js";
@@ -123,21 +124,45 @@ describe("the state of CronJobs", () => {
 });
 
 describe("with CronJobs and a daily peak at noon", () => {
-  function statesWith(...jobs: ShopJob[]) {
+  function scaledWith(jobs: ShopJob[]) {
     const { workload, ...spec } = shopWithJobs(jobs, LOSS, {}, 1);
-    const scaled = {
+    return {
       ...spec,
       workload: {
         objects: [...workload.objects, AUTOSCALER],
         traffic: [{ service: "default/web", from: { a: "100/s" }, shape: { daily: { peak: 3, at: "12h" } } }],
         load: [{ of: "deployment/default/web", cpu: "14ms" }],
       },
-    };
-    return statesIn(scaled).map((state) => [
-      state.name,
-      stateFields(state, scaled as unknown as ScenarioSpec).startsAt,
-    ]);
+    } as unknown as ScenarioSpec;
   }
+
+  function statesWith(...jobs: ShopJob[]) {
+    const scaled = scaledWith(jobs);
+    return statesIn(scaled).map((state) => [state.name, stateFields(state, scaled).startsAt]);
+  }
+
+  function planned(spec: ScenarioSpec): ScenarioSpec {
+    const peak = present(peakStateOf(spec, compiledOf(textOf(spec)).model), "the traffic varies");
+    const { workload, ...fields } = stateFields(peak, spec);
+    return { ...spec, ...fields, workload: { ...spec.workload, ...workload } } as ScenarioSpec;
+  }
+
+  it("a plan starts at noon, and so does a plan of its planned.yaml", () => {
+    const first = planned(scaledWith([nightly("1h")]));
+    expect([first.startsAt, planned(first).startsAt]).toEqual([
+      "2026-01-05T12:00:00Z",
+      "2026-01-05T12:00:00Z",
+    ]);
+  });
+
+  it.each([
+    ["0 2 * * *", 2],
+    ["0 11 * * *", 11],
+  ])("planned.yaml tries a Job of %s in the traffic of its own hour", (schedule, hour) => {
+    const states = statesIn(planned(scaledWith([nightly("30m", { schedule })])));
+    const hours = states.flatMap(({ jobs, atUs = NaN }) => (jobs ? Math.floor(atUs / HOUR) : []));
+    expect(new Set(hours)).toEqual(new Set([hour]));
+  });
 
   it("the peak has the clock of noon, and so no Job of midnight", () => {
     expect(statesWith(nightly("1h", { schedule: "@daily" }))).toContainEqual([
