@@ -11,7 +11,7 @@ import { type PlacedPod, type PlacementCluster, podKey } from "../cluster.js";
 import { Counting, slotsOn } from "../counting.js";
 import { fateOnFailedNode } from "../displacement.js";
 import { isDaemonPod } from "../nodes.js";
-import { differInSize, HARD_ORDERS } from "../orders.js";
+import { differInSize, HARD_ORDERS, largestFirst } from "../orders.js";
 import { pendingPods } from "../schedule.js";
 import { type PreemptedDaemons, preemptedDaemons } from "./daemon-updates.js";
 import {
@@ -101,7 +101,8 @@ export function shortagesOf(
       const countedNames = new Set([...counted.workloads, ...withoutQuorum(nodes)]);
       const countedKeys = new Map([...keysOf].filter(([workload]) => countedNames.has(workload)));
       const first = leftIn(pendingPods);
-      const bySize = counted.hasTotal || countedKeys.size > 0 ? ordersBySize(rehearsal, nodes, drains) : [];
+      const bySize =
+        counted.hasTotal || countedKeys.size > 0 ? ordersBySize(rehearsal, nodes, drains, counted) : [];
       const general = [first, ...bySize.map(leftIn)];
       if (!general.some(isShort)) return [];
       const around = ordersAround([...countedKeys.values()].flat()).map(leftIn);
@@ -168,13 +169,20 @@ function membersWithoutQuorum(
 }
 
 /** Pods of different sizes can fit in one order and not in another, unless there is a place of the largest size for each. */
-function ordersBySize(rehearsal: Rehearsal, nodes: readonly string[], drains: Drains): PodOrder[] {
+function ordersBySize(
+  rehearsal: Rehearsal,
+  nodes: readonly string[],
+  drains: Drains,
+  { hasTotal }: CountedPods,
+): PodOrder[] {
   const { cluster } = rehearsal;
   const displaced = [...nodes, ...drainedWith(nodes, drains).filter((name) => cluster.node(name))]
     .flatMap((node) => cluster.podsOn(node))
     .filter(({ object }) => !isDaemonPod(object));
   if (!differInSize(displaced) || tightest(rehearsal, [nodes], drains).length === 0) return [];
-  return HARD_ORDERS.map((sorted) => (after) => sorted(pendingPods(after)));
+  // If some pods must stay Pending, there are most of them when the large ones come first.
+  const sortings = hasTotal ? [...HARD_ORDERS, largestFirst] : HARD_ORDERS;
+  return sortings.map((sorted) => (after) => sorted(pendingPods(after)));
 }
 
 /** A sample has no failure, so it lacks the drains that come only with one, as those of a plan do. */

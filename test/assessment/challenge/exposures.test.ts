@@ -110,6 +110,12 @@ describe("the exposure of a workload", () => {
     expect(under({ metric: "availability" })).toEqual([stopped, ["a: cluster unplaced 3/4", 3, role]]);
     expect(under({ cutOff: ["a", "b"] })).toEqual([]);
   });
+
+  it("includes a race for some of the replacements", () => {
+    const race = { losers: ["web"], pendingPods: 2 };
+    const shortages = [{ topologyKey: "zone", node: "a", pendingPods: 0, stopped: [], race }];
+    expect(exposuresOf({ web: "cccc" }, { shortages })).toEqual([["a: cluster unplaced 2/4", 2, role]]);
+  });
 });
 
 describe("the exposure of a store whose writes need two of three members", () => {

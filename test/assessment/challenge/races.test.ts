@@ -94,6 +94,30 @@ describe("the search for placements", () => {
     expect(search(true, 20, 5, 4).untried).toContain(of);
   });
 
+  it("gives a race for some pods 24 runs with seeds of their own, from the highest amount down", () => {
+    const race = {
+      key: "race",
+      place: "a",
+      of: "cluster",
+      kind: "unplaced",
+      weight: WEIGHTS.role,
+      isRace: true,
+    };
+    const amounts = range(40).map((index) => (index < 38 ? 1 : 2));
+    const exposuresOf = ({ clusters: [amount] }: { clusters: number[] }) =>
+      new Map([["a", [{ ...race, amount }]]]);
+    const familySearch = new FamilySearch(FAMILY, { exposuresOf } as unknown as Screening);
+    familySearch.offer(amounts.map((amount) => ({ history: "new", clusters: [amount as never] })));
+    const trials: PlacementTrial[] = [];
+    for (let next = familySearch.next(); next !== undefined; next = familySearch.next())
+      trials.push(
+        familySearch.record(next, { misses: [], run: {} } as unknown as TrialResult, next.placement, 0),
+      );
+    expect(trials.map(({ suspects }) => suspects[0]?.amount)).toEqual([2, 2, ...range(22).map(() => 1)]);
+    expect(new Set(trials.map(({ placement }) => placement.runSeed)).size).toBe(24);
+    expect(familySearch.untried()).toEqual([]);
+  });
+
   it("still tries the most crowded placement after the runs of a race have cleared less crowded ones", () => {
     const common = { place: "a", of, workloads: [of], count: 2, size: 2 };
     const race = { ...common, key: "web", kind: "unplaced", amount: 1, weight: WEIGHTS.fatal, isRace: true };
