@@ -39,7 +39,7 @@ it.each<[string, object, number, Partial<CountedPods>, string[] | undefined]>([
   ["a race between equal priorities", {}, 3.5, EACH_POD, [WEB]],
   ["no race if both pods fit", {}, 3, EACH_POD, undefined],
   ["no race for a higher priority", { priorityClassName: "high" }, 3.5, EACH_POD, undefined],
-  ["no race for a pod that has no node in any order", APART, 3.5, EACH_POD, undefined],
+  ["no race under a required anti-affinity", APART, 3.5, EACH_POD, undefined],
   ["no race if the pods do not count", {}, 3.5, {}, undefined],
 ])("finds %s", (_, pod, workerCpu, counted, losers) => {
   const objects = [HIGH, workloadOf("web", 2, pod), sizedWorkload("worker", 2, workerCpu)];

@@ -2,7 +2,8 @@
 import { expect, it } from "vitest";
 import { countedPodsOf } from "../../../src/assessment/challenge/counted-pods.js";
 import type { Model } from "../../../src/cluster/model/model.js";
-import { partly } from "../../hand-made.js";
+import type { MovableWorkload } from "../../../src/placement/sampling/started-cluster.js";
+import type { Objective } from "../../../src/scenario/objectives.js";
 
 const [WEB, BATCH] = ["deployment/shop/web", "deployment/shop/batch"];
 
@@ -21,6 +22,6 @@ it.each<[string, object, object, string[], boolean]>([
   ],
 ])("counts %s", (_, objective, model, workloads, hasTotal) => {
   const all = [WEB, BATCH].map((name) => ({ name }));
-  const counted = countedPodsOf(model as Model, [partly(objective)], partly(all), []);
+  const counted = countedPodsOf(model as Model, [objective as Objective], all as MovableWorkload[], []);
   expect(counted).toEqual({ workloads, quorums: [], hasTotal });
 });
