@@ -14,7 +14,7 @@ import { mayStayPending } from "../judgement/required-recovery.js";
 import type { VitalPods } from "./pod-groups.js";
 
 /** The metrics that a pod changes by staying Pending, even if it carries no load. */
-const PENDING_METRICS: readonly string[] = [
+export const PENDING_METRICS: readonly string[] = [
   "fullCapacity",
   "podsPending",
   "podsPendingMax",

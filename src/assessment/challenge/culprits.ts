@@ -11,6 +11,7 @@
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { REQUEST_METRICS } from "../judgement/requirements.js";
+import { PENDING_METRICS } from "./counted-pods.js";
 import { isSerious, type PlaceExposure } from "./exposures.js";
 import type { SubjectMiss } from "./risks.js";
 import type { TrialResult } from "./trials.js";
@@ -23,7 +24,11 @@ export function culpritsOf(
 ): PlaceExposure[] {
   const causingSubjects = new Set(misses.flatMap((miss) => subjectsBehind(miss, run, atUs)));
   const heaviestFirst = suspects.toSorted((a, b) => b.weight - a.weight);
-  const named = heaviestFirst.filter(({ workloads }) => workloads.some((name) => causingSubjects.has(name)));
+  // The work of the survivors keeps no pod from a node.
+  const canBeLoad = misses.some(({ objective }) => !PENDING_METRICS.includes(objective?.metric ?? ""));
+  const named = heaviestFirst
+    .filter(({ kind }) => canBeLoad || kind !== "crowded")
+    .filter(({ workloads }) => workloads.some((name) => causingSubjects.has(name)));
   // A store, its Service and its StatefulSet can each have an exposure of the same pods, which is one risk.
   const distinct = named.filter(
     (suspect, index) => !named.slice(0, index).some((earlier) => shareWorkload(earlier, suspect)),

@@ -1,6 +1,7 @@
 /** Tests how often the search simulates a shortage whose victim depends on the order of the replacements. */
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
+import { culpritsOf } from "../../../src/assessment/challenge/culprits.js";
 import { type PlaceExposure, WEIGHTS } from "../../../src/assessment/challenge/exposures.js";
 import type { FailureFamily } from "../../../src/assessment/challenge/failure-families.js";
 import type { Screening } from "../../../src/assessment/challenge/screening.js";
@@ -116,6 +117,18 @@ describe("the search for placements", () => {
     expect(trials.map(({ suspects }) => suspects[0]?.amount)).toEqual([2, 2, ...range(22).map(() => 1)]);
     expect(new Set(trials.map(({ placement }) => placement.runSeed)).size).toBe(24);
     expect(familySearch.untried()).toEqual([]);
+  });
+
+  it.each([
+    ["fullCapacity", "pods"],
+    ["availability", "crowded"],
+  ])("blames a miss of %s on the exposure %s", (metric, kind) => {
+    const suspects = [
+      partly<PlaceExposure>({ kind: "crowded", workloads: [of], weight: WEIGHTS.role }),
+      partly<PlaceExposure>({ kind: "pods", workloads: [of], weight: WEIGHTS.partial }),
+    ];
+    const result = { misses: [{ of, objective: { metric } }], run: {} } as unknown as TrialResult;
+    expect(culpritsOf(suspects, result, 0)).toMatchObject([{ kind }]);
   });
 
   it("still tries the most crowded placement after the runs of a race have cleared less crowded ones", () => {
