@@ -50,7 +50,7 @@ testLaw("the first screen of a comparison of layouts agrees with its CSV files",
       ...["--replications", isEachFailure ? "1" : pick("1", "2"), "--seed", String(seed)],
     ];
     return auditedCommand(files, ["compare", ...Object.keys(files), ...flags], (audit, csv) =>
-      checkScreen(audit, csv, input),
+      checkScreen(audit, csv, input, files),
     );
   },
 });
@@ -102,7 +102,12 @@ const CLASSES: Readonly<Record<string, string>> = {
   "Link down": "anyLink",
 };
 
-function checkScreen(audit: ScreenAudit, csv: (file: string) => CsvRow[], input: Input): void {
+function checkScreen(
+  audit: ScreenAudit,
+  csv: (file: string) => CsvRow[],
+  input: Input,
+  files: Readonly<Record<string, string>>,
+): void {
   const [metrics, recovery] = [csv("layouts.csv"), csv("recovery.csv")];
   const highest = (layout: string, column: string, values: CsvRow = {}): number =>
     Math.max(...numbersOf(where(metrics, { layout, ...values }), column));
@@ -167,6 +172,11 @@ function checkScreen(audit: ScreenAudit, csv: (file: string) => CsvRow[], input:
   );
   audit.sentence(`lack them: (?:${failure})(?:, (?:${failure}))* and ${AMOUNT} more`, () => [
     distinct(recovery, "failure").length - shared.length - 3,
+  ]);
+  audit.sentence(`With (${name}), after [a-z ]+, all ${AMOUNT} pods of web`, (layout) => [
+    layout,
+    // The first workload of a layout is web.
+    Number(/replicas: (\d+)/.exec(files[`${layout}.yaml`] ?? "")?.[1]),
   ]);
   // A fix names settings and their line, and the count is that of the notes of --details. Neither is a result.
   audit.sentence(String.raw`replicas \d -> \d|\w+\.yaml:\d+|--details has \d+ further`, () => []);
