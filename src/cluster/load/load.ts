@@ -320,7 +320,8 @@ export class Load {
     }
     target.answered = succeeded / seconds;
     // A queue without arrivals shrinks geometrically, and its remainder must not give a response time.
-    target.responseUs = target.served > ATTEMPTS_MIN ? target.sumUs / target.served : 0;
+    const responsesMin = Math.max(ATTEMPTS_MIN, RESPONDING_FRACTION_MIN * (succeeded + failed));
+    target.responseUs = target.served > responsesMin ? target.sumUs / target.served : 0;
     const inProgress = waitingRequests(target);
     const excess = target.excess.count(requests, inProgress, sim.now - this.#stepUs, sim.now, growth);
     if (excess > 0 && growth?.at !== undefined) {
@@ -378,3 +379,5 @@ export class Load {
 
 /** Listeners are notified only if the success rate changes by more than this, or reaches 0 or 1. */
 const SUCCESS_RATE_STEP = 1e-3;
+/** Distributions drop their least likely bins, which distorts the mean time of responses that are rarer than this. */
+const RESPONDING_FRACTION_MIN = 1e-6;
