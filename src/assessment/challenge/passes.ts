@@ -38,13 +38,20 @@ export interface FirstPass {
 
 export const NO_PASS: PassResults = { sampleCount: 0, simulated: [], untried: [], repairs: [] };
 
-/** The harm of each family begins at the time of `trials`. `onSimulated` gets each trial of the first pass as it ends. */
+export interface FirstPassObserver {
+  /** Gets each trial as it ends. */
+  onSimulated(trial: PlacementTrial): void;
+  /** Whether the scenario has failed, and the caller wants no further risks. */
+  hasEndedAtFail(): boolean;
+}
+
+/** The harm of each family begins at the time of `trials`. */
 export async function makeFirstPass(
   files: OpenedScenario,
   families: readonly FailureFamily[],
   trials: FailureTrials,
   options: ChallengeOptions,
-  onSimulated: (trial: PlacementTrial) => void,
+  observer: FirstPassObserver,
 ): Promise<FirstPass> {
   const { original, atUs, pool, baselines } = trials;
   // Only a verdict has evaluated all own runs by now. Otherwise the number of samples would depend on the runs of this process.
@@ -80,7 +87,7 @@ export async function makeFirstPass(
   const ofNewClusters = first.samples.filter(({ history }) => history === "new");
   const triesOwn = !areOwnRunsJudged(options) || options.hasOtherMachines;
   const offered = triesOwn ? [...ofNewClusters, ...ownPlacements] : ofNewClusters;
-  const found = await runPass(searches, offered, { ...run, pass: "inNewCluster", onSimulated });
+  const found = await runPass(searches, offered, { ...run, pass: "inNewCluster", observer });
   return {
     inNewCluster: { ...found, sampleCount: ofNewClusters.length, repairs: [] },
     afterHistory: async () => {
@@ -106,7 +113,7 @@ interface PassContext {
   readonly trials: FailureTrials;
   readonly options: ChallengeOptions;
   readonly pass: SearchPass;
-  readonly onSimulated?: (trial: PlacementTrial) => void;
+  readonly observer?: FirstPassObserver;
 }
 
 async function runPass(
@@ -114,7 +121,7 @@ async function runPass(
   placements: readonly SampledPlacement[],
   context: PassContext,
 ): Promise<Pick<PassResults, "simulated" | "untried">> {
-  const { trials, options } = context;
+  const { trials, options, observer } = context;
   const passes = searches.map((search) => ({ search, simulated: [] as PlacementTrial[] }));
   await concurrently(passes, trials.pool, ({ search, simulated }) => {
     search.offer(placements);
@@ -125,6 +132,8 @@ async function runPass(
       context,
     );
   });
+  // It is asked only here, where no trial is running, so that the answer does not depend on the workers.
+  if (observer?.hasEndedAtFail()) for (const search of searches) search.stopRepeatingPartialRaces();
   await concurrently(passes, trials.pool, async ({ search, simulated }) => {
     await tryWhile(() => true, search, simulated, context);
     options.progress?.passEnded(simulated.length);
@@ -142,7 +151,7 @@ async function tryWhile(
   isDue: (candidate: SuspectPlacement) => boolean,
   search: FamilySearch,
   simulated: PlacementTrial[],
-  { files, trials, pass, onSimulated }: PassContext,
+  { files, trials, pass, observer }: PassContext,
 ): Promise<void> {
   for (let candidate = search.next(); candidate && isDue(candidate); candidate = search.next()) {
     const { failure, placement } = candidate;
@@ -150,7 +159,7 @@ async function tryWhile(
       const result = await trials.run(files, candidate);
       const trial = search.record(candidate, result, placementAtFailure(placement, result), trials.atUs);
       simulated.push(trial);
-      onSimulated?.(trial);
+      observer?.onSimulated(trial);
     } else search.drop(failure);
   }
 }

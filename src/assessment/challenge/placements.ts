@@ -60,7 +60,7 @@ export interface ChallengeOptions extends TrialOptions {
   readonly onSampling?: () => void;
   /** Called as soon as a run of the challenge fails the scenario, and for each further one that does. */
   readonly onFail?: ((found: CertainFail) => void) | undefined;
-  /** Set if a FAIL needs no further risks. The histories and the doubts, which could only add those, are then left out. */
+  /** Set if a FAIL needs no further risks. The histories, the doubts and the repetitions of minor races are then left out. */
   readonly endsAtFail?: boolean | undefined;
   readonly keptSamples?: KeptSamples | undefined;
 }
@@ -146,11 +146,14 @@ export async function beginSearch(
   const begun: BegunGroup[] = [];
   for (const { failures, families, trials } of groups) {
     trials.baselines.exclude([...missed, ...(options.excluded ?? [])]);
-    const firstPass = await makeFirstPass(files, families, trials, options, (trial) => {
-      const failing = looksForFailFirst(options) && failingMiss(trial.results, trial.misses);
-      if (!failing) return;
-      hasFailed = true;
-      options.onFail?.({ missed: failing, chosen: chosenRunOf(files, trial, trials), isOfPlacement: true });
+    const firstPass = await makeFirstPass(files, families, trials, options, {
+      hasEndedAtFail: () => hasFailed && options.endsAtFail === true,
+      onSimulated(trial) {
+        const failing = looksForFailFirst(options) && failingMiss(trial.results, trial.misses);
+        if (!failing) return;
+        hasFailed = true;
+        options.onFail?.({ missed: failing, chosen: chosenRunOf(files, trial, trials), isOfPlacement: true });
+      },
     });
     begun.push({ failures, trials, firstPass });
   }

@@ -76,6 +76,7 @@ export class FamilySearch {
   #runCount = 0;
   #fatalRaceRunCount = 0;
   #partialRaceRunCount = 0;
+  #repeatsPartialRaces = true;
 
   constructor(family: FailureFamily, screening: Screening) {
     this.family = family;
@@ -127,6 +128,11 @@ export class FamilySearch {
     const remaining = this.#candidates.filter((candidate) => !this.#simulated.has(candidate));
     const best = greatest(remaining, scoreOf);
     return best && scoreOf(best) > 0 ? best : undefined;
+  }
+
+  /** From now on, one win clears a race for only some of a workload's pods. */
+  stopRepeatingPartialRaces(): void {
+    this.#repeatsPartialRaces = false;
   }
 
   /** Leaves a failure out of this pass, because no placement can change the answer under it. */
@@ -189,10 +195,15 @@ export class FamilySearch {
       tested.filter(
         (suspect) =>
           !suspect.isRace ||
-          present(this.#raceWins.get(suspect.key), "its win was counted") >= winsToClear(suspect) ||
+          present(this.#raceWins.get(suspect.key), "its win was counted") >= this.#winsToClear(suspect) ||
           wasPreempted(suspect, result),
       ),
     );
+  }
+
+  #winsToClear(race: PlaceExposure): number {
+    if (!isCapacityRace(race)) return PREEMPTION_WINS;
+    return isFatal(race) || this.#repeatsPartialRaces ? RACE_WINS : 1;
   }
 
   /** Returns the open suspects on which this pass has not given up. A race that was won uses up no attempt. */
@@ -267,10 +278,6 @@ function isFatalRace(exposure: PlaceExposure): boolean {
  */
 function withRunSeed(placement: SampledPlacement, index: number): SampledPlacement {
   return placement.seed === undefined ? { ...placement, runSeed: `race-${index}` } : placement;
-}
-
-function winsToClear(race: PlaceExposure): number {
-  return isCapacityRace(race) ? RACE_WINS : PREEMPTION_WINS;
 }
 
 function increment(counts: Map<string, number>, key: string): void {

@@ -120,6 +120,21 @@ describe("the search for placements", () => {
   });
 
   it.each([
+    ["some pods once", WEIGHTS.role, 1],
+    ["all pods 24 times", WEIGHTS.fatal, 24],
+  ])("after a FAIL, tries a race for %s", (_, weight, runs) => {
+    const race = { key: "race", place: "a", of, kind: "unplaced", amount: 1, weight, isRace: true };
+    const screening = { exposuresOf: () => new Map([["a", [race]]]) } as unknown as Screening;
+    const familySearch = new FamilySearch(FAMILY, screening);
+    familySearch.offer(range(30).map(() => ({ history: "new", clusters: [] })));
+    familySearch.stopRepeatingPartialRaces();
+    let count = 0;
+    for (let next = familySearch.next(); next !== undefined; next = familySearch.next(), count++)
+      familySearch.record(next, { misses: [], run: {} } as unknown as TrialResult, next.placement, 0);
+    expect([count, familySearch.untried()]).toEqual([runs, []]);
+  });
+
+  it.each([
     ["fullCapacity", "pods"],
     ["availability", "crowded"],
   ])("blames a miss of %s on the exposure %s", (metric, kind) => {
