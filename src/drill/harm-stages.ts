@@ -71,7 +71,8 @@ function serviceStages(
     ...(wasDownBefore(run, of) && ({ isUntested: true } as const)),
   };
   const outage = { ...outageOf(of), ...marks, atUs: censored ? undefined : rtoUs };
-  if (exercise.isDrain || exercise.later) return [outage];
+  // The outage of an earlier step has no end that could be counted from the failure.
+  if (exercise.isDrain || exercise.later || beginsUs < 0) return [outage];
   const spans = users.filter(({ toUs }) => toUs <= beginsUs + rtoUs);
   const last = spans.findLastIndex(({ stage }) => stage === "step");
   const { runbook, step, toUs = 0 } = spans[last] ?? {};

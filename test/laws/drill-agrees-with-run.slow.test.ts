@@ -22,7 +22,7 @@ const METRICS = ["rto", "rpo", "writesStopped"];
 testLaw(
   "a sheet with its own expected times agrees in every stage, and meets the objectives that its runs meet",
   {
-    seeds: [6, 2, 3],
+    seeds: [6, 2, 3, 1799440124],
     decidedFractionMin: 0.5,
     async check(seed) {
       const random = new RandomStreams(`${seed}`).stream("drill");
