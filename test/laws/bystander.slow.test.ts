@@ -9,6 +9,8 @@
  * One more NotReady node can also take a zone over `unhealthyZoneThreshold`, which stops the evictions of a small cluster.
  * A later failure then meets other pods, and can give an equally long outage for another reason (seed 20280307). The
  * answers are therefore not compared if the failures take other pods than before, and take the same without that threshold.
+ * The threshold can also be reached only in the run without an earlier failure, which then is not needed for the outage
+ * (seed 1799440009). Such answers must be the same without the threshold.
  */
 
 import { present } from "../../src/base/assert.js";
@@ -71,6 +73,7 @@ function check(seed: number): Finding {
       again.some((one) => one.of === was.of && isSameAnswer(was, one)),
     );
   }
+  if (differing.length > 0) differing = differing.filter(differsWithoutThreshold(seed, bystander));
   const violations = [...named, ...differing].map((pair) =>
     Object.values(pair).map(({ of, rtoUs, blame }) => `${of}: ${rtoUs / SECOND}s, ${blame}`),
   );
@@ -82,6 +85,14 @@ function takeSamePodsWithoutThreshold(seed: number, bystander: Record<string, Ma
   const lostPodsWith = (added: Record<string, Mapping>) =>
     outcomeOf(seed, added, { unhealthyZoneThreshold: 1 })[0]?.lostPods;
   return lostPodsWith({}) === lostPodsWith(bystander);
+}
+
+function differsWithoutThreshold(seed: number, bystander: Record<string, Mapping>) {
+  const [before = [], after = []] = [{}, bystander].map((added) =>
+    outcomeOf(seed, added, { unhealthyZoneThreshold: 1 }),
+  );
+  return ({ was: { of } }: { was: Outcome }): boolean =>
+    !before.some((was) => was.of === of && after.some((is) => is.of === of && isSameAnswer(was, is)));
 }
 
 interface Variation {
