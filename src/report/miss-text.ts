@@ -24,7 +24,7 @@ export function missClause({ miss, measured }: MeasuredMiss, isOfPlacement = fal
   const unit = definition?.unit ?? measured.unit;
   if (metric === "rto" && worst === null) return `${name} is down even without a failure`;
   if (value === null && DATA_METRICS.includes(metric)) return `${name} loses all its data${when}`;
-  if (metric === "rto" && needsRepair && value === null) return `${name} does not recover${when}`;
+  if (metric === "rto" && needsRepair) return `${name} does not recover${when}`;
   if (metric === "rto" && value === null && worst !== null)
     return `${name} has not recovered after ${closeAmountText(worst.value, unit)}${when}`;
   if (metric === "rto" && value !== null)

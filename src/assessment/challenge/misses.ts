@@ -28,9 +28,19 @@ export function measuredMiss(miss: SubjectMiss, results: VersionResults): Measur
   // A miss of `spec.requirements` has no measured value.
   if (verdict === undefined) return { miss };
   const { value, worst, unit } = verdict;
-  const needsRepair = results.table.failures.some(({ course }) => course === "untilRepair");
+  const needsRepair = lastsUntilRepair(miss.of, results);
   const isAnyway = failsAnyway(miss, results);
   return { miss, measured: { value, worst, unit, needsRepair, ...(isAnyway && { isAnyway }) } };
+}
+
+/** `subject` is a Service, or a workload behind one. */
+function lastsUntilRepair(subject: string, { table, runs }: VersionResults): boolean {
+  const isOfSubject = (service: string): boolean =>
+    service === subject || runs.some(({ backends }) => backends?.[service]?.includes(subject));
+  const outages = table.failures.flatMap(({ rows }) =>
+    rows.flatMap(({ of, rto }) => (isOfSubject(of) && rto?.value ? rto : [])),
+  );
+  return outages.length > 0 && outages.every(({ course }) => course === "untilRepair");
 }
 
 function failsAnyway({ of, objective }: SubjectMiss, { runs }: VersionResults): boolean {

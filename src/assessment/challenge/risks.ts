@@ -92,7 +92,7 @@ export interface MeasuredMiss {
   readonly miss: SubjectMiss;
   /** What the run has reached. It is absent for a miss of `spec.requirements`. */
   readonly measured?: Pick<ObjectiveMeasurement, "value" | "worst" | "unit"> & {
-    /** Whether an outage of that run lasts until the failure is repaired. */
+    /** Whether the subject's outage in that run lasts until the failure is repaired. */
     readonly needsRepair: boolean;
     /** Set if the objective counts requests, and they failed for another reason than the run's failure, such as a rollout. */
     readonly isAnyway?: true;
