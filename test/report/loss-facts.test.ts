@@ -96,6 +96,20 @@ describe("lost writes", () => {
     expect(remedy).toMatchSnapshot();
   });
 
+  it.each([
+    ["isolate", 130, true],
+    ["power", 130, false],
+    ["isolate", 110, false],
+  ] as const)(
+    "after %s, with the last write at %is, are put down to a late fence: %s",
+    (kind, last, isLate) => {
+      const conditions = [row("dataLost", last), { ...row("intervention", 130), detail: "fence" }];
+      const failures = [failureRow({ kind, atUs: seconds(85), endedUs: null })];
+      const cause = causeOf({ conditions, failures }, standby);
+      expect([cause?.sentence.includes("45s"), cause?.remedy.startsWith("Fence")]).toEqual([isLate, isLate]);
+    },
+  );
+
   it("of etcd need a fence only if its own old members had a quorum", () => {
     const metrics = [measurement("rpo", "etcd", 2)];
     expect(causeOf({ metrics, conditions: [twoEtcds] })?.remedy).toMatch(/^Fence them/);

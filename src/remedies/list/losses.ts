@@ -1,8 +1,10 @@
 /** Why a store has lost acknowledged writes, and the remedies. Unlike those of the other entries, their texts are sentences. */
 
+import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import { CAUSES, type ConditionRow } from "../../base/metrics/conditions.js";
 import type { DamageFacts } from "../../base/metrics/damage-facts.js";
 import { parseSubject } from "../../base/metrics/subject.js";
+import { durationText } from "../../base/units/duration-text.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import type { DataStorage } from "../../cluster/applications/rules/model.js";
 import type { DiagnosedRun } from "../../outages/diagnosis/types.js";
@@ -101,7 +103,31 @@ export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: 
           fix("runbookStep", "Fence them before the recovery (fence with of: etcd)."),
         ];
   }
-  return twoWriters(of, conditions, stores) ?? missingWrites(of, rows, stores, keepQuorum);
+  return (
+    twoWriters(of, conditions, stores) ??
+    withLateFence(missingWrites(of, rows, stores, keepQuorum), rows, run)
+  );
+}
+
+/** A primary that is only cut off writes until it is fenced, and a shorter lag saves none of those writes. */
+function withLateFence([sentence, remedies]: Loss, rows: readonly ConditionRow[], run: DiagnosedRun): Loss {
+  const lastWriteUs = rows.find(({ condition }) => condition === "dataLost")?.fromUs;
+  const fence = rows.find(
+    ({ condition, detail, fromUs }) =>
+      condition === "intervention" && detail === "fence" && fromUs === lastWriteUs,
+  );
+  if (fence === undefined) return [sentence, remedies];
+  const cut = run.failures?.find(
+    ({ kind, atUs, endedUs }) =>
+      hasRecordedTrait(kind, "partitionsNetwork") &&
+      atUs < fence.fromUs &&
+      (endedUs ?? Infinity) > fence.fromUs,
+  );
+  if (cut === undefined) return [sentence, remedies];
+  return [
+    `${sentence} It kept writing for ${durationText(fence.fromUs - cut.atUs)} after the failure began, until it was fenced.`,
+    worded(`Fence it sooner. ${textOf(remedies)}`, remedies),
+  ];
 }
 
 function damagedData(of: string, damage: DamageFacts): Loss {
