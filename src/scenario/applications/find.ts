@@ -79,7 +79,13 @@ export function findApplications(
     .filter(isWanted)
     .map((one) => (detect ? one : { ...one, isByDefault: true }));
   const isDetecting = detect ?? found.length > 0;
+  const assumeAnyPodServes = (): void => {
+    const undescribed = workloads.filter(({ subject }) => !hasCopiesOf(subject, data));
+    const text = describeUnrecognised(undescribed, [...found, ...detected]);
+    if (detect !== false && text !== undefined) addAssumption(place, ["detect"], text, problems, KEY);
+  };
   if (input === undefined && !isDetecting && !objects.some(isAnnotated)) {
+    assumeAnyPodServes();
     const undetected = replicatedStores(workloads, profiles);
     return { found, all: [], detected: [], undetected, profiles: [], workloads: [] };
   }
@@ -104,8 +110,7 @@ export function findApplications(
     if (application === undefined) continue;
     found = [...found.filter((other) => !overlaps(other, application)), { ...application, facts }];
   }
-  const unrecognised = isDetecting ? describeUnrecognised(workloads, found) : undefined;
-  if (unrecognised !== undefined) addAssumption(place, ["detect"], unrecognised, problems, KEY);
+  assumeAnyPodServes();
   const ruled = new Set(found.flatMap(({ members }) => members.map(({ workload }) => workload.subject)));
   const undetected =
     detect === false ? [] : replicatedStores(workloads, enabled).filter((one) => !ruled.has(one));
@@ -114,9 +119,11 @@ export function findApplications(
 
 /** The scenario describes such a store itself. */
 function hasCopies({ members }: FoundApplication, data: NonNullable<ScenarioFields["data"]>): boolean {
-  return data.some(
-    ({ of, copies }) => copies && members.some(({ workload }) => workload.subject === fullReference(of)),
-  );
+  return members.some(({ workload }) => hasCopiesOf(workload.subject, data));
+}
+
+function hasCopiesOf(subject: string, data: NonNullable<ScenarioFields["data"]>): boolean {
+  return data.some(({ of, copies }) => copies && subject === fullReference(of));
 }
 
 export function needsRule(application: FoundApplication): boolean {
