@@ -15,7 +15,7 @@ export const LOAD: Entries = {
       assert(results.neverEnds("rto", of, { policy: "no-pod-autoscaler" }), "the shop needs the HPA");
       return [
         "The HorizontalPodAutoscaler decides it: without one, the shop has not recovered when the run ends.",
-        `With one, it recovers in ${rto("default")}; it takes ${rto("no-new-nodes")} if no nodes are added, and ${rto("no-spare")} if no placeholder pods keep spare capacity.`,
+        `With one, it recovers in ${rto("default")}, and in ${rto("no-new-nodes")} without a node autoscaler. Without placeholder pods that keep spare capacity, it takes ${rto("no-spare")}.`,
       ];
     },
   },
