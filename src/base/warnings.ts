@@ -123,6 +123,10 @@ const ROWS = {
     "NetworkPolicies block the first port of a Service, but not all.",
     "requests use no blocked port",
   ),
+  blockedLookups: doubt(
+    "The manifests lack the cluster DNS, and the NetworkPolicies of a caller allow no lookup over UDP.",
+    "a policy outside the manifests allows the DNS lookups",
+  ),
   uncalledExternal: simplified("Nothing calls a server in `external`.", "unlistedCall"),
   unplacedReplicas: simplified("The replicas of a StorageClass have no known place.", "survivingVolume"),
   missingLoadBalancer: {

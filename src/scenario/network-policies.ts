@@ -6,6 +6,7 @@ import type { WarningKind } from "../base/warnings.js";
 import { type AddressRange, readRange } from "../cluster/container-network/rules/addresses/range.js";
 import {
   forbiddenBy,
+  forbiddingAnyDns,
   type PolicyPeer,
   type PolicyPod,
   portsText,
@@ -41,6 +42,8 @@ export interface Flow {
   readonly ports?: readonly ServicePort[] | "dns" | undefined;
   /** Set for the requests of a workload, and unset for those of users. */
   readonly isCall?: true;
+  /** Set if the caller looks up the Service's name, and the manifests lack the cluster DNS. */
+  readonly hasUnknownDns?: true;
   /** Set if the requests come from outside the cluster although `from` names the ingress controller. */
   readonly isDirect?: boolean | undefined;
 }
@@ -82,6 +85,13 @@ export function deniedFlows(
     place,
     problems,
   );
+  for (const { from, at, by } of callersWithoutDns(policies, flows, objects))
+    warn(
+      "blockedLookups",
+      at,
+      `NetworkPolicy ${by.join(", ")} allows ${from} no DNS lookup on UDP 53; the manifests lack the cluster DNS, so its lookups are assumed to succeed`,
+      [from],
+    );
   const denied: DeniedFlow[] = [];
   for (const flow of flows) {
     const service = services.find(
@@ -162,7 +172,23 @@ function blockedWorkloads(
       return flow.isCall ? flow.from : subjectOf(owner);
     });
   });
-  return [...new Set(blocked)];
+  return [...new Set([...blocked, ...callersWithoutDns(policies, flows, objects).map(({ from }) => from)])];
+}
+
+/** Returns the first call of each workload whose policies would block the lookups, if the manifests had the cluster DNS. */
+function callersWithoutDns(
+  policies: readonly NetworkPolicy[],
+  flows: readonly Flow[],
+  objects: readonly KubernetesObject[],
+): (Flow & { readonly by: readonly string[] })[] {
+  const calls = flows.filter(({ hasUnknownDns }) => hasUnknownDns);
+  return calls
+    .filter((call) => calls.find(({ from }) => from === call.from) === call)
+    .flatMap((call) => {
+      const caller = peerOf(call.from, objects);
+      const by = caller === undefined || caller === "outside" ? [] : forbiddingAnyDns(policies, caller);
+      return by.length > 0 ? { ...call, by } : [];
+    });
 }
 
 /** Returns the NetworkPolicies that are created during the run, with their creation times. */
@@ -216,13 +242,14 @@ export function flowsOf(
         isDirect,
         at: placeBelow(at, "traffic", index),
       })),
-    ...calls.flatMap(({ from, namespace, service, by }, index) => {
+    ...calls.flatMap(({ from, namespace, service, by }, index): Flow[] => {
       const here = placeBelow(at, "calls", index);
       const call = { from, service: `${namespace}/${service}`, at: here, isCall: true } as const;
+      if (by !== "dns") return [call];
       // The DNS lookup is a flow too, because egress policies often block it by accident.
-      return by === "dns" && dnsServer !== undefined
-        ? [call, { ...call, service: dnsServer, ports: "dns" as const }]
-        : [call];
+      return dnsServer === undefined
+        ? [{ ...call, hasUnknownDns: true }]
+        : [call, { ...call, service: dnsServer, ports: "dns" }];
     }),
   ];
 }

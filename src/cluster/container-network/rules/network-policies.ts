@@ -63,6 +63,26 @@ export function forbiddenBy(
   );
 }
 
+/** The DNS pods of OpenShift listen on 5353. */
+const DNS_PORTS = [53, 5353];
+
+/**
+ * Returns the policies that keep the pod from every cluster DNS, whatever the labels, the address and the port names of its pods
+ * are. A rule can allow the lookups only if it has UDP, and a peer beyond the pod's namespace.
+ */
+export function forbiddingAnyDns(policies: readonly NetworkPolicy[], from: PolicyPod): string[] {
+  const mayBeDnsPort = (spec: NetworkPolicyPort): boolean =>
+    typeof spec.port === "string"
+      ? spec.protocol === "UDP"
+      : DNS_PORTS.some((port) => hasPort(spec, from, { protocol: "UDP", port }));
+  const mayBeDnsPeer = ({ ipBlock, namespaceSelector }: NetworkPolicyPeer): boolean =>
+    ipBlock !== undefined || namespaceSelector !== undefined || from.namespace === "kube-system";
+  const mayAllow = ({ peers, ports }: NetworkPolicyRule): boolean =>
+    (peers.length === 0 || peers.some(mayBeDnsPeer)) && (ports.length === 0 || ports.some(mayBeDnsPort));
+  const egressPolicies = policies.filter((policy) => policy.egress !== undefined && selects(policy, from));
+  return egressPolicies.some(({ egress }) => egress?.some(mayAllow)) ? [] : egressPolicies.map(nameOf);
+}
+
 function nameOf({ metadata }: NetworkPolicy): string {
   return `${metadata.namespace}/${metadata.name}`;
 }
