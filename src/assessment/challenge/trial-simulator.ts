@@ -1,11 +1,14 @@
 /** Makes the single runs of a challenge, each with no more paired runs and measurements than its reader needs. */
 
 import { present } from "../../base/assert.js";
+import { isPending, ownerOf } from "../../base/metrics/bad-states.js";
 import type { CompactRun, PodRow } from "../../base/metrics/replication.js";
+import { boundedBy } from "../../base/objective-subjects.js";
 import type { Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { RunOptions, ScenarioModel } from "../../cluster/model/model.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
+import type { Verdict } from "../../experiments/runner/objectives.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { heldRun } from "../../experiments/runner/runs.js";
 import { isOnLatency } from "../../scenario/objectives.js";
@@ -101,5 +104,19 @@ export function withOnlyTurn(
 /** Evaluates the objectives as if this were the scenario's only run. */
 export function resultsOfRun(version: Version, run: CompactRun): VersionResults {
   const outcome = heldRun({ variant: 0, policyIndex: 0, replication: 0 }, { ...run, replication: 0 });
-  return versionResults(version, [outcome], false);
+  const results = versionResults(version, [outcome], false);
+  const verdicts = results.verdicts.map(
+    (verdict): Verdict => (hasLostNoPod(verdict, run) ? { ...verdict, met: true, unharmed: true } : verdict),
+  );
+  return { ...results, verdicts };
+}
+
+/**
+ * A scenario misses an objective whose metric none of its runs has, because the subject may be misspelled. A single run also
+ * lacks the time to full capacity if its placement has all pods of the workload outside the failure, and that is no miss.
+ */
+function hasLostNoPod({ objective, met, judged, runs }: Verdict, { conditions = [] }: CompactRun): boolean {
+  if (objective.metric !== "fullCapacity" || met || judged === false || runs > 0) return false;
+  const isBounded = boundedBy(objective);
+  return !conditions.some((row) => isPending(row) && isBounded(ownerOf(row)));
 }

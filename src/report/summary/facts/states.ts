@@ -1,4 +1,6 @@
 /** The diagnoses of the bad states. States that have the same root share one. */
+
+import { isMissed } from "../../../assessment/judgement/judge.js";
 import { isPending, ownerOf } from "../../../base/metrics/bad-states.js";
 import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
@@ -27,7 +29,7 @@ export function explainerFor({
 export function stateFacts(sources: FactSources): Fact[] {
   const explain = explainerFor(sources);
   const states = conditionGroups(sources.results.runs).flatMap((group) => {
-    const state = explain({ run: group.run, row: explainedRow(group) });
+    const state = explain(missedRow(group, sources) ?? { run: group.run, row: explainedRow(group) });
     const isMiss = state?.state === "slowResponses";
     if (state === undefined || (isMiss && !isObjectiveMissed(sources, group))) return [];
     return { state, isUrgent: isMiss || state.warns };
@@ -84,6 +86,18 @@ export function neverScheduledFacts(sources: FactSources): Fact[] {
   if (names.length === 0) return [];
   const sentence = `Even without a failure, pods of ${listText(names, 2)} stay Pending.`;
   return [{ severity: "detail", sentences: [sentence] }];
+}
+
+/** The Pending pods of several workloads and runs share a group. Those of a workload that has missed an objective stand for it. */
+function missedRow(
+  { row: first, rows }: ConditionGroup,
+  { input, results }: FactSources,
+): Pick<ConditionGroup, "run" | "row"> | undefined {
+  if (!isPending(first)) return undefined;
+  const missed = input.objectives.filter((verdict) => verdict.policy === results.policy && isMissed(verdict));
+  const row = rows.find((candidate) => missed.some(({ of }) => of === ownerOf(candidate)));
+  const run = row && results.runs.find(({ conditions }) => conditions?.includes(row));
+  return row && run && { run, row };
 }
 
 /** The pods of a CronJob may wait after a failure, so they do not stand for others that lack the same capacity. */
