@@ -27,11 +27,15 @@ const APART = {
   },
 };
 
-function raceOf(objects: object[], nodes: string[], counted: Partial<CountedPods>, countsPods = true) {
+function raceOf(...given: Parameters<typeof shortageOf>) {
+  return shortageOf(...given)?.race;
+}
+
+function shortageOf(objects: object[], nodes: string[], counted: Partial<CountedPods>, countsPods = true) {
   const rehearsal = start(objects, NODES).placedOn(...nodes);
   const isWanted = ({ topologyKey, node }: { topologyKey: string; node: string }) =>
     topologyKey === ZONE && node === A;
-  return shortagesOf(rehearsal, countsPods, new Map(), isWanted, { ...NO_COUNTED_PODS, ...counted })[0]?.race;
+  return shortagesOf(rehearsal, countsPods, new Map(), isWanted, { ...NO_COUNTED_PODS, ...counted })[0];
 }
 
 // Each node has one pod of each workload. With workers of 3.5 CPUs, either replacement fits, but not both.
@@ -59,6 +63,39 @@ it("finds a race for the number of Pending pods, if their sizes differ", () => {
   const objects = [workloadOf("web", 4), sizedWorkload("worker", 2, 3)];
   const race = raceOf(objects, [A, A, B, B, A, B], { hasTotal: true });
   expect(race).toEqual({ losers: ["cluster"], pendingPods: 2 });
+});
+
+// Of 9 CPUs, 5.5 fit if web comes first, and 8 in the other order.
+it.each([
+  [0.7, ["cluster"]],
+  [0.6, undefined],
+])("finds a race for %d of the load only if one order leaves less", (fraction, losers) => {
+  const objects = [workloadOf("web", 2), sizedWorkload("worker", 2, 3.5)];
+  const load = { workloads: [WEB, WORKER], fractions: [fraction] };
+  expect(raceOf(objects, [A, B, A, B], { load })?.losers).toEqual(losers);
+});
+
+const WEB_SET = "statefulset/default/web";
+
+it.each<[string, object, Partial<CountedPods>, string[] | undefined]>([
+  ["races if the lost pods are deleted", {}, { hasStatefulSets: true }, [WEB_SET]],
+  ["does not race while its pod stays Terminating", {}, {}, undefined],
+  [
+    "does not race with a higher priority",
+    { priorityClassName: "high" },
+    { hasStatefulSets: true },
+    undefined,
+  ],
+  ["does not race if it can use no other node", APART, { hasStatefulSets: true }, undefined],
+])("finds that a StatefulSet %s", (_, pod, counted, losers) => {
+  const objects = [HIGH, workloadOf("web", 2, pod, "StatefulSet"), sizedWorkload("worker", 2, 3.5)];
+  expect(raceOf(objects, [A, B, A, B], { workloads: [WEB_SET], ...counted })?.losers).toEqual(losers);
+});
+
+it("finds the race for the only pod of a StatefulSet, even if no number of pods counts", () => {
+  const objects = [workloadOf("web", 1, {}, "StatefulSet"), sizedWorkload("worker", 2, 4)];
+  const shortage = shortageOf(objects, [A, B, A], { hasStatefulSets: true }, false);
+  expect(shortage?.stopped).toEqual([{ workload: WEB_SET, isRace: true }]);
 });
 
 it.each([

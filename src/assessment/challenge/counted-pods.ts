@@ -5,6 +5,7 @@
  * `web` keeps two of its three pods. Without a load model, they meet an RTO, but not an objective on the time to full capacity.
  */
 
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { CountedPods } from "../../placement/sampling/races.js";
@@ -26,7 +27,7 @@ export const PENDING_METRICS: readonly string[] = [
 ];
 
 export function countedPodsOf(
-  { load, requirements }: Model,
+  { load, requirements, failures, actors }: Model,
   objectives: readonly Objective[],
   workloads: readonly MovableWorkload[],
   groups: readonly VitalPods[],
@@ -47,5 +48,21 @@ export function countedPodsOf(
       kind === "members" && needed > 1 ? { workloads: members, needed } : [],
     ),
     hasTotal: isBounded("cluster"),
+    ...(requirements?.capacity !== undefined &&
+      requirements.capacity < 1 && {
+        load: {
+          workloads: workloads.map(({ name }) => name).filter((name) => !mayStayPending(name, requirements)),
+          fractions: [requirements.capacity, ...requirements.capacityWithout.map(({ fraction }) => fraction)],
+        },
+      }),
+    ...(removesLostPods({ failures, actors }) && { hasStatefulSets: true }),
   };
+}
+
+/** A StatefulSet replaces the pod of a lost node only once the Pod object is gone. */
+function removesLostPods({ failures, actors }: Pick<Model, "failures" | "actors">): boolean {
+  return (
+    failures.some(({ kind }) => hasTrait(kind, "removesPods")) ||
+    actors.some(({ steps }) => steps.some(({ kind }) => kind === "outOfService" || kind === "deleteNode"))
+  );
 }

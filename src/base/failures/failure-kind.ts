@@ -55,6 +55,8 @@ export type FailureTrait =
   /** Its nodes become NotReady, although their pods keep running. */
   | "marksNotReady"
   | "expiresCertificates"
+  /** The pods of its nodes end or are deleted without a manual action, so that a StatefulSet replaces them too. */
+  | "removesPods"
   /**
    * On a node, rack, centre or site, this kind of failure has the same effect as `power`, and the results
    * report it as a power loss.

@@ -140,7 +140,7 @@ const KINDS = {
     scopes: MACHINES,
     inject: (faults, target) => faults.shutDown(target),
     repair: (faults, target) => faults.startUp(target),
-    traits: ["stopsNodes", "disruptsPods"],
+    traits: ["stopsNodes", "disruptsPods", "removesPods"],
     label: "shut down",
     summary: (subject) => `${was(subject)} shut down`,
     description:
@@ -150,7 +150,7 @@ const KINDS = {
     scopes: MACHINES,
     inject: (faults, target) => faults.drain(target),
     repair: (faults, target) => faults.uncordon(target),
-    traits: ["isMaintenance"],
+    traits: ["isMaintenance", "removesPods"],
     label: "being drained",
     summary: (subject) => `${was(subject)} drained`,
     description:
@@ -184,7 +184,7 @@ const KINDS = {
     scopes: MACHINES,
     inject: (faults, target) => faults.terminateInstances(target, 0),
     repair: (faults, target) => faults.replaceInstances(target),
-    traits: ["stopsNodes", "disruptsPods"],
+    traits: ["stopsNodes", "disruptsPods", "removesPods"],
     label: "instance terminated",
     summary: (subject) => `${was(subject)} terminated by the cloud provider`,
     description:
@@ -196,7 +196,7 @@ const KINDS = {
     inject: (faults, target, parameters) =>
       faults.terminateInstances(target, required(parameters, "spot").noticeUs),
     repair: (faults, target) => faults.replaceInstances(target),
-    traits: ["stopsNodes", "disruptsPods"],
+    traits: ["stopsNodes", "disruptsPods", "removesPods"],
     label: "spot instance reclaimed",
     summary: ({ text }) => `${text} received a spot interruption notice`,
     description:

@@ -9,7 +9,7 @@
  * leaves it no node it lacks the pod in each. Neither of those is a race.
  */
 
-import { extent } from "d3-array";
+import { extent, rollup, sum } from "d3-array";
 import { present } from "../../base/assert.js";
 import { sumOf } from "../../base/units/lists.js";
 import type { PodOrder } from "../after-loss.js";
@@ -24,6 +24,10 @@ export interface CountedPods {
   readonly quorums: readonly { readonly workloads: readonly string[]; readonly needed: number }[];
   /** Whether the number of all Pending pods counts. */
   readonly hasTotal: boolean;
+  /** Set if only some of what these workloads request must fit. It has the fractions that are required after some loss. */
+  readonly load?: { readonly workloads: readonly string[]; readonly fractions: readonly number[] };
+  /** Set if the pods of a lost node can be deleted, so that a StatefulSet's replacements take part too. */
+  readonly hasStatefulSets?: true;
 }
 
 export interface CapacityRace {
@@ -59,6 +63,40 @@ export function raceIn(
   if (workloads.length === 0) return undefined;
   const counts = lefts.map((left) => sumOf(workloads, (name) => pendingOf(name, left)));
   return { losers: workloads, pendingPods: Math.max(...counts) };
+}
+
+/**
+ * Finds the race for a fraction of the load, which pods of different sizes have. For example, a node has 3 CPUs free. If a pod of
+ * 1 CPU comes first, one of 3 CPUs stays Pending, and 2 CPUs less of the load fit than in the other order.
+ */
+export function raceForLoad(
+  lefts: readonly LeftPods[],
+  load: readonly PlacedPod[],
+  fractions: readonly number[],
+): CapacityRace | undefined {
+  const requestsOf = (pods: readonly PlacedPod[]) =>
+    rollup(
+      pods.flatMap(({ info }) => info.shape.requests),
+      (requests) => sum(requests, ({ amount }) => amount),
+      ({ resource }) => resource,
+    );
+  const pendingByOrder = lefts.map((left) => requestsOf(load.filter(({ key }) => left.has(key))));
+  const canDecide = [...requestsOf(load)].some(([resource, total]) => {
+    const fitting = pendingByOrder.map((pending) => 1 - (pending.get(resource) ?? 0) / total);
+    const lowest = Math.min(...fitting);
+    return lowest < Math.max(...fitting) && lowest < Math.max(...fractions);
+  });
+  if (!canDecide) return undefined;
+  return { losers: ["cluster"], pendingPods: Math.max(...lefts.map(({ size }) => size)) };
+}
+
+/** Each run tries all races of a loss at once. */
+export function mergedRace(first?: CapacityRace, second?: CapacityRace): CapacityRace | undefined {
+  if (first === undefined || second === undefined) return first ?? second;
+  return {
+    losers: [...new Set([...first.losers, ...second.losers])],
+    pendingPods: Math.max(first.pendingPods, second.pendingPods),
+  };
 }
 
 /** Nodes are tainted one by one, so replacements can come in any order. These have the given pods first, and last in both directions. */

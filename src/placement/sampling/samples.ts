@@ -149,8 +149,9 @@ export function samplingSteps(
         one,
         countsPods || one.updatedDaemonSets !== undefined,
         drains,
-        (loss, nodes) =>
-          needsShortage === undefined || (needsShortage(loss, history) && !proofs[cluster]?.survives(nodes)),
+        (loss, nodes, hasStatefulSets) =>
+          needsShortage === undefined ||
+          (needsShortage(loss, history) && (hasStatefulSets || !proofs[cluster]?.survives(nodes))),
         countedPods?.[cluster],
       ),
     }));

@@ -18,11 +18,14 @@ import {
   type CapacityRace,
   type CountedPods,
   type LeftPods,
+  mergedRace,
   NO_COUNTED_PODS,
   ordersAround,
+  raceForLoad,
   raceIn,
 } from "./races.js";
 import type { Rehearsal } from "./rehearsal.js";
+import type { MovableWorkload } from "./started-cluster.js";
 
 /** The loss of the nodes that share a label with `node`. */
 export interface DomainLoss {
@@ -46,28 +49,47 @@ export type Drains = ReadonlyMap<string, readonly string[]>;
 /** Each loss takes a copy of the cluster, so only the nodes and racks with the least free capacity around them are tried. */
 const MACHINES_MAX = 3;
 
-/** Without `countsPods`, only the losses that take every pod of a Deployment, or a quorum, matter. */
+const TOPOLOGY_KEYS = [LABEL_REGION, LABEL_ZONE, LABEL_RACK, LABEL_HOSTNAME];
+
+/** `hasStatefulSets` says whether the question is about their replacements too. */
+type LossFilter = (loss: DomainLoss, nodes: readonly string[], hasStatefulSets: boolean) => boolean;
+
+/** Without `countsPods`, only the losses that take every pod of a workload, or a quorum, matter. */
 export function shortagesOf(
   rehearsal: Rehearsal,
   countsPods: boolean,
   drains: Drains,
-  isWanted: (loss: DomainLoss, nodes: readonly string[]) => boolean = () => true,
+  isWanted: LossFilter = () => true,
   counted: CountedPods = NO_COUNTED_PODS,
 ): LossShortage[] {
+  const shortages = shortagesAfterEviction(rehearsal, countsPods, drains, isWanted, counted);
+  if (!counted.hasStatefulSets || rehearsal.updatedDaemonSets !== undefined) return shortages;
+  const all = [...shortages, ...racesOfStatefulSets(rehearsal, drains, isWanted, counted)];
+  const byLoss = groupedBy(all, ({ topologyKey, node }) => `${topologyKey} ${node}`);
+  return [...byLoss.values()].flatMap(([first, second]) => {
+    if (first === undefined || second === undefined) return first ?? [];
+    const race = mergedRace(first.race, second.race);
+    return { ...first, stopped: [...first.stopped, ...second.stopped], ...(race && { race }) };
+  });
+}
+
+/** The pods of the lost nodes stay Terminating, so a StatefulSet does not replace them. */
+function shortagesAfterEviction(
+  rehearsal: Rehearsal,
+  countsPods: boolean,
+  drains: Drains,
+  isWanted: LossFilter,
+  counted: CountedPods,
+): LossShortage[] {
   const { cluster, started } = rehearsal;
-  const keysOf = new Map(
-    started.workloads.flatMap(({ name, replicas, rollout }) => {
-      const running = replicas.filter((one) => rollout && rehearsal.nodeOf(one) !== undefined);
-      return running.length > 0 ? [[name, running.map((one) => podKey(rehearsal.podOf(one)))]] : [];
-    }),
-  );
+  const keysOf = runningPodKeys(rehearsal, ({ rollout }) => rollout !== undefined);
   const pendingAnyway = sum(
     started.workloads,
     ({ replicas }) => replicas.filter(({ node }) => node === undefined).length,
   );
   const withoutQuorum = (nodes: readonly string[]): string[] =>
     membersWithoutQuorum(nodes, rehearsal, counted.quorums).filter((workload) => keysOf.has(workload));
-  return [LABEL_REGION, LABEL_ZONE, LABEL_RACK, LABEL_HOSTNAME].flatMap((topologyKey) => {
+  return TOPOLOGY_KEYS.flatMap((topologyKey) => {
     const domainOf = (node = ""): string | undefined => cluster.node(node)?.metadata.labels[topologyKey];
     const gathered = groupedBy(
       [...keysOf].flatMap(([workload, keys]) => {
@@ -87,7 +109,7 @@ export function shortagesOf(
     const isMachine = topologyKey === LABEL_RACK || topologyKey === LABEL_HOSTNAME;
     return (isMachine ? tightest(rehearsal, losses, drains) : losses).flatMap((nodes): LossShortage | [] => {
       const loss = { topologyKey, node: present(nodes[0], "a domain has a node") };
-      if (!isWanted(loss, nodes)) return [];
+      if (!isWanted(loss, nodes, false)) return [];
       const drained = drainedWith(nodes, drains);
       if (rehearsal.updatedDaemonSets !== undefined) {
         // The update has moved no pod, so any other shortage is one of the placement before it.
@@ -101,12 +123,16 @@ export function shortagesOf(
       const countedNames = new Set([...counted.workloads, ...withoutQuorum(nodes)]);
       const countedKeys = new Map([...keysOf].filter(([workload]) => countedNames.has(workload)));
       const first = leftIn(pendingPods);
-      const bySize =
-        counted.hasTotal || countedKeys.size > 0 ? ordersBySize(rehearsal, nodes, drains, counted) : [];
+      const load = isMachine ? [] : loadOn(nodes, cluster, keysOf, counted);
+      const hasSum = counted.hasTotal || load.length > 0;
+      const bySize = hasSum || countedKeys.size > 0 ? ordersBySize(rehearsal, nodes, drains, hasSum) : [];
       const general = [first, ...bySize.map(leftIn)];
       if (!general.some(isShort)) return [];
       const around = ordersAround([...countedKeys.values()].flat()).map(leftIn);
-      const race = raceIn([...general, ...around], countedKeys, counted.hasTotal);
+      const race = mergedRace(
+        raceIn([...general, ...around], countedKeys, counted.hasTotal),
+        counted.load && raceForLoad(general, load, counted.load.fractions),
+      );
       if (!isShort(first)) return race ? { ...loss, pendingPods: 0, stopped: [], race } : [];
       const own = gathered.get(domainOf(loss.node)) ?? [];
       const lefts = [first, ...ordersAround(own.flatMap(({ keys }) => keys)).map(leftIn)];
@@ -116,6 +142,95 @@ export function shortagesOf(
       });
       return { ...loss, pendingPods: first.size, stopped, ...(race && { race }) };
     });
+  });
+}
+
+/**
+ * The pods of the lost nodes are deleted, so every workload replaces them. A StatefulSet's pod that stays Pending in every order
+ * has no race. Most often, its volume is in the lost place.
+ */
+function racesOfStatefulSets(
+  rehearsal: Rehearsal,
+  drains: Drains,
+  isWanted: LossFilter,
+  counted: CountedPods,
+): LossShortage[] {
+  const { cluster } = rehearsal;
+  const keysOf = runningPodKeys(rehearsal, ({ rollout }) => rollout === undefined);
+  if (keysOf.size === 0) return [];
+  const stakesOf = (nodes: readonly string[]) => {
+    const lostNodes = new Set<string | undefined>(nodes);
+    const countedNames = [...counted.workloads, ...membersWithoutQuorum(nodes, rehearsal, counted.quorums)];
+    return [...keysOf].flatMap(([workload, all]) => {
+      const keys = all.filter((key) => lostNodes.has(cluster.pod(key).node));
+      const [losesAll, isCounted] = [keys.length === all.length, countedNames.includes(workload)];
+      return keys.length > 0 && (losesAll || isCounted) ? { workload, keys, losesAll, isCounted } : [];
+    });
+  };
+  return TOPOLOGY_KEYS.flatMap((topologyKey) => {
+    const domainOf = (node = ""): string | undefined => cluster.node(node)?.metadata.labels[topologyKey];
+    const domains = groupedBy(
+      cluster.nodes.map(({ metadata }) => metadata.name),
+      domainOf,
+    );
+    const withPods = new Set([...keysOf.values()].flat().map((key) => domainOf(cluster.pod(key).node)));
+    const losses = [...domains].flatMap(([domain, nodes]) =>
+      domain !== undefined && domains.size > 1 && withPods.has(domain) && stakesOf(nodes).length > 0
+        ? [nodes]
+        : [],
+    );
+    return tightest(rehearsal, losses, drains).flatMap((nodes): LossShortage | [] => {
+      const loss = { topologyKey, node: present(nodes[0], "a domain has a node") };
+      if (!isWanted(loss, nodes, true)) return [];
+      const stakes = stakesOf(nodes);
+      const allKeys = stakes.flatMap(({ keys }) => keys);
+      // A drain deletes the pods of its nodes.
+      const drained = [...drainedWith(nodes, drains), ...nodes];
+      const lefts: LeftPods[] = [];
+      for (const order of ordersAround(allKeys)) {
+        const left = new Set(
+          pendingPods(afterLoss(cluster, { nodes, drained }, order)).map(({ key }) => key),
+        );
+        if (lefts.length === 0 && allKeys.every((key) => left.has(key))) return [];
+        lefts.push(left);
+      }
+      const stopped = stakes.flatMap(({ workload, keys, losesAll }) => {
+        const { length } = lefts.filter((left) => keys.every((key) => left.has(key)));
+        return losesAll && length > 0 && length < lefts.length ? { workload, isRace: true } : [];
+      });
+      const countedKeys = new Map(
+        stakes.filter(({ isCounted }) => isCounted).map((stake) => [stake.workload, stake.keys]),
+      );
+      const race = raceIn(lefts, countedKeys, false);
+      return race || stopped.length > 0 ? { ...loss, pendingPods: 0, stopped, ...(race && { race }) } : [];
+    });
+  });
+}
+
+function runningPodKeys(
+  rehearsal: Rehearsal,
+  isIncluded: (workload: MovableWorkload) => boolean,
+): Map<string, string[]> {
+  return new Map(
+    rehearsal.started.workloads.filter(isIncluded).flatMap(({ name, replicas }) => {
+      const running = replicas.filter((replica) => rehearsal.nodeOf(replica) !== undefined);
+      return running.length > 0 ? [[name, running.map((replica) => podKey(rehearsal.podOf(replica)))]] : [];
+    }),
+  );
+}
+
+/** Returns the pods of which a fraction must fit: those of the workloads that lose any on these nodes. */
+function loadOn(
+  nodes: readonly string[],
+  cluster: PlacementCluster,
+  keysOf: ReadonlyMap<string, readonly string[]>,
+  { load }: CountedPods,
+): PlacedPod[] {
+  if (load === undefined) return [];
+  const lostNodes = new Set<string | undefined>(nodes);
+  return load.workloads.flatMap((workload) => {
+    const pods = (keysOf.get(workload) ?? []).map((key) => cluster.pod(key));
+    return pods.some(({ node }) => lostNodes.has(node)) ? pods : [];
   });
 }
 
@@ -173,7 +288,7 @@ function ordersBySize(
   rehearsal: Rehearsal,
   nodes: readonly string[],
   drains: Drains,
-  { hasTotal }: CountedPods,
+  hasSum: boolean,
 ): PodOrder[] {
   const { cluster } = rehearsal;
   const displaced = [...nodes, ...drainedWith(nodes, drains).filter((name) => cluster.node(name))]
@@ -181,7 +296,7 @@ function ordersBySize(
     .filter(({ object }) => !isDaemonPod(object));
   if (!differInSize(displaced) || tightest(rehearsal, [nodes], drains).length === 0) return [];
   // If some pods must stay Pending, there are most of them when the large ones come first.
-  const sortings = hasTotal ? [...HARD_ORDERS, largestFirst] : HARD_ORDERS;
+  const sortings = hasSum ? [...HARD_ORDERS, largestFirst] : HARD_ORDERS;
   return sortings.map((sorted) => (after) => sorted(pendingPods(after)));
 }
 
