@@ -221,14 +221,19 @@ function dataReference(step: DataStep, { trigger }: ActorModel, cluster: Cluster
     }[step.kind];
   };
   const state = () =>
-    stores.map(({ members, primary, withheld, isRelaxed }) => [
-      [primary?.id, withheld.size, isRelaxed],
+    stores.map(({ members, primary, withheld, isRelaxed, damage }) => [
+      [primary?.id, withheld.size, isRelaxed, step.kind === "restoreData" && damage === undefined],
       [...members.all, ...members.oldSide.alive].map(({ standing, votes }) => [standing, votes]),
     ]);
+  // Damaged data can also come back from a delayed replica, which is newer than the backup.
+  const damaged = stores.filter(({ damage }) => damage !== undefined);
   return {
     state,
     ...(step.kind === "restoreData" && {
-      effect: () => stores.some((store) => store.sinceBackupUs() === 0),
+      effect: () =>
+        damaged.length > 0
+          ? damaged.some(({ damage }) => damage === undefined)
+          : stores.some((store) => store.sinceBackupUs() === 0),
     }),
     goal: () => stores.some(isMet),
   };
