@@ -17,7 +17,7 @@ sampleNoHistory();
 const WITH_RESULTS: Readonly<Record<string, string>> = {
   run: "run scenario.yaml --out out",
   "run with events": "run scenario.yaml --events --out out",
-  "run with fixes": "run outage.yaml --try-fixes --out out",
+  "run with fixes": "run lost-pod.yaml --try-fixes --out out",
   "run with queues": "run queues.yaml --out out",
   compare: "compare scenario.yaml --policy default --policy BestFit --out out",
   layouts: "compare outage.yaml other-outage.yaml --objectives --no-challenge --out out",
@@ -201,6 +201,10 @@ function writeInputs(): void {
       .split("\n", 4)
       .join("\n")}\n`;
   const files = {
+    // Its own run misses the objective, so it has fixes, and no risks whose names only the challenge knows.
+    "lost-pod.yaml": workspace
+      .read("outage.yaml")
+      .replace("node: one-web-0", "nodeOf: deployment/default/web"),
     "trace.csv": "M1,2,j_1,1,Terminated,1,61,100.0,0.5\n",
     "openb-nodes.csv": openb("openb_node_list_all_node.csv"),
     "openb-pods.csv": openb("openb_pod_list_default.csv"),
