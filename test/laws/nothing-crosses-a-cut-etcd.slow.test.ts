@@ -66,7 +66,7 @@ function commonEvents(draft: Draft): Events {
 }
 
 function cityEvents(draft: Draft): Events {
-  const drawn = Array.from({ length: draft.integer(0, 2) }, (_, nth) => ({
+  const failures = Array.from({ length: draft.integer(0, 2) }, (_, nth) => ({
     name: `failure-${nth}`,
     ...draft.pick([
       { kind: "power", scope: { site: "city" } },
@@ -77,8 +77,6 @@ function cityEvents(draft: Draft): Events {
     at: timeOf(draft),
     for: draft.pick(["40s", "80s"]),
   }));
-  // After two cuts in a row, TCP's back-off keeps Raft without a quorum for up to 105 s, which is more than a sample leaves.
-  const failures = drawn.every(({ kind }) => kind === "linkDown") ? drawn.slice(0, 1) : drawn;
   const steps = [{ scale: { of: "deployment/default/web", replicas: 4 } }, { backup: "etcd-a-0" }];
   return { failures, actors: [{ name: "city", at: "60s", do: steps }] };
 }
