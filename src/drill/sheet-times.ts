@@ -1,6 +1,5 @@
 /** Parses the times that people type into a sheet, and that a spreadsheet has reformatted. */
 import { DAY, HOUR, MINUTE, type Micros, parseDuration, SECOND } from "../base/units/time.js";
-import { withLatinTimeUnits } from "../kube/read/chinese-cells.js";
 import { DATE_ORDERS, secondsOf } from "../kube/read/timestamps.js";
 
 export interface ClockTime {
@@ -35,16 +34,14 @@ export function parseSheetTime(cell: string): SheetTime | undefined {
   if (/^(?:|[-–—?]|n\/a|skipped|not (?:observed|measured))$/.test(text)) return { kind: "empty" };
   if (/^(?:failed|refused|never|aborted|no end|no copy)\b/.test(text)) return { kind: "failed" };
   const elapsed = /^t?\s?\+(.+)/.exec(text)?.[1];
-  const us = durationIn(withLatinTimeUnits(elapsed ?? text));
+  const us = durationIn(elapsed ?? text);
   return us === undefined ? clockIn(text) : { kind: elapsed ? "elapsed" : "duration", us };
 }
 
 /** A number without a unit is refused, because minutes that are read as seconds would meet any objective. */
 function durationIn(text: string): Micros | undefined {
   if (/^0+(?:[.,]0+)?$/.test(text)) return 0;
-  if (/\d\s+\d|[1-9]\d*,\d{3}|-/.test(text)) return undefined;
-  const short = text.replaceAll(/(h)(?:ou)?rs?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?/g, "$1$2$3");
-  return parseDuration(short.replaceAll(/\s/g, "").replaceAll(",", "."));
+  return text.includes("-") ? undefined : parseDuration(text);
 }
 
 function clockIn(text: string): ClockTime | undefined {

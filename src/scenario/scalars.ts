@@ -8,13 +8,20 @@ import { assert, present } from "../base/assert.js";
 import { formatSubject, isPlacedStore, parseSubject } from "../base/metrics/subject.js";
 import { NAME_PATTERN } from "../base/name-pattern.js";
 import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../base/units/quantity.js";
-import { DURATION_EXPECTED, type Micros, parseDuration } from "../base/units/time.js";
+import {
+  compactDuration,
+  DURATION_EXPECTED,
+  DURATION_LIMIT,
+  isTooLong,
+  type Micros,
+  parseDuration,
+} from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
 import { logNormalOf } from "../engine/variates.js";
 import { exactlyOne, keysGiven } from "./fields.js";
 
-const DURATION_PATTERN = /^(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(us|µs|μs|ms|s|m|h|d|y))+)$/;
-const POSITIVE_DURATION_PATTERN = /^(?=.*[1-9])(([0-9]+(\.[0-9]*)?|\.[0-9]+)(us|µs|μs|ms|s|m|h|d|y))+$/;
+/** For editors, which cannot call `parseDuration`: numbers that are each followed by a word. */
+const DURATION_PARTS = "[.]?(([0-9]+([.,][0-9]*)?)[ -]?[^-+0-9.,%/ ][^-+0-9,%/]*)+";
 const POSITIVE_RATE_PATTERN = /^(?=.*[1-9])([0-9]+(\.[0-9]+)?|\.[0-9]+)\/(s|m|min|h|d)$/;
 const RATE_PATTERN = /^([0-9]+(?:\.[0-9]+)?|\.[0-9]+)\/(s|m|min|h|d)$/;
 const BANDWIDTH_PATTERN = /^(?=.*[1-9])([0-9]+(?:\.[0-9]+)?)([kKMGT]?)(bit\/s|bps|B\/s)$/;
@@ -32,25 +39,30 @@ function text(pattern: RegExp, error: string) {
   return z.string({ error }).regex(pattern, { error, abort: true });
 }
 
-/**
- * Returns true if the duration is short enough for simulated time. That time is a number of microseconds in a
- * double, which is exact for up to 285 years.
- */
-function isRepresentable(input: string): boolean {
-  return parseDuration(input) !== undefined;
+/** The result is in Go's syntax, because a value can be copied into a manifest or a flag. */
+function durationText(error: string, isAllowed: (us: Micros) => boolean) {
+  const isValid = (input: string): boolean => {
+    const us = parseDuration(input);
+    return us !== undefined && !/^\s*[-+]/.test(input) && isAllowed(us);
+  };
+  return z
+    .string({ error })
+    .refine((input) => !isTooLong(input), { error: `expected ${DURATION_LIMIT}`, abort: true })
+    .refine(isValid, { error, abort: true })
+    .overwrite(compactDuration);
 }
-const TOO_LONG = { error: "expected a duration of at most 285 years (2501999h)", abort: true };
 
 /** A duration of at least 0. */
-export const duration = text(DURATION_PATTERN, `expected ${DURATION_EXPECTED}`)
-  .refine(isRepresentable, TOO_LONG)
-  .meta({ title: "duration" });
+export const duration = durationText(`expected ${DURATION_EXPECTED}`, () => true).meta({
+  title: "duration",
+  pattern: `^(0|${DURATION_PARTS})$`,
+});
 
 /** A duration of at least one microsecond. */
-export const positiveDuration = text(POSITIVE_DURATION_PATTERN, `expected ${DURATION_EXPECTED}, above 0`)
-  .refine(isRepresentable, TOO_LONG)
-  .refine((input) => durationUs(input) > 0, { error: "expected a duration of at least 1us" })
-  .meta({ title: "duration above 0" });
+export const positiveDuration = durationText(`expected ${DURATION_EXPECTED}, above 0`, (us) => us > 0).meta({
+  title: "duration above 0",
+  pattern: `^(?=.*[1-9])${DURATION_PARTS}$`,
+});
 
 export const rate = text(RATE_PATTERN, 'expected a rate such as "300/s", "6/min" or "20/h"').meta({
   title: "rate",

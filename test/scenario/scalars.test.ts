@@ -127,7 +127,7 @@ describe("scalars", () => {
     expect(durationUs(duration.parse(written))).toBe(expected);
   });
 
-  it.each(["5", "5 s", "5sec", "-5s", "", "1h 5m", "10ns"])("%j is not a valid duration", (written) => {
+  it.each(["5", "5 parsecs", "-5s", "", "5m 1h", "300 years"])("%j is not a valid duration", (written) => {
     expect(duration.safeParse(written).success).toBe(false);
   });
 

@@ -4,7 +4,13 @@ import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { ENCODING_EXPECTED, encodingNamed } from "../../base/units/encoding-names.js";
-import { DURATION_EXPECTED, type Micros, parseDuration } from "../../base/units/time.js";
+import {
+  DURATION_EXPECTED,
+  DURATION_LIMIT,
+  isTooLong,
+  type Micros,
+  parseDuration,
+} from "../../base/units/time.js";
 import type { ExperimentInputOptions, ScenarioOptions } from "../../experiments/input/options.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { parseShard, type Shard } from "../../experiments/runner/runs.js";
@@ -202,6 +208,7 @@ function shard(text: string): Shard {
 }
 
 function duration(text: string): Micros {
+  if (isTooLong(text)) throw new InvalidArgumentError(`Expected ${DURATION_LIMIT}.`);
   const span = parseDuration(text);
   if (span === undefined || span < 0) throw new InvalidArgumentError(`Expected ${DURATION_EXPECTED}.`);
   return span;

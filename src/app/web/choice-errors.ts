@@ -1,5 +1,5 @@
 /** Validates the settings of a run, which come from a form or from the address. */
-import { parseDuration } from "../../base/units/time.js";
+import { DURATION_LIMIT, isTooLong, parseDuration } from "../../base/units/time.js";
 import type { RunChoice } from "./messages.js";
 
 /** Returns a message for each invalid field. */
@@ -10,7 +10,9 @@ export function choiceErrors({
 }: RunChoice): Partial<Record<keyof RunChoice, string>> {
   return {
     ...(horizon !== "" &&
-      !parseDuration(horizon) && { horizon: `duration: expected a duration such as 30m, got "${horizon}"` }),
+      !parseDuration(horizon) && {
+        horizon: `duration: expected ${isTooLong(horizon) ? DURATION_LIMIT : "a duration such as 30m"}, got "${horizon}"`,
+      }),
     ...(!/^(?:[1-9]\d{0,4})?$/.test(runs) && {
       runs: `replications: expected a number from 1 to 99999, got "${runs}"`,
     }),

@@ -1,6 +1,6 @@
 /**
- * Formats durations for reports and summaries. Files and flags use Go's duration syntax instead (see
- * `formatDuration`).
+ * Formats durations for reports and summaries. `parseDuration` reads each of them back. Files are written in
+ * Go's syntax instead (see `formatDuration`).
  */
 import { DAY, HOUR, MILLISECOND, MINUTE, type Micros, SECOND } from "./time.js";
 

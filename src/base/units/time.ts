@@ -2,6 +2,7 @@
  * Simulated time is a whole number of microseconds in a double, which is exact up to 2^53 µs (about 285
  * years).
  */
+import { unitAtStart, withDigits } from "./time-words.js";
 
 /** An instant or a duration of simulated time, in whole microseconds. */
 export type Micros = number;
@@ -21,50 +22,72 @@ export function instantOrNever(atUs: Micros): Micros {
   return atUs > Number.MAX_SAFE_INTEGER ? Infinity : atUs;
 }
 
-const UNIT_MICROS: Readonly<Record<string, number>> = {
-  ns: 1e-3,
-  us: 1,
-  µs: 1,
-  μs: 1,
-  ms: MILLISECOND,
-  s: SECOND,
-  m: MINUTE,
-  h: HOUR,
-  d: DAY,
-  y: YEAR,
-};
-
 /** Describes valid input of {@link parseDuration}, for error messages. */
 export const DURATION_EXPECTED = 'a duration such as "15s", "5m", "1h30m", "250ms" or "2d"';
+export const DURATION_LIMIT = "a duration of at most 285 years (2501999h)";
 
 /**
- * Parses a duration in Go's syntax (`1h30m`, `250ms`, `1.5s`), extended with `d` for 24 hours and `y` for 365 days.
- * Returns the nearest whole µs, or undefined if the text is not a duration.
+ * Reads a duration as Seatrial prints it (`1h30m`, `6m 27.3s`) or as people type it (`1 day`, `2 Hours`, `1,5 h`,
+ * `十五分钟`). Returns the nearest whole µs, or undefined if the text is not a duration or {@link isTooLong}.
  */
 export function parseDuration(text: string): Micros | undefined {
-  if (text === "0") return 0;
-  const part = /([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h|d|y)/y;
-  const negative = text.startsWith("-");
-  part.lastIndex = negative || text.startsWith("+") ? 1 : 0;
-  if (part.lastIndex >= text.length) return undefined;
-  let total = 0;
-  while (part.lastIndex < text.length) {
-    const found = part.exec(text);
-    if (found === null) return undefined;
-    total += Number(found[1]) * (UNIT_MICROS[found[2] ?? ""] ?? Number.NaN);
-  }
-  const micros = Math.round(total);
-  if (!Number.isSafeInteger(micros)) return undefined;
-  return negative ? -micros : micros;
+  const us = microsIn(text);
+  return Number.isSafeInteger(us) ? us : undefined;
 }
 
-/** Parses a duration as programs in Go do, which know no days or years. */
+/** Whether the text is a duration beyond the range of simulated time. */
+export function isTooLong(text: string): boolean {
+  return Math.abs(microsIn(text)) > Number.MAX_SAFE_INTEGER;
+}
+
+/** Go's syntax, extended with `d` for 24 hours and `y` for 365 days. */
+const COMPACT = /^(?:0|[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[nuµμm]?s|[mhdy]))+)$/;
+
+/** For a value that another program reads, which knows neither spaces nor words. */
+export function parseCompactDuration(text: string): Micros | undefined {
+  return COMPACT.test(text) ? parseDuration(text) : undefined;
+}
+
+/** Parses a duration as programs in Go do, which know no days or years either. */
 export function parseGoDuration(text: string): Micros | undefined {
-  return /[dy]/.test(text) ? undefined : parseDuration(text);
+  return /[dy]/.test(text) ? undefined : parseCompactDuration(text);
+}
+
+const PART =
+  /(\d+(?:[.,]\d*)?|[.,]\d+)[\s-]?\s*([\p{L}\p{M}]+)\s*(?:(?:and|und|et|og|och|[iyeи])\s*(?=\d))?/guy;
+/** "1.440 min" may have a thousands separator, and "6M" may be months. */
+const AMBIGUOUS = /^[-+]?(?:[1-9]\d{0,2}(?:,\d{3}(?!\d)|\.\d{3}(?!\d|[µμm]?s$))|[\d.,]+\s*M$)/;
+
+/** Returns NaN if the text is not a duration. */
+function microsIn(written: string): number {
+  const isCompact = COMPACT.test(written);
+  const text = isCompact ? written : plainText(written);
+  if (text === "0") return 0;
+  const unsigned = text.replace(/^[-+]/, "");
+  let [total, length, previousUnit] = [0, 0, Infinity];
+  for (const [part, digits = "", word = ""] of unsigned.matchAll(PART)) {
+    const unit = unitAtStart(word);
+    // "15m 4h" is two durations, although Go would add up "15m4h".
+    if (unit?.word !== word || (!isCompact && unit.seconds >= previousUnit)) return Number.NaN;
+    total += Number(digits.replace(",", ".")) * (unit.seconds * SECOND);
+    length += part.length;
+    previousUnit = unit.seconds;
+  }
+  if (length === 0 || length < unsigned.length) return Number.NaN;
+  return text.startsWith("-") ? -Math.round(total) : Math.round(total);
+}
+
+/** Returns the text in lower case, with ASCII digits and without the dots of abbreviations, or "" if it is ambiguous. */
+function plainText(written: string): string {
+  const text = written.normalize("NFKC").trim();
+  if (AMBIGUOUS.test(text)) return "";
+  return withDigits(text.toLowerCase())
+    .replaceAll(/(?<=\p{L})\./gu, " ")
+    .replaceAll(/(?<=[时時分天])[零又]/g, " ");
 }
 
 /**
- * Writes a duration in the syntax that {@link parseDuration} reads: `1h30m`, `47.3s`, `250ms`, `0s`. From one second on
+ * Writes a duration in the syntax that {@link parseCompactDuration} reads: `1h30m`, `47.3s`, `250ms`, `0s`. From one second on
  * it is rounded to milliseconds. This is for files, flags and messages that quote them; results use `durationText`.
  */
 export function formatDuration(span: Micros): string {
@@ -84,6 +107,13 @@ export function formatDuration(span: Micros): string {
     minutes > 0 ? `${minutes}m` : "",
     seconds > 0 ? `${trim(seconds, 3)}s` : "",
   ].join("");
+}
+
+/** Rewrites a typed duration such as `1.5 hours` in Go's syntax. Any other text stays as it is. */
+export function compactDuration(text: string): string {
+  const us = COMPACT.test(text) ? undefined : parseDuration(text);
+  if (us === undefined) return text;
+  return parseDuration(formatDuration(us)) === us ? formatDuration(us) : `${us}us`;
 }
 
 function trim(value: number, digits: number): string {

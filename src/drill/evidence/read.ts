@@ -3,7 +3,7 @@
  * because a message or a pod's specification can hold a credential.
  */
 import { listAt, valueAt } from "../../base/units/plain-data.js";
-import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../base/units/time.js";
+import { MILLISECOND, type Micros, parseCompactDuration, SECOND } from "../../base/units/time.js";
 import { flagValue } from "../../kube/read/command-flags.js";
 import { Field } from "../../kube/read/field.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -167,7 +167,7 @@ export function readLaterSnapshot(file: string, from: FileSource, problems: Prob
     .filter((object) => object.kind === "Pod")
     .flatMap(
       ({ staticCommand = [] }) =>
-        parseDuration(flagValue(staticCommand, "node-monitor-grace-period") ?? "") ?? [],
+        parseCompactDuration(flagValue(staticCommand, "node-monitor-grace-period") ?? "") ?? [],
     );
   return { file, nodes, pods, gracePeriodUs };
 }

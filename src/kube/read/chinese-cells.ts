@@ -12,18 +12,3 @@ export function halfWidth(text: string): string {
     .replaceAll("〜", "~")
     .replaceAll(/(?<=\d)。(?=\d)/g, ".");
 }
-
-/** 时 alone is missing, because 22时16分 is a clock time. */
-const TIME_UNITS: readonly (readonly [RegExp, string])[] = [
-  [/半个?小时/g, "30m"],
-  [/毫秒/g, "ms"],
-  [/秒[钟鐘]?/g, "s"],
-  [/分[钟鐘]?/g, "m"],
-  [/[个個]?小[时時]/g, "h"],
-  [/天/g, "d"],
-];
-
-/** `1小时30分钟` becomes `1h30m`. */
-export function withLatinTimeUnits(text: string): string {
-  return TIME_UNITS.reduce((result, [unit, symbol]) => result.replaceAll(unit, symbol), text);
-}

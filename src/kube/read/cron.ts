@@ -1,6 +1,6 @@
 /** Parses the schedule of a CronJob like robfig/cron v3, which the CronJob controller uses: five fields, or an `@` macro. */
 
-import { MINUTE, parseDuration, SECOND } from "../../base/units/time.js";
+import { MINUTE, parseCompactDuration, SECOND } from "../../base/units/time.js";
 
 /** Describes a valid schedule in error messages. */
 export const CRON_EXPECTED =
@@ -41,7 +41,7 @@ const WEEKDAYS = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
  * to whole seconds and is at least one second.
  */
 function parseInterval(text: string): CronInterval | undefined {
-  const delayUs = parseDuration(text);
+  const delayUs = parseCompactDuration(text);
   if (delayUs === undefined || text.includes("d")) return undefined;
   return { everyMinutes: (Math.max(1, Math.floor(delayUs / SECOND)) * SECOND) / MINUTE };
 }

@@ -4,7 +4,7 @@
  * Dapr's sidecar is added here too, so that every command sees the same pods.
  */
 import { groupedBy } from "../../base/units/lists.js";
-import { parseDuration, SECOND } from "../../base/units/time.js";
+import { parseCompactDuration, SECOND } from "../../base/units/time.js";
 import type { Container, Probe } from "../api/containers.js";
 import {
   ISTIO_INJECT,
@@ -235,7 +235,7 @@ function behaviourOf(mesh: Mesh, annotations: Labels, proxy: Container): MeshPro
   const config = istioProxyConfig(annotations[ISTIO_PROXY_CONFIG]);
   // The proxy then waits for MINIMUM_DRAIN_DURATION, which has the same default, and for its last connection.
   const waitsForConnections = config.proxyMetadata !== undefined;
-  const ownUs = waitsForConnections ? undefined : parseDuration(config.terminationDrainDuration ?? "");
+  const ownUs = waitsForConnections ? undefined : parseCompactDuration(config.terminationDrainDuration ?? "");
   return {
     mesh: name,
     holdsApplication: config.holdApplicationUntilProxyStarts === true,

@@ -1,7 +1,7 @@
 /** Reads the annotations that configure the proxy of a mesh. */
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { parseQuantity, QUANTITY_EXPECTED } from "../../base/units/quantity.js";
-import { parseDuration } from "../../base/units/time.js";
+import { parseCompactDuration } from "../../base/units/time.js";
 import { INJECTED_SIDECARS, ISTIO_PROXY_CONFIG, MESHES } from "../api/meshes.js";
 import type { Field } from "./field.js";
 import { readFullYaml } from "./yaml.js";
@@ -32,7 +32,7 @@ export function parsedProxyConfig(text = ""): Readonly<Record<string, unknown>> 
 }
 
 function isDuration(value: unknown): value is string {
-  return typeof value === "string" && (parseDuration(value) ?? -1) >= 0;
+  return typeof value === "string" && (parseCompactDuration(value) ?? -1) >= 0;
 }
 
 const QUANTITY_ANNOTATIONS = INJECTED_SIDECARS.flatMap(({ resourceAnnotations: { requests, limits } }) => [

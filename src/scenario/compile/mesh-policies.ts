@@ -1,5 +1,5 @@
 /** Decides how the proxy of each mesh retries requests and ejects pods. */
-import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../base/units/time.js";
+import { MILLISECOND, type Micros, parseCompactDuration, SECOND } from "../../base/units/time.js";
 import type { MeshDestinationModel } from "../../cluster/model/mesh.js";
 import { SILENCE_US } from "../../cluster/network/rules/outcome.js";
 import type { MeshRetries, MeshRule, TrafficPolicy } from "../../kube/api/meshes.js";
@@ -109,7 +109,9 @@ export function linkerdPolicy(protocol: Protocol, { metadata: { annotations } }:
     annotations[`balancer.linkerd.io/failure-accrual${suffix}`] ?? "";
   const ejection = {
     failures: Number(/^\d+$/.exec(setting("-consecutive-max-failures"))?.[0] ?? LINKERD_ACCRUAL.failures),
-    forMs: (parseDuration(setting("-consecutive-min-penalty")) ?? LINKERD_ACCRUAL.minPenaltyUs) / MILLISECOND,
+    forMs:
+      (parseCompactDuration(setting("-consecutive-min-penalty")) ?? LINKERD_ACCRUAL.minPenaltyUs) /
+      MILLISECOND,
     maxFraction: 1,
     silenceMs: Infinity,
   };

@@ -7,7 +7,7 @@
  */
 import { sumOf } from "../../base/units/lists.js";
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
-import { formatDuration, parseDuration } from "../../base/units/time.js";
+import { formatDuration, parseCompactDuration } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import { EXPENDABLE_PRIORITY_CUTOFF } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
 import type { HiddenDependency } from "../../cluster/model/dependencies.js";
@@ -149,7 +149,7 @@ function parseFlag(name: FieldFlag, text: string): unknown {
     case "memory-total":
       return `${text.split(":")[1]}Gi`;
     default: {
-      const us = parseDuration(text);
+      const us = parseCompactDuration(text);
       return us === undefined ? undefined : formatDuration(us);
     }
   }
@@ -164,7 +164,9 @@ function withSetting(nodes: NodesInput, [key = "", inner]: readonly string[], va
 /** Turns a duration or a size into a number, so that `10m` equals `10m0s`. */
 function comparable(value: unknown): unknown {
   if (typeof value !== "string") return value;
-  return parseDuration(value) ?? (value.endsWith("%") ? Number.parseFloat(value) / 100 : bytesOf(value));
+  return (
+    parseCompactDuration(value) ?? (value.endsWith("%") ? Number.parseFloat(value) / 100 : bytesOf(value))
+  );
 }
 
 /** Returns the flags that can hold back a scale-up, but that are not simulated. */

@@ -1,6 +1,6 @@
 /** Reads the settings of add-ons, for which the simulation's objects have no fields. Values of the wrong type count as absent. */
 
-import { type Micros, parseDuration, SECOND } from "../../base/units/time.js";
+import { type Micros, parseCompactDuration, SECOND } from "../../base/units/time.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import { groupOf } from "../../kube/read/api-groups.js";
 import type { Field } from "../../kube/read/field.js";
@@ -57,5 +57,5 @@ export function selectorIn(field: Field): ReturnType<typeof compileLabelSelector
 
 /** Reads seconds or a Go duration. Anything else gives 0, because the add-ons do not use it either. */
 export function timerUs(text: string): Micros {
-  return /^\d{1,9}$/.test(text) ? Number(text) * SECOND : (parseDuration(text) ?? 0);
+  return /^\d{1,9}$/.test(text) ? Number(text) * SECOND : (parseCompactDuration(text) ?? 0);
 }

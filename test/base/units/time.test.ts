@@ -1,6 +1,20 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { DAY, formatDuration, HOUR, MINUTE, parseDuration, SECOND } from "../../../src/base/units/time.js";
+import { writtenValue } from "../../../src/app/web/values/units.js";
+import { defaultResolutionUs, durationText } from "../../../src/base/units/duration-text.js";
+import {
+  DAY,
+  formatDuration,
+  HOUR,
+  isTooLong,
+  MINUTE,
+  parseCompactDuration,
+  parseDuration,
+  SECOND,
+} from "../../../src/base/units/time.js";
+import { parseSheetTime } from "../../../src/drill/sheet-times.js";
+import { durationIn } from "../../../src/scenario/init/table/durations.js";
+import { duration } from "../../../src/scenario/scalars.js";
 
 describe("Durations", () => {
   it.each([
@@ -23,17 +37,59 @@ describe("Durations", () => {
     ["1m30.25s", 90_250_000],
     // Decimal fractions are rounded to the intended microsecond.
     ["0.1s", 100_000],
+    ["30m1h", 90 * MINUTE],
+    ["1h.5m", HOUR + 30 * SECOND],
+    ["1h 30m", 90 * MINUTE],
+    ["6m\u00a011s", 371 * SECOND],
+    ["1 day", DAY],
+    [" 2 Hours ", 2 * HOUR],
+    ["90 min", 90 * MINUTE],
+    ["1.5 h", 90 * MINUTE],
+    ["1,5 Std.", 90 * MINUTE],
+    ["1 hour and 30 minutes", 90 * MINUTE],
+    ["1小时零5分钟", 65 * MINUTE],
+    ["2 weeks", 14 * DAY],
     ["2501999h", 2_501_999 * HOUR],
   ])("reads %s", (text, micros) => {
     expect(parseDuration(text)).toBe(micros);
   });
 
-  it.each(["", "5", "s", "-", "+", "5 s", "5S", "1h 30m", "1m30", "five", "1e3s", "1w", "--5s", "2562047h"])(
-    "rejects %j",
-    (text) => {
-      expect(parseDuration(text)).toBeUndefined();
-    },
-  );
+  it.each([
+    ...["", "5", "s", "-", "+", "1m30", "five", "1e3s", "--5s", "2562047h", "5 bananas", "1 h and", "3分多"],
+    // Each of these has two readings.
+    ...["6M", "1,000s", "1.440 min", "15m 4h", "2-4h", "4h, 15m"],
+  ])("rejects %j", (text) => {
+    expect(parseDuration(text)).toBeUndefined();
+  });
+
+  it("tells a duration beyond the limit from a text that is none", () => {
+    expect(["285y", "286y", "300 years", "300x"].map(isTooLong)).toEqual([false, true, true, false]);
+  });
+
+  it("accepts no words or spaces where another program reads the value", () => {
+    expect(["1d", "1 day", "1h 30m", "5S"].filter(parseCompactDuration)).toEqual(["1d"]);
+  });
+
+  it("reads back every printed duration, in a scenario, a field, a table and a drill sheet", async () => {
+    const span = fc.oneof(...[SECOND, MINUTE, DAY, 1_000 * DAY].map((max) => fc.integer({ min: 1, max })));
+    await fc.assert(
+      fc.property(span, fc.constantFrom(1, 1_000, 100_000, SECOND), (micros, resolutionUs) => {
+        const stepUs = Math.min(resolutionUs, defaultResolutionUs(micros));
+        const printed = [
+          [durationText(micros, resolutionUs), Math.round(micros / stepUs) * stepUs],
+          [formatDuration(micros), roundedAsShown(micros)],
+        ] as const;
+        for (const [text, us] of printed) {
+          expect(parseDuration(`-${text}`), text).toBe(-us);
+          expect(parseCompactDuration(duration.parse(text)), text).toBe(us);
+          expect(text).toMatch(new RegExp(String(duration.meta()?.pattern), "u"));
+          expect(parseCompactDuration(String(writtenValue(text, "minutes"))), text).toBe(us);
+          expect(durationIn(text, undefined), text).toBe(us / SECOND);
+          expect(parseSheetTime(text), text).toEqual({ kind: "duration", us });
+        }
+      }),
+    );
+  });
 
   it("formats a duration so that it parses to the same value", async () => {
     const span = fc.integer({ min: -1_000 * DAY, max: 1_000 * DAY });

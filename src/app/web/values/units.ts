@@ -1,5 +1,5 @@
 /** Converts between the values of a scenario and the text of a field, which shows its unit beside it. */
-import { parseDuration } from "../../../base/units/time.js";
+import { compactDuration, parseDuration } from "../../../base/units/time.js";
 import { type Placeholder, UNITS } from "../../../scenario/init/study/placeholder-table.js";
 
 export const PLAIN_NUMBER = /^-?(?:\d+\.?\d*|\.\d+)$/;
@@ -22,11 +22,12 @@ export function writtenValue(typed: string, unit: Placeholder["unit"]): string |
     .trim()
     // A comma before three digits may separate thousands.
     .replace(/^(\d+),(\d{1,2})(?![\d,])/, "$1.$2")
-    .replace(/(?<=\d)\s*(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)(?:ou)?r)s?$/, "$1$2$3")
     // As in a table of services, GB of memory are GiB.
     .replace(/GB$/, unit === "GiB" ? unit : "GB");
   const number = text.endsWith(unit) ? text.slice(0, -unit.length).trimEnd() : text;
   const suffix = UNITS[unit];
   if (PLAIN_NUMBER.test(number)) return suffix === undefined ? Number(number) : `${Number(number)}${suffix}`;
+  const isTime = parseDuration(`1${suffix}`) !== undefined;
+  if (isTime && parseDuration(text) !== undefined) return compactDuration(text);
   return text.replace(/(?<=\d)\s+(?=[a-z%])/gi, "");
 }

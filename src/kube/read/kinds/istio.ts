@@ -2,7 +2,7 @@
  * Reads VirtualServices and DestinationRules (networking.istio.io). The defaults of outlier detection are Envoy's, except
  * that Istio switches the panic threshold off (applyOutlierDetection in pilot/pkg/networking/core/cluster_traffic_policy.go).
  */
-import { DURATION_EXPECTED, type Micros, parseDuration, SECOND } from "../../../base/units/time.js";
+import { DURATION_EXPECTED, type Micros, parseCompactDuration, SECOND } from "../../../base/units/time.js";
 import type {
   DestinationRule,
   MeshObject,
@@ -164,7 +164,7 @@ function readOutlierDetection(outliers: Field): NonNullable<TrafficPolicy["outli
 function readDuration(field: Field): Micros | undefined {
   const text = field.optionalString();
   if (text === undefined) return undefined;
-  const us = parseDuration(text);
+  const us = parseCompactDuration(text);
   if (us === undefined || us < 0) field.problem(`expected ${DURATION_EXPECTED}`);
   return us !== undefined && us > 0 ? us : undefined;
 }

@@ -1,6 +1,6 @@
 /** Reads the Configuration of Kueue's controller manager (config.kueue.x-k8s.io). */
 
-import { parseDuration, SECOND } from "../../../base/units/time.js";
+import { parseCompactDuration, SECOND } from "../../../base/units/time.js";
 import {
   DEFAULT_KUEUE_SETTINGS,
   DEFAULT_WAIT_FOR_PODS_READY,
@@ -125,7 +125,7 @@ function readWaitForPodsReady(object: Field): WaitForPodsReady | undefined {
 function readSeconds(field: Field): number | undefined {
   const text = field.optionalString();
   if (text === undefined) return undefined;
-  const durationUs = parseDuration(text);
+  const durationUs = parseCompactDuration(text);
   if (durationUs === undefined) field.problem('expected a duration such as "10m"');
   return (durationUs ?? 0) / SECOND;
 }

@@ -1,6 +1,6 @@
 /** Reads the control plane's settings from the command lines of its static pods, as kubeadm and RKE2 run them. */
 
-import { formatDuration, parseDuration } from "../../../base/units/time.js";
+import { formatDuration, parseCompactDuration } from "../../../base/units/time.js";
 import { ETCD_VERSION_DEFAULT, settingsOfVersion } from "../../../etcd/versions.js";
 import type { Pod } from "../../../kube/api/pods.js";
 import { flagValue } from "../../../kube/read/command-flags.js";
@@ -15,7 +15,7 @@ import { hasOwnControlPlane } from "./control-plane.js";
 type Parse = (text: string) => unknown;
 
 const duration: Parse = (text) => {
-  const us = parseDuration(text);
+  const us = parseCompactDuration(text);
   return us === undefined || us <= 0 ? undefined : formatDuration(us);
 };
 const number: Parse = (text) => (/^\d+(?:\.\d+)?$/.test(text) ? Number(text) : undefined);

@@ -2,9 +2,9 @@
  * Recognises the columns of a table of services by the words of their headers. Every word must be known, so that
  * "CPU limit" or "Total memory" is never taken for the request of one pod.
  */
+import { TIME_UNITS } from "../../../base/units/time-words.js";
 import { halfWidth } from "../../../kube/read/chinese-cells.js";
 import { withEnglishWords } from "./chinese-words.js";
-import { TIME_UNITS } from "./time-units.js";
 
 export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
 

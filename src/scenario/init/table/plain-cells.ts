@@ -3,7 +3,7 @@
  * into `2~4`, and `0:01:30` into `90s`. Names keep their text, also in the calls that refer to them.
  */
 import { parseDuration, SECOND } from "../../../base/units/time.js";
-import { halfWidth, withLatinTimeUnits } from "../../../kube/read/chinese-cells.js";
+import { halfWidth } from "../../../kube/read/chinese-cells.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
 import { headerOf, NOT_GIVEN, type WarnOfRow } from "./cells.js";
 import { COLUMNS, type ColumnName, OBJECTIVE_COLUMNS, unitIn } from "./columns.js";
@@ -76,13 +76,12 @@ function plainObjective(text: string, header: string): string {
 /** Some spreadsheets show a duration of five minutes as 12:05:00 AM. */
 const STORED_TIME = /^(\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)(?: ?([ap])m)?$/i;
 
-/** Returns a duration in Chinese, or one that a spreadsheet stores as a time, in seconds. */
+/** Returns a duration that a spreadsheet stores as a time, in seconds. */
 function durationText(text: string): string | undefined {
   const [, hours, minutes, seconds, half] = STORED_TIME.exec(text) ?? [];
   const dayHours = half === undefined ? Number(hours) : (Number(hours) % 12) + (/p/i.test(half) ? 12 : 0);
-  const latin = hours === undefined ? withLatinTimeUnits(text) : `${dayHours}h${minutes}m${seconds}s`;
-  const us = latin === text ? undefined : parseDuration(latin.replaceAll(" ", ""));
-  return us === undefined || us < 0 ? undefined : `${us / SECOND}s`;
+  const us = parseDuration(`${dayHours}h${minutes}m${seconds}s`);
+  return us === undefined ? undefined : `${us / SECOND}s`;
 }
 
 export function warnOfShortTimes(cells: CsvRow, warn: WarnOfRow): void {

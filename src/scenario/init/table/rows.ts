@@ -1,7 +1,7 @@
 /** Reads the rows of a table of services. Each cell is checked by itself; table.ts checks the names that refer to others. */
 
 import type { Problem } from "../../../base/problem.js";
-import { type Micros, parseDuration, SECOND } from "../../../base/units/time.js";
+import { type Micros, SECOND } from "../../../base/units/time.js";
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
 import { type Named, named } from "../name.js";
@@ -16,6 +16,7 @@ import {
   REQUIRED_COLUMNS,
   unitIn,
 } from "./columns.js";
+import { durationIn } from "./durations.js";
 import { headingsAmong } from "./headings.js";
 import { howToChoose, layoutOf, uncheckedRows } from "./layout.js";
 import { objectivesIn, type RowObjectives } from "./objectives.js";
@@ -228,7 +229,8 @@ function millicoresIn(cells: CsvRow): number {
 function startupIn(cells: CsvRow): Micros | undefined {
   const text = given(cells, "startup").toLowerCase();
   if (text === "") return undefined;
-  if (/^\d+m ?\d+s$/.test(text)) return parseDuration(text.replace(" ", ""));
+  const seconds = durationIn(text, undefined);
+  if (typeof seconds === "number") return Math.round(seconds * SECOND);
   const orHeader = text.includes(":") ? ', or the header "Start-up (mm:ss)"' : "";
   const { amount, unit } = measured(cells, "startup", `a time such as "45s" or "2 min"${orHeader}`);
   if (unit === undefined && amount > 0)
