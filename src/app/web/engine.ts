@@ -25,7 +25,7 @@ import {
 import { currentFiles, setUserFiles } from "./shims/user-files.js";
 import { answerStudy } from "./study/answer.js";
 import { tableReadings } from "./table-readings.js";
-import { sortedFiles } from "./tables.js";
+import { savedSources, sortedFiles } from "./tables.js";
 import { answerValues } from "./values/answer.js";
 
 /**
@@ -96,6 +96,8 @@ function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
       const { manifests: _, ...tables } = sortedFiles(request.files);
       return tables;
     }
+    case "reduceSources":
+      return { kind: "reducedSources", files: savedSources(request.files, request.sites) };
     case "generate":
       return generateFromManifests({ ...request, sources: request.files }, options);
     case "check":

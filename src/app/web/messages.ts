@@ -79,6 +79,8 @@ export type EngineRequest =
   | ({ readonly kind: "generate"; readonly files: readonly TextFile[] } & Omit<Recipe, "sources">)
   | { readonly kind: "readTables"; readonly files: readonly TextFile[] }
   | { readonly kind: "findTables"; readonly files: readonly TextFile[] }
+  /** Reduces the tables from which a study was generated to the cells that it reads. */
+  | { readonly kind: "reduceSources"; readonly files: readonly TextFile[]; readonly sites: readonly string[] }
   | { readonly kind: "check"; readonly files: readonly TextFile[] }
   | StudyRequest
   | ServicesRequest
@@ -130,6 +132,11 @@ export interface Generated {
   /** The scenario, and the manifests that it refers to. */
   readonly files: readonly TextFile[];
   readonly warnings: readonly string[];
+}
+
+export interface ReducedSources {
+  readonly kind: "reducedSources";
+  readonly files: readonly TextFile[];
 }
 
 export interface Checked {
@@ -192,6 +199,7 @@ export type EngineReply =
   | Tables
   | { readonly kind: "readings"; readonly tables: readonly TableReadings[] }
   | Generated
+  | ReducedSources
   | Checked
   | StudyReply
   | ServicesReply

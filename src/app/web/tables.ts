@@ -1,5 +1,7 @@
 /** Finds the tables of services among the files that the user has opened. */
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
+import { parseSites } from "../../scenario/init/study/sites.js";
+import { withReadCells } from "../../scenario/init/table/read-cells.js";
 import { hasServiceColumns, isTable } from "../../scenario/init/table/table-files.js";
 import { CHECK_SETTINGS_FILE, type Tables } from "./messages.js";
 
@@ -20,6 +22,15 @@ export function sortedFiles(
     manifests,
     asksForStudy: manifests.length === 0 || tables.some(isChosen),
   };
+}
+
+/** Returns the sources of a study as they are saved with it: its tables have only the cells that it reads. */
+export function savedSources(files: readonly TextFile[], siteTexts: readonly string[]): TextFile[] {
+  const parsed = parseSites(siteTexts);
+  const from = withTexts(NO_FILES, "", files);
+  return files.flatMap((file) =>
+    isTable(file.path, from) ? (withReadCells(file, "errors" in parsed ? [] : parsed) ?? []) : file,
+  );
 }
 
 /** The files and folders that the user dropped. The check finds its settings by itself. */

@@ -11,6 +11,7 @@ import {
   type RunResult,
 } from "../messages.js";
 import { MAIN_EXAMPLE, OPENING_RUNS } from "../opening.js";
+import type { Recipe } from "../study/messages.js";
 import type { Address } from "./address.js";
 import type { Example } from "./examples.js";
 import { type Input, sitesKey } from "./inputs.js";
@@ -63,7 +64,8 @@ async function loadStored(input: Input, first: string, loading: Loading): Promis
   const folder = { id, path: layouts[0] ?? (file || first), files, ...(layouts.length > 0 && { layouts }) };
   const view = await loadExperiment({ kind: "experiments", paths: experiments }, folder, loading);
   if (found?.recipe === undefined) return view;
-  const { sources, out = "" } = found.recipe;
+  const { out = "" } = found.recipe;
+  const sources = await reducedSources(found.recipe, loading);
   const scenarios = input.scenarios.filter((path) => path.startsWith(out) && !path.includes("/", out.length));
   return withRest(view, { files, scenarios, warnings: revision?.warnings ?? [] }, sources);
 }
@@ -81,7 +83,12 @@ async function loadGenerated(input: Input, loading: Loading): Promise<View> {
   };
   const view = await loadExperiment(origin, folder, loading);
   const tables = input.files.filter(({ path }) => input.tables?.tables.includes(path));
-  return withRest(view, { ...generated, scenarios: sites.length > 0 ? generated.scenarios : [] }, tables);
+  const sources = await reducedSources({ sources: tables, sites }, loading);
+  return withRest(view, { ...generated, scenarios: sites.length > 0 ? generated.scenarios : [] }, sources);
+}
+
+async function reducedSources({ sources, sites }: Recipe, { ask }: Loading): Promise<readonly TextFile[]> {
+  return (await ask({ kind: "reduceSources", files: sources, sites }, "reducedSources")).files;
 }
 
 /** Adds the files of a generated study that the run has not read. */

@@ -50,7 +50,7 @@ export interface ExperimentView {
   readonly result: RunResult;
   /** The generated scenarios that have not run. They are saved with the study, whose comments name them. */
   readonly alternatives?: readonly TextFile[];
-  /** The tables from which the study was generated. They are saved with it, so that its services can be changed later. */
+  /** What the study has read of its tables. That is saved with it, so that its services can be changed later. */
   readonly sources?: readonly TextFile[];
   /** The paths of all scenarios of a generated study. */
   readonly generated?: readonly string[];

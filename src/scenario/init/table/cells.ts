@@ -5,14 +5,19 @@ import type { ColumnName } from "./columns.js";
 /** Receives a warning about a cell of the row that is being read. */
 export type WarnOfRow = (column: ColumnName, message: string) => void;
 
-/** A cell as a message quotes it. */
+/** What is read of a cell. The free text of an unused column can hold anything, so it is neither quoted nor copied. */
 export interface QuotedCell {
   readonly header: string;
+  readonly index: number;
+  /** For a free text, it is a text of Seatrial's that is read alike. */
   readonly text: string;
+  /** What was recognised in a free text, such as "a database". */
+  readonly mention?: string;
 }
 
-export function cellText({ header, text }: QuotedCell, row: string): string {
-  return `${JSON.stringify(text)} of ${row} in the column ${JSON.stringify(header)}`;
+export function cellText({ header, text, mention }: QuotedCell, row: string): string {
+  const subject = mention === undefined ? `${JSON.stringify(text)} of` : `the mention of ${mention} for`;
+  return `${subject} ${row} in the column ${JSON.stringify(header)}`;
 }
 
 /** A cell that does not apply often has a dash or the like. */

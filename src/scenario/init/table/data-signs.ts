@@ -1,5 +1,5 @@
 /**
- * Finds a cell which says that its row holds data, in a column that is not read. A database with the name of an application
+ * Finds the cells which say that their row holds data, in a column that is not read. A database with the name of an application
  * would otherwise be stateless, and its study would pass without an RPO.
  *
  *     Service   Storage (GB)   Description
@@ -27,14 +27,10 @@ const OTHERS =
   /\b(?:us(?:es?|ing)|needs?|requires?|calls?|reads?|writes?|quer(?:y|ies)|depends?|backed|in|into|on|to|from|with|via|for|of|no|without|nutzt|mit|für)\b.*|(?:使用|依赖|连接|访问|调用).*/is;
 
 /** `rows` are those of the same table. A remark counts only if `readsRemarks` is set. */
-export function dataSignOf(
-  row: CsvRow,
-  rows: readonly CsvRow[],
-  readsRemarks: boolean,
-): QuotedCell | undefined {
+export function dataSignsOf(row: CsvRow, rows: readonly CsvRow[], readsRemarks: boolean): QuotedCell[] {
   const { names, columnNames } = row.header;
-  const cells = names.map((header, index) => ({ header, text: row.textAt(index) }));
-  return cells.find(({ header, text }, index) => {
+  const cells = names.map((header, index) => ({ header, index, text: row.textAt(index) }));
+  const signs = cells.filter(({ header, index, text }) => {
     if (columnNames[index] === "profile") return STATEFUL.test(text);
     if (columnNames[index] !== "") return false;
     if (STATEFUL.test(text)) return true;
@@ -47,6 +43,8 @@ export function dataSignOf(
       DISK_HEADER.test(header) && !OTHER_DISK_HEADER.test(header) && SIZE.test(text) && rows.some(lacksDisk)
     );
   });
+  const isWord = (text: string): boolean => [STATEFUL, YES, SIZE].some((pattern) => pattern.test(text));
+  return signs.map((sign) => (isWord(sign.text) ? sign : { ...sign, text: "database", mention: "a store" }));
 }
 
 function describesStore(text: string): boolean {

@@ -6,6 +6,7 @@
  * centres `a` and `b`, "A only" and "City (A)" are `a`, "City" is both, and "not A" is left to the user.
  */
 import { groupedBy } from "../../../base/units/lists.js";
+import { listText } from "../../../base/words.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
 import { spellingOf } from "../name.js";
@@ -42,12 +43,12 @@ export function locationsOf(
     const text = cells.textAt(index);
     if (cells.header.columnNames[index] !== "runsIn" || isBlank(text)) continue;
     const allowed = centresIn(text, sites);
-    if (typeof allowed === "string") unappliedLocations.push({ header, text, reason: allowed });
+    if (typeof allowed === "string") unappliedLocations.push({ header, index, text, reason: allowed });
     else if (isStore && allowed.length < all.length)
-      unappliedLocations.push({ header, text, reason: "store" });
+      unappliedLocations.push({ header, index, text, reason: "store" });
     else if (centres.some((centre) => allowed.includes(centre)))
       centres = centres.filter((centre) => allowed.includes(centre));
-    else unappliedLocations.push({ header, text, reason: "unclear" });
+    else unappliedLocations.push({ header, index, text, reason: "unclear" });
   }
   // A cell in a known column outweighs the others, so "all" there settles a remark.
   const isStated = cells.header.columnNames.some(
@@ -61,27 +62,30 @@ export function locationsOf(
  * No list has every header, so the cells of the unused columns are searched for the study's own names. They add up, as those of
  * "Primary site" and "DR site" do. They are not applied, because such a column can also say where a backup is.
  */
-function unreadLocations(cells: CsvRow, sites: readonly Site[]): UnappliedLocation[] {
+export function unreadLocations(cells: CsvRow, sites: readonly Site[]): UnappliedLocation[] {
   const { names, columnNames } = cells.header;
   const found = names.flatMap((header, index) => {
     const text = cells.textAt(index);
     if (columnNames[index] !== "" || isBlank(text) || isNegative(text) || NO_LOCATION.test(header)) return [];
     // A table can have a column for each centre, with a mark or a number of replicas.
     const centres = namedCentres(text, sites) ?? (MARK.test(text) ? namedCentres(header, sites) : undefined);
-    return centres === undefined ? [] : [{ header, text, centres }];
+    return centres === undefined ? [] : [{ header, index, text, centres }];
   });
   const allowed = new Set(found.flatMap(({ centres }) => centres));
   // A lone "DR" with a "yes" adds a centre to those that the table takes for granted.
   const isLoneMark =
     found.every(({ text }) => MARK.test(text)) &&
     names.filter((header) => namedCentres(header, sites)).length < 2;
-  return allowed.size === centresOf(sites).length || isLoneMark
-    ? []
-    : found.map(({ header, text }) => ({ header, text, reason: "unread" }));
+  if (allowed.size === centresOf(sites).length || isLoneMark) return [];
+  return found.map(({ centres, ...cell }) => ({
+    ...cell,
+    ...(!MARK.test(cell.text) && { text: `only in centre ${centres.join(" ")}`, mention: listText(centres) }),
+    reason: "unread",
+  }));
 }
 
 /** Returns the centres of a text that has only names, or that is a remark such as "only in DC 1, for its ISDN lines". */
-function namedCentres(text: string, sites: readonly Site[]): readonly string[] | undefined {
+export function namedCentres(text: string, sites: readonly Site[]): readonly string[] | undefined {
   const words = wordsOf(text.replace(/\.(?=\s|$)/g, " "));
   const { names, others } = namesAmong(words, sites);
   const isPlain = others.every((word) => FILLER.test(word));

@@ -11,7 +11,7 @@ import { listText } from "../../../base/words.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
 import { given, headerOf, type QuotedCell } from "./cells.js";
-import { dataSignOf } from "./data-signs.js";
+import { dataSignsOf } from "./data-signs.js";
 import { GENERAL_PROFILE, isCompanion, isTool, storeIn, suggestsData } from "./databases.js";
 import type { ServiceRow } from "./rows.js";
 import { isGeneralKind, technologyOf } from "./technologies.js";
@@ -87,7 +87,7 @@ export function kindOf(row: ServiceRow, { isCalled, isCaller, isRpoEvidence, pee
     mayBeStore: isNamedLikeStore || isUnknown,
     storeSigns: signs.filter(Boolean).length,
     hasUnsettledRpo: isPlacedLikeStore,
-    dataSign: isFixed ? dataSignOf(cells, peers, mayHoldData && !names.some(isTool)) : undefined,
+    dataSign: isFixed ? dataSignsOf(cells, peers, mayHoldData && !names.some(isTool))[0] : undefined,
   };
 }
 

@@ -49,7 +49,7 @@ export interface ServiceRow extends Replicas, RowObjectives {
 export function readRows(text: string, file: string, problems: Problems): ServiceRow[] {
   const report: Report = (line, wording, severity = "warning") =>
     problems.add({ file, line, path: "", ...wording, severity, warning: "otherCommand" });
-  const onTotals = (line: number, label: string): void => report(line, leftOutText("a row of totals", label));
+  const onTotals = (line: number, label: string): void => report(line, leftOutTotals(label));
   const errorsBefore = problems.errorCount;
   const layout = layoutOf(text);
   // The cells of a heading or a row of totals need not be valid, so the first reading reports nothing.
@@ -83,7 +83,7 @@ function linesWithoutService(rows: readonly CsvRow[], report: Report): Set<numbe
   for (const { line, label, isCertain } of headingsAmong(rows)) {
     lines.add(line);
     const message = `expected replicas, cpu and memory for "${label}"; if it is a heading, end it with a colon`;
-    if (isCertain) report(line, leftOutText("a heading or note", label));
+    if (isCertain) report(line, LEFT_OUT_NOTE);
     else
       report(line, { message, inEditor: "enter its replicas, CPU and memory, or remove the row" }, "error");
   }
@@ -91,7 +91,7 @@ function linesWithoutService(rows: readonly CsvRow[], report: Report): Set<numbe
   for (const { line, label, kind } of totalsAmong(others)) {
     if (kind === "total") {
       lines.add(line);
-      report(line, leftOutText("a row of totals", label));
+      report(line, leftOutTotals(label));
     } else if (kind === "service")
       report(line, { message: `"${label}" is read as a service: remove the row if it is a subtotal` });
     else {
@@ -104,8 +104,14 @@ function linesWithoutService(rows: readonly CsvRow[], report: Report): Set<numbe
   return lines;
 }
 
-function leftOutText(what: string, label: string): Wording {
-  return { message: `${what} is left out: "${label}"`, inEditor: `not used: "${label}" is ${what}` };
+/** A note can hold anything, so it is not quoted. */
+const LEFT_OUT_NOTE = { message: "a heading or note is left out", inEditor: "not used: a heading or note" };
+
+function leftOutTotals(label: string): Wording {
+  return {
+    message: `a row of totals is left out: "${label}"`,
+    inEditor: `not used: "${label}" is a row of totals`,
+  };
 }
 
 function checkColumns(rows: readonly CsvRow[], file: string, problems: Problems): void {

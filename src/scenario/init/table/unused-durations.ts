@@ -25,7 +25,7 @@ export function unusedDurationColumns(rows: readonly CsvRow[]): string[] {
   });
 }
 
-function isDuration(text: string, header: string): boolean {
+export function isDuration(text: string, header: string): boolean {
   // Of a range such as "2-4h", the upper end is enough.
   const end = plainCell("rto", text, header).replace(/^\d+\s*[-–~]\s*(?=\d+\s*\p{L})/u, "");
   return typeof durationIn(end, timeUnitAmong(header)) === "number";
