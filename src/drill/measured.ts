@@ -1,10 +1,12 @@
 /** Reads a filled-in drill.csv. Rows are found by their ids, so they may have been sorted, deleted or reworded. */
+
 import { fromTextCell } from "../base/csv-text.js";
 import { DAY, type Micros } from "../base/units/time.js";
 import { type CsvRow, HEAD_LENGTH, missingColumns, readCsv } from "../kube/read/csv.js";
 import type { FileSource } from "../kube/read/files.js";
 import type { Problems } from "../kube/read/problems.js";
 import { type EncodingOption, type TableKind, tableText } from "../kube/read/table-file.js";
+import { splitHeader } from "../kube/read/time-formats.js";
 import { type Expectation, estimateOf } from "./expected.js";
 import { type ClockTime, elapsedUs, parseSheetTime, type SheetTime, TIME_EXPECTED } from "./sheet-times.js";
 import { BEGIN, COARSE_US, earlierIds, isAmount, type Observation, type Stage } from "./stages.js";
@@ -36,9 +38,11 @@ export interface FilledSheet {
 }
 
 const COLUMNS = ["id", "measured"];
+const columnNames = (headers: readonly string[]): string[] =>
+  headers.map((header) => splitHeader(header).title.toLowerCase());
 const DRILL_SHEET: TableKind = {
   content: "the columns id and measured",
-  missingCount: (text) => missingColumns(text.slice(0, HEAD_LENGTH), COLUMNS).missing.length,
+  missingCount: (text) => missingColumns(text.slice(0, HEAD_LENGTH), COLUMNS, { columnNames }).missing.length,
 };
 
 export function readSheet(
@@ -53,11 +57,14 @@ export function readSheet(
   const text = content === undefined ? undefined : tableText(content, file, DRILL_SHEET, problems, option);
   const entries = new Map<string, Entry>();
   let failure: string | undefined;
-  for (const row of text === undefined ? [] : readCsv(text, file, COLUMNS, problems)) {
+  for (const row of text === undefined ? [] : readCsv(text, file, COLUMNS, problems, { columnNames })) {
     const written = row.optionalText("id");
     const id = written.startsWith(`${BEGIN}/`) ? BEGIN : written;
     if (id !== written) failure = written.slice(BEGIN.length + 1);
-    const time = parseSheetTime(row.optionalText("measured"));
+    const { names, columnNames: columns } = row.header;
+    // The beginning is a time of day, whatever the format of the durations is.
+    const { format } = splitHeader(id === BEGIN ? "" : (names[columns.indexOf("measured")] ?? ""));
+    const time = parseSheetTime(row.optionalText("measured"), format);
     const earlier = entries.get(id);
     if (time === undefined) row.problem("measured", TIME_EXPECTED);
     else if ("us" in time && time.us > TIME_MAX_US)

@@ -1,5 +1,6 @@
 /** Parses the times that people type into a sheet, and that a spreadsheet has reformatted. */
 import { DAY, HOUR, MINUTE, type Micros, parseDuration, SECOND } from "../base/units/time.js";
+import { clockSeconds, type TimeFormat } from "../kube/read/time-formats.js";
 import { DATE_ORDERS, secondsOf } from "../kube/read/timestamps.js";
 
 export interface ClockTime {
@@ -29,18 +30,24 @@ export const TIME_EXPECTED =
 const CLOCK =
   /^(?:(.+?)(?:t|,?\s+))??(\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?(?:\s?[ap]\.?\s?m\.?)?)\s?(z|utc|([+-])(\d\d):?(\d\d)?)?$/;
 
-export function parseSheetTime(cell: string): SheetTime | undefined {
+export function parseSheetTime(cell: string, format: TimeFormat = {}): SheetTime | undefined {
   const text = cell.normalize("NFKC").trim().toLowerCase().replace(/^'/, "");
   if (/^(?:|[-–—?]|n\/a|skipped|not (?:observed|measured))$/.test(text)) return { kind: "empty" };
   if (/^(?:failed|refused|never|aborted|no end|no copy)\b/.test(text)) return { kind: "failed" };
   const elapsed = /^t?\s?\+(.+)/.exec(text)?.[1];
-  const us = durationIn(elapsed ?? text);
+  // A format with hours can be that of clock times, unlike mm:ss.
+  const isShort = (format.fields?.[0] ?? format.unit ?? Infinity) * SECOND < HOUR;
+  const seconds = isShort ? clockSeconds(elapsed ?? text, format) : undefined;
+  if (typeof seconds === "string") return undefined;
+  const us = seconds === undefined ? durationIn(elapsed ?? text, format) : Math.round(seconds * SECOND);
   return us === undefined ? clockIn(text) : { kind: elapsed ? "elapsed" : "duration", us };
 }
 
 /** A number without a unit is refused, because minutes that are read as seconds would meet any objective. */
-function durationIn(text: string): Micros | undefined {
+function durationIn(text: string, { unit }: TimeFormat): Micros | undefined {
   if (/^0+(?:[.,]0+)?$/.test(text)) return 0;
+  if (unit !== undefined && /^\d+(?:[.,]\d\d?)?$/.test(text))
+    return Math.round(Number(text.replace(",", ".")) * unit * SECOND);
   return text.includes("-") ? undefined : parseDuration(text);
 }
 

@@ -63,10 +63,9 @@ export class CsvRow {
 
   /** Returns the text of the cell, or "" if the column is missing or the cell is empty. */
   optionalText(column: string): string {
-    const { cellText, names } = this.#table;
-    const index = this.#indexOf(column);
-    const text = this.#cells[index] ?? "";
-    return cellText === undefined || text === "" ? text : cellText(column, text, names[index] ?? "");
+    const { cellText } = this.#table;
+    const text = this.writtenText(column);
+    return cellText === undefined || text === "" ? text : cellText(column, text);
   }
 
   /** Like {@link optionalText}, without the table's `cellText`. */
@@ -159,7 +158,7 @@ interface CsvOptions {
   /** Gives the cells of the header the names by which the columns are read. */
   readonly columnNames?: (cells: readonly string[]) => readonly string[];
   /** Rewrites a cell before it is read. Messages quote it as it is written. */
-  readonly cellText?: ((column: string, text: string, header: string) => string) | undefined;
+  readonly cellText?: ((column: string, text: string) => string) | undefined;
   /**
    * If set, totals and headings are not errors, and the caller must tell them from data. This gets each totals row that
    * is left out because its cells do not match the header.

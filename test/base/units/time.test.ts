@@ -84,7 +84,7 @@ describe("Durations", () => {
           expect(parseCompactDuration(duration.parse(text)), text).toBe(us);
           expect(text).toMatch(new RegExp(String(duration.meta()?.pattern), "u"));
           expect(parseCompactDuration(String(writtenValue(text, "minutes"))), text).toBe(us);
-          expect(durationIn(text, undefined), text).toBe(us / SECOND);
+          expect(durationIn(text, {}), text).toBe(us / SECOND);
           expect(parseSheetTime(text), text).toEqual({ kind: "duration", us });
         }
       }),

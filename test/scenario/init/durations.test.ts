@@ -14,15 +14,16 @@ describe("The duration in a cell", () => {
     ["none", ["Class A", "B", "High", "Mission-critical", "A级"]],
     ["unclear", ["Sync", "Daily", "geen verlies", "Sync 1", "Gold (sync)"]],
     ["unclear", ["15 mionaid", "30", "2-4h", "约1-2小时", "一两天", "1,000s", "-5m", "1/2 h", "1h30"]],
-    ["unclear", ["4h or 15m", "1个工作日", "two hours", "near zero", "分钟级", "Gold (15 mionaid)"]],
+    [
+      "unclear",
+      ["4h or 15m", "4h\n15m", "1个工作日", "two hours", "near zero", "分钟级", "Gold (15 mionaid)"],
+    ],
   ])("is %s in %j", (expected, cells) =>
-    expect(cells.map((cell) => [cell, durationIn(cell, undefined)])).toEqual(
-      cells.map((cell) => [cell, expected]),
-    ),
+    expect(cells.map((cell) => [cell, durationIn(cell, {})])).toEqual(cells.map((cell) => [cell, expected])),
   );
 
   it("takes the header's unit only for a bare number", () =>
-    expect(["max 4", "Tier 4", "4 - Low"].map((cell) => durationIn(cell, 60))).toEqual([
+    expect(["max 4", "Tier 4", "4 - Low"].map((cell) => durationIn(cell, { unit: 60 }))).toEqual([
       240,
       "none",
       "unclear",

@@ -121,12 +121,83 @@ db,１,２,1,/,,,,shop,`);
   });
 });
 
-it.each([
-  ["RTO", { rto: 5400e6 }, /hours and minutes/],
-  ["RTO (min)", {}, /"1:30"/],
-])("reads 1:30 under %s as %j, with a warning", (header, objectives, warning) => {
-  const { rows, warnings } = read(withAmounts(`name,${header}`, "a,1:30"));
-  expect([rows[0]?.objectives, warnings]).toEqual([objectives, [expect.stringMatching(warning)]]);
+describe("the unit or format in a header", () => {
+  const readCell = (header: string, cell: string) => read(withAmounts(`name,"${header}"`, `a,"${cell}"`));
+
+  it.each([
+    ["(mm:ss)", "15:00", 900],
+    ["(MM:SS)", "≤ 90:30", 5430],
+    ["[m:ss.0]", "1:30,5", 90.5],
+    ["mm:ss", "0:15:00", 900],
+    ["(mm:ss)", "3:00 PM", 900],
+    ["(mm:ss)", "2 h", 7200],
+    ["(min:sec)", "1:30", 90],
+    ["(Format: hh:mm)", "1:30", 5400],
+    ["([h]:mm)", "36:00:00", 129_600],
+    ["(hh:mm:ss)", "00:00:30", 30],
+    ["in h:mm:ss", "4:00:00", 14_400],
+    ["(dd:hh:mm)", "1:02:00", 93_600],
+    ["（分：秒）", "１５：００", 900],
+    ["(чч:мм)", "0:15", 900],
+    ["(Std:Min)", "0:15", 900],
+    ["(min)", "1:30", 90],
+    ["(min)", "0:15:00", 900],
+    ["(h)", "1:30", 5400],
+    ["(h)", "1:30 min", 90],
+    ["(in Minuten)", "15", 900],
+    ["en heures", "2", 7200],
+    ["/ Sek.", "45", 45],
+    ["（单位：分钟）", "15", 900],
+    ["(мин)", "1,5", 90],
+  ])("%s makes %s %d seconds in each column of times", (note, cell, seconds) => {
+    const headers = ["RTO", "Local RTO", "RPO wymagane", "Lokale RPO", "Start-up time"];
+    const text = withAmounts(
+      `name,${headers.map((header) => `"${header} ${note}"`).join()}`,
+      `a,${headers.map(() => `"${cell}"`).join()}`,
+    );
+    const { rows, errors, warnings } = read(text);
+    const us = seconds * 1e6;
+    expect([errors, warnings.filter((warning) => /colon|column/.test(warning))]).toEqual([[], []]);
+    expect(rows).toMatchObject([
+      { objectives: { rto: us, localRto: us, rpo: us, localRpo: us }, startupUs: us },
+    ]);
+  });
+
+  it.each(["RTO", "RTO (hh:mm:ss)"])(
+    "does not explain 1:30 in %s, so a warning gives the reading",
+    (header) => {
+      const { rows, warnings } = readCell(header, "1:30");
+      expect([rows[0]?.objectives, warnings]).toEqual([
+        { rto: 5400e6 },
+        [expect.stringMatching(/hours and minutes/)],
+      ]);
+    },
+  );
+
+  it("refuses the 30:00:00 that a spreadsheet makes of 30:00", () =>
+    expect(readCell("RTO (mm:ss)", "30:00:00").errors).toEqual([
+      expect.stringMatching(/^t:2: .*mm:ss.*30:00:00/),
+    ]));
+
+  it.each(["RTO (business hours)", "RTO (hh:mm)"])("gives a bare number no unit in %s", (header) =>
+    expect(readCell(header, "4").rows).toMatchObject([{ unreadObjectives: [{ isUnclear: true }] }]),
+  );
+
+  it("is no unit of time in a column of amounts", () =>
+    expect(read("Name,Replicas (min),Replicas (max),CPU (m),Memory (ГБ)\na,2,4,250,1").rows).toMatchObject([
+      { autoscaler: { min: 2, max: 4 }, millicores: 250, memoryBytes: 2 ** 30 },
+    ]));
+
+  it.each([
+    ["measured (mm:ss)", "12:30"],
+    ["Measured (min)", "12.5"],
+  ])("applies to a drill's sheet, except its beginning: %s", (header, cell) => {
+    const sheet = readSheet("t", sourceOf(`id,${header}\nbegin,22:15\na,${cell}`), new Problems());
+    expect([sheet.began?.dayUs, sheet.entries.get("a")?.time]).toEqual([
+      80_100e6,
+      { kind: "duration", us: 750e6 },
+    ]);
+  });
 });
 
 describe("the column of names", () => {

@@ -2,6 +2,8 @@
  * Says what a column holds by changing its header, because `seatrial init` gets nothing but the file. A column that the user
  * sets to "Memory" is headed so, and one that they leave out is headed "Notes: " and its former header.
  */
+import { TIME_UNITS } from "../../../base/units/time-words.js";
+import { clockFormatIn, splitHeader } from "../../../kube/read/time-formats.js";
 import {
   COLUMNS,
   type Column,
@@ -105,6 +107,8 @@ function headerFor(own: string, column: ColumnName | ""): string {
   const isUnit = (word: string): boolean =>
     units.some(([unit]) => unit.test(word.toLowerCase())) ||
     (word === "%" && COLUMN_WORDS[column].units?.[0] === "%");
+  const clock = units === TIME_UNITS ? clockFormatIn(own) : undefined;
+  if (clock !== undefined) return `${label} (${clock})`;
   const kept = (own.match(/[\p{L}\p{M}]+|%/gu) ?? []).filter(isUnit);
   return kept.length === 0 ? label : `${label} (${kept.join(" ")})`;
 }
@@ -114,8 +118,10 @@ export function missingUnits({ header, columns }: Sheet, index: number): readonl
   const [text = "", column = ""] = [header.cells[index], columns[index]];
   if (column === "") return [];
   const { units = [] } = COLUMN_WORDS[column];
+  const { unit, fields } = splitHeader(text).format;
+  const hasTimeFormat = (COLUMNS[column] as Column).units === TIME_UNITS && (unit ?? fields) !== undefined;
   const hasUnit = units[0] === "%" ? text.includes("%") : (unitIn(text, COLUMNS[column]) ?? 0) > 0;
-  return hasUnit ? [] : units;
+  return hasUnit || hasTimeFormat ? [] : units;
 }
 
 export function withUnit(sheet: Sheet, index: number, unit: string): Sheet {

@@ -4,6 +4,7 @@
  */
 import { TIME_UNITS } from "../../../base/units/time-words.js";
 import { halfWidth } from "../../../kube/read/chinese-cells.js";
+import { splitHeader, type TimeFormat } from "../../../kube/read/time-formats.js";
 import { withEnglishWords } from "./chinese-words.js";
 
 export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
@@ -19,12 +20,21 @@ export interface Column {
 
 const OF_ONE_POD = /^(?:request(?:s|ed)?|req|per|each|pod|replica|instance|container|in|s)$/;
 const OF_REPLICAS =
-  /^(?:replicas?|pods?|instances?|count|number|no|num|of|hpa|autoscal(?:e|er|ing)|scal(?:e|ing)|s)$/;
+  /^(?:replicas?|pods?|instances?|count|number|no|num|of|hpa|autoscal(?:e|er|ing)|scal(?:e|ing)|s|pcs|stk|stück|шт|[个個台])$/;
 /** As in "CPU (request/limit)", whose cells are like `250m/500m`. */
 export const REQUEST_AND_LIMIT = /(?:req(?:uests?)?|请求)\s*\/\s*(?:lim(?:its?)?|限制|上限)/i;
+const BYTE_WORDS = [
+  "ki(?:lo|bi)bytes?|кб",
+  "me(?:ga|bi)bytes?|мб",
+  "gi(?:ga|bi)bytes?|гб",
+  "te(?:ra|bi)bytes?|тб",
+];
 /** GB for memory usually means a power of 1024. So does the French Go. G alone is a power of 1000, as in Kubernetes. */
 const BYTES = [..."kmgt"].flatMap((prefix, index) => [
-  [new RegExp(`^${prefix}(?:i[bo]?|[bo])$`), 2 ** (10 * (index + 1))] as const,
+  [
+    new RegExp(`^(?:${prefix}(?:i[bo]?|[bo]|bytes?)|${BYTE_WORDS[index]})$`),
+    2 ** (10 * (index + 1)),
+  ] as const,
   [new RegExp(`^${prefix}$`), Number(`1e${3 * (index + 1)}`)] as const,
 ]);
 const OF_OBJECTIVE =
@@ -38,7 +48,7 @@ export const COLUMNS = {
   },
   replicas: {
     names: /^(?:replicas?|pods?|instances?|count)$/,
-    fillers: /^(?:number|no|num|of|desired|current|s)$/,
+    fillers: /^(?:number|no|num|of|desired|current|s|pcs|stk|stück|шт|[个個台])$/,
   },
   minReplicas: { names: /^min(?:imum|replicas)?$/, fillers: OF_REPLICAS },
   maxReplicas: { names: /^max(?:imum|replicas)?$/, fillers: OF_REPLICAS },
@@ -50,7 +60,7 @@ export const COLUMNS = {
     fillers: OF_ONE_POD,
     units: [
       [/^(?:m|mcpus?|milli(?:cores?|cpus?)?)$/, 1],
-      [/^(?:vcpus?|v?cores?|cpus|c)$/, 1000],
+      [/^(?:vcpus?|v?cores?|cpus|c|kerne?|c(?:œ|oe)urs?|núcleos?|ядра?|ядер|コア)$/, 1000],
     ],
   },
   /** In bytes. */
@@ -67,15 +77,7 @@ export const COLUMNS = {
   },
   namespace: { names: /^(?:namespace|ns)$/, fillers: /^(?:kubernetes|k8s)$/ },
   /** In seconds. */
-  startup: {
-    names: /^(?:startup|start|boot)$/,
-    fillers: /^(?:up|time|duration|in|mm|ss)$/,
-    units: [
-      [/^ms$/, 0.001],
-      [/^(?:s|secs?|seconds?)$/, 1],
-      [/^(?:m|mins?|minutes?)$/, 60],
-    ],
-  },
+  startup: { names: /^(?:startup|start|boot)$/, fillers: /^(?:up|time|duration|in)$/, units: TIME_UNITS },
   calls: { names: /^(?:calls|depends|dependency|dependencies)$/, fillers: /^(?:on|to|services?)$/ },
   profile: { names: /^profile$/, fillers: /^(?:app|application)$/ },
   pool: { names: /^(?:pool|nodepool|nodegroup)$/, fillers: /^(?:node|name)$/ },
@@ -118,16 +120,13 @@ export function isObjectiveColumn(column: string): boolean {
 /** Whether a cell above the headers of objectives, such as "High availability", is about the loss of a node or a centre. */
 export function isLocalGroup(text: string): boolean {
   const has = (pattern: RegExp): boolean => wordsOf(text).some((word) => pattern.test(word));
-  if (has(/^(?:local|ha)$/)) return true;
+  if (has(/^(?:lo[ck]al(?:e[rs]?|n[aey])?|локальн\p{L}+|ha)$/u)) return true;
   return has(/^(?:availability|node|cent(?:re|er)|zone|az)$/) && !has(/^(?:disaster|dr|site|region|remote)$/);
 }
 
 /** Returns the column of each header cell, or "" if it is unknown. `layout.ts` corrects this by the cells below. */
 export function columnNames(cells: readonly string[]): string[] {
-  const known = cells.map((cell) => {
-    const words = wordsOf(cell);
-    return Object.entries(COLUMNS).find(([, column]) => fits(words, column))?.[0] ?? "";
-  });
+  const known = cells.map(knownColumnOf);
   const names = known.map((name, index) => name || objectiveAmongUnknownWords(cells[index] ?? "", known));
   // Without a column for today's replicas, a workload starts at its minimum.
   const start = ["replicas", "minReplicas", "range"].find((name) => names.includes(name));
@@ -142,6 +141,19 @@ export function columnNames(cells: readonly string[]): string[] {
   });
 }
 
+/** What a header means by itself, whatever the other columns are. */
+export function columnOf(header: string): string {
+  return knownColumnOf(header) || objectiveAmongUnknownWords(header, []);
+}
+
+function knownColumnOf(header: string): string {
+  const [words, titleWords] = [wordsOf(header), wordsOf(splitHeader(header).title)];
+  const fitting = Object.entries<Column>(COLUMNS).find(([, column]) =>
+    fits(column.units === TIME_UNITS ? titleWords : words, column),
+  );
+  return fitting?.[0] ?? "";
+}
+
 /** The words of a column that records what was reached, or remarks on it. */
 const NO_OBJECTIVE =
   /^(?:actual|achieved|measured|tested|test|last|result|gap|met|notes?|comments?|ist)$|实际|实测/;
@@ -154,7 +166,10 @@ function objectiveAmongUnknownWords(header: string, known: readonly string[]): s
   const words = wordsOf(header);
   const [metric = "", other] = ["rto", "rpo"].filter((name) => words.includes(name));
   const isObjective = other === undefined && !words.some((word) => NO_OBJECTIVE.test(word));
-  return isObjective && !known.includes(metric) ? metric : "";
+  if (metric === "" || !isObjective) return "";
+  const local = metric === "rto" ? "localRto" : "localRpo";
+  const column = isLocalGroup(header) ? local : metric;
+  return known.includes(column) ? "" : column;
 }
 
 /** Whether the header has a word for CPU or memory, whatever its other words are. */
@@ -162,10 +177,13 @@ export function isAboutResources(header: string): boolean {
   return wordsOf(header).some((word) => COLUMNS.cpu.names.test(word) || COLUMNS.memory.names.test(word));
 }
 
-/** Returns the seconds of a unit of time in the header, whatever its other words are. */
-export function timeUnitAmong(header: string): number | undefined {
-  const words = wordsOf(header);
-  return TIME_UNITS.find(([unit]) => words.some((word) => unit.test(word)))?.[1];
+/** The unit need not stand apart if all words of the header are known, as in "Minutes RTO". */
+export function timeFormatOf(header: string, column: string): TimeFormat {
+  const { title, format } = splitHeader(header);
+  const words = wordsOf(title);
+  const isKnown = column === "" || fits(words, COLUMNS[column as ColumnName]);
+  const among = TIME_UNITS.find(([unit]) => isKnown && words.some((word) => unit.test(word)))?.[1];
+  return { ...format, unit: format.unit ?? among };
 }
 
 /** Such a column can hold the name of a service, its group or its product. */

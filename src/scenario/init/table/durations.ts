@@ -7,6 +7,7 @@
  */
 import { parseDuration, SECOND } from "../../../base/units/time.js";
 import { unitAtStart, withDigits } from "../../../base/units/time-words.js";
+import { clockSeconds, type TimeFormat } from "../../../kube/read/time-formats.js";
 import { isClassName } from "./classes.js";
 
 /** An objective is an upper bound anyway. */
@@ -39,20 +40,27 @@ interface Amount {
   readonly after: string;
 }
 
-/** Returns seconds. `headerUnit` is the unit of a bare number. */
-export function durationIn(cell: string, headerUnit: number | undefined): number | "none" | "unclear" {
+/** Returns seconds, or else why it cannot. `clockSeconds` explains the reasons that are about a time with colons. */
+export function durationIn(
+  cell: string,
+  format: TimeFormat,
+): number | "none" | "unclear" | "unstated" | "contradictory" {
   const text = withDigits(cell.normalize("NFKC").toLowerCase().replace(AT_MOST, ""));
-  if (ZERO.test(text)) return 0;
+  if (ZERO.test(text) || /^0+:00$/.test(text)) return 0;
+  const clock = clockSeconds(text, format);
+  if (clock !== undefined) return clock;
   const amounts = amountsIn(text).filter((amount, index, all) => !isClass(amount, all[index - 1]));
   const [first, ...others] = amounts;
   if (first === undefined) return isClassName(text) ? "none" : "unclear";
   if (others.length === 0 && first.value === 0) return 0;
   if (/^[\d.,]+$/.test(text))
-    return headerUnit === undefined || Number.isNaN(first.value * headerUnit)
-      ? "unclear"
-      : first.value * headerUnit;
+    return format.unit === undefined || Number.isNaN(first.value) ? "unclear" : first.value * format.unit;
   const duration = text.slice(first.start, (others.at(-1) ?? first).end);
-  const us = /^[-−]/.test(text) || THOUSANDS.test(duration) ? undefined : parseDuration(duration);
+  // A line break separates two durations.
+  const us =
+    /^[-−]/.test(text) || THOUSANDS.test(duration) || /\n\s*\d/.test(duration)
+      ? undefined
+      : parseDuration(duration);
   return us === undefined ? "unclear" : us / SECOND;
 }
 

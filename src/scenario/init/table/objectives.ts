@@ -1,10 +1,11 @@
 /** Reads the RTOs and RPOs of a row in a table of services. */
 
-import { type Micros, SECOND } from "../../../base/units/time.js";
+import { HOUR, type Micros, SECOND } from "../../../base/units/time.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
+import { formatExpected } from "../../../kube/read/time-formats.js";
 import type { WarnOfRow } from "./cells.js";
 import { statesNoObjective } from "./classes.js";
-import { COLUMNS, OBJECTIVE_COLUMNS, type ObjectiveColumn, unitIn } from "./columns.js";
+import { OBJECTIVE_COLUMNS, type ObjectiveColumn, timeFormatOf } from "./columns.js";
 import { durationIn } from "./durations.js";
 import { plainCell } from "./plain-cells.js";
 
@@ -30,7 +31,17 @@ export function objectivesIn(cells: CsvRow, warn: WarnOfRow): RowObjectives {
     const column = OBJECTIVE_COLUMNS.find((name) => name === cells.header.columnNames[index]);
     const text = cells.textAt(index);
     if (column === undefined || statesNoObjective(text)) continue;
-    const seconds = durationIn(plainCell(column, text, header), unitIn(header, COLUMNS[column]));
+    const plain = plainCell(column, text);
+    let seconds = durationIn(plain, timeFormatOf(header, column));
+    if (seconds === "unstated") {
+      // A spreadsheet shows four hours as 4:00.
+      seconds = durationIn(plain, { unit: HOUR / SECOND });
+      warn(column, `times with one colon in "${header}" are read as hours and minutes`);
+    }
+    if (seconds === "contradictory") {
+      cells.problem(column, formatExpected(header));
+      continue;
+    }
     const us = typeof seconds === "number" ? Math.round(seconds * SECOND) : Number.NaN;
     if (Number.isSafeInteger(us)) objectives[column] = Math.min(us, objectives[column] ?? us);
     else unreadObjectives.push({ column, text, header, isUnclear: seconds !== "none" });

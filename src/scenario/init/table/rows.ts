@@ -4,6 +4,7 @@ import type { Problem } from "../../../base/problem.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
+import { formatExpected } from "../../../kube/read/time-formats.js";
 import { type Named, named } from "../name.js";
 import { given, headerOf, percentIn, type WarnOfRow } from "./cells.js";
 import {
@@ -14,13 +15,13 @@ import {
   isTechnologyHeader,
   REQUEST_AND_LIMIT,
   REQUIRED_COLUMNS,
+  timeFormatOf,
   unitIn,
 } from "./columns.js";
 import { durationIn } from "./durations.js";
 import { headingsAmong } from "./headings.js";
 import { howToChoose, layoutOf, uncheckedRows } from "./layout.js";
 import { objectivesIn, type RowObjectives } from "./objectives.js";
-import { warnOfShortTimes } from "./plain-cells.js";
 import { type Replicas, replicasIn } from "./replicas.js";
 import { profileIn } from "./technologies.js";
 import { totalsAmong } from "./totals.js";
@@ -160,7 +161,6 @@ function readRow(cells: CsvRow, onWarning: WarnOfRow): ServiceRow {
     warnings.push({ column, message });
     onWarning(column, message);
   };
-  warnOfShortTimes(cells, warn);
   const replicas = replicasIn(cells, warn);
   const memory = measured(cells, "memory", 'an amount such as "512Mi" or "4 GB"');
   if (memory.unit === undefined && memory.amount > 0)
@@ -210,12 +210,12 @@ function measured(cells: CsvRow, column: ColumnName, expected: string) {
   const hasLimit = REQUEST_AND_LIMIT.test(header);
   const text = cells.optionalText(column).replace(hasLimit ? /\/.*/ : "", "");
   const suffix = /\D*$/.exec(text)?.[0] ?? "";
-  const own = unitIn(suffix, COLUMNS[column]);
-  if (suffix === text || text.includes(":") || Number.isNaN(own))
+  const cellUnit = unitIn(suffix, COLUMNS[column]);
+  if (suffix === text || text.includes(":") || Number.isNaN(cellUnit))
     cells.problem(column, `expected ${expected}`);
   const rest = hasLimit ? /[^\d/]*(?:\/.*)?$/ : /\D*$/;
   const amount = cells.amount(column, column === "growth" ? /^[-+−]\s*|\D*$/g : rest);
-  return { amount, unit: own ?? unitIn(header, COLUMNS[column]), header };
+  return { amount, cellUnit, unit: cellUnit ?? unitIn(header, COLUMNS[column]), header };
 }
 
 /** Without a unit, a number of at least this size is more likely to be millicores than cores. */
@@ -235,10 +235,15 @@ function millicoresIn(cells: CsvRow): number {
 function startupIn(cells: CsvRow): Micros | undefined {
   const text = given(cells, "startup").toLowerCase();
   if (text === "") return undefined;
-  const seconds = durationIn(text, undefined);
+  const header = headerOf(cells, "startup");
+  const format = timeFormatOf(header, "startup");
+  // A bare number has the decimal mark of its table.
+  const seconds = durationIn(text, /^[\d.,]+$/.test(text) ? {} : format);
   if (typeof seconds === "number") return Math.round(seconds * SECOND);
+  if (seconds === "contradictory") cells.problem("startup", formatExpected(header));
   const orHeader = text.includes(":") ? ', or the header "Start-up (mm:ss)"' : "";
-  const { amount, unit } = measured(cells, "startup", `a time such as "45s" or "2 min"${orHeader}`);
+  const { amount, cellUnit } = measured(cells, "startup", `a time such as "45s" or "2 min"${orHeader}`);
+  const unit = cellUnit ?? format.unit;
   if (unit === undefined && amount > 0)
     cells.problem(
       "startup",

@@ -4,7 +4,7 @@
  */
 import { groupedBy } from "../../../base/units/lists.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
-import { isAboutResources, timeUnitAmong } from "./columns.js";
+import { isAboutResources, timeFormatOf } from "./columns.js";
 import { durationIn } from "./durations.js";
 import { isBlank, plainCell } from "./plain-cells.js";
 
@@ -27,6 +27,7 @@ export function unusedDurationColumns(rows: readonly CsvRow[]): string[] {
 
 export function isDuration(text: string, header: string): boolean {
   // Of a range such as "2-4h", the upper end is enough.
-  const end = plainCell("rto", text, header).replace(/^\d+\s*[-–~]\s*(?=\d+\s*\p{L})/u, "");
-  return typeof durationIn(end, timeUnitAmong(header)) === "number";
+  const end = plainCell("rto", text).replace(/^\d+\s*[-–~]\s*(?=\d+\s*\p{L})/u, "");
+  const seconds = durationIn(end, timeFormatOf(header, ""));
+  return seconds !== "none" && seconds !== "unclear";
 }
