@@ -43,6 +43,10 @@ const columnNames = (headers: readonly string[]): string[] =>
 const DRILL_SHEET: TableKind = {
   content: "the columns id and measured",
   missingCount: (text) => missingColumns(text.slice(0, HEAD_LENGTH), COLUMNS, { columnNames }).missing.length,
+  headerOf: (text) => ({
+    ...missingColumns(text.slice(0, HEAD_LENGTH), COLUMNS, { columnNames }),
+    meaningOf: (header) => columnNames([header]).find((name) => COLUMNS.includes(name)) ?? "",
+  }),
 };
 
 export function readSheet(

@@ -18,6 +18,7 @@ export function workbookParts(
   sheets: readonly HandMadeSheet[],
   formats: readonly (string | number)[] = [],
   properties = "",
+  sharedTexts: readonly string[] = [],
 ): Record<string, string> {
   const relations = (...list: (readonly [type: string, target: string])[]): string =>
     `<Relationships>${list.map(([type, target], index) => `<Relationship Id="r${index}" Type="${TYPES}/${type}" Target="${target}"/>`).join("")}</Relationships>`;
@@ -38,7 +39,9 @@ export function workbookParts(
     "xl/_rels/workbook.xml.rels": relations(
       ...sheets.map((_, index) => ["worksheet", `sheet${index}.xml`] as const),
       ["styles", "styles.xml"],
+      ["sharedStrings", "texts.xml"],
     ),
+    "xl/texts.xml": `<sst ${MAIN}>${sharedTexts.map((text) => `<si><t>${text}</t></si>`).join("")}</sst>`,
     "xl/styles.xml": `<styleSheet ${MAIN}><numFmts>${codes.join("")}</numFmts><cellXfs><xf/>${styles.join("")}</cellXfs></styleSheet>`,
     ...Object.fromEntries(sheets.map((sheet, index) => [`xl/sheet${index}.xml`, sheetXml(sheet)])),
   };

@@ -1,3 +1,4 @@
+import { unzipSync } from "fflate";
 import { readXlsx } from "hucre/xlsx";
 import { describe, expect, it } from "vitest";
 import { decodeText, originalBytes } from "../../src/base/units/text.js";
@@ -5,11 +6,16 @@ import { readForecast } from "../../src/kube/read/forecast.js";
 import { readPrices } from "../../src/kube/read/prices.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { type EncodingOption, tableText } from "../../src/kube/read/table-file.js";
-import { XLSX_OPTIONS } from "../../src/kube/read/xlsx.js";
+import { excerptWithinLimit, XLSX_OPTIONS } from "../../src/kube/read/xlsx.js";
+import { excerptOf } from "../../src/kube/read/xlsx-excerpt.js";
 import { sheetTables } from "../../src/kube/read/xlsx-sheets.js";
 import { type HandMadeSheet, workbookOf, workbookParts, zipped } from "./hand-made-workbooks.js";
 
-const KIND = { content: "ids", missingCount: (text: string) => Number(!text.startsWith("id")) };
+const KIND = {
+  content: "ids",
+  missingCount: (text: string) => Number(!text.startsWith("id")),
+  headerOf: () => ({ line: 1, names: ["id"], meaningOf: (name: string) => name }),
+};
 
 function read(content: string, option?: EncodingOption) {
   const problems = new Problems();
@@ -19,7 +25,7 @@ function read(content: string, option?: EncodingOption) {
 
 /** Without a thread, which takes longer to start than these take to parse. */
 async function sheetOf(...parameters: Parameters<typeof workbookParts>) {
-  return sheetTables(await readXlsx(zipped(workbookParts(...parameters)), XLSX_OPTIONS))[0];
+  return sheetTables(await readXlsx(zipped(workbookParts(...parameters)), XLSX_OPTIONS), KIND.headerOf)[0];
 }
 
 describe("a cell of a workbook", () => {
@@ -61,7 +67,7 @@ describe("a cell of a workbook", () => {
       'a,\n"b"',
     ];
     expect(await sheetOf([{ rows: [[], cells] }])).toMatchObject({
-      text: '\n5,#DIV/0!,,"a, ""b"""\n',
+      text: '\n5,#DIV/0!,,"a,\u2028""b"""\n',
       problems: [],
     });
   });
@@ -69,7 +75,7 @@ describe("a cell of a workbook", () => {
   it.each([
     ['<c r="AB2"><f>1+1</f></c>', "error", /AB2/],
     ["<c><f>1+1</f><v></v></c>", "error", /A2/],
-    ["<c><f>1+1</f><v>0</v></c>", "warning", /value 0/],
+    ["<c><f>1+1</f><v>0</v></c>", "error", /value 0/],
     ['<c r="XFD400"><v>1</v></c>', "error", /XFD400/],
   ])("is reported for %s", async (cell, severity, message) => {
     const rows = cell.includes("400") ? [...Array.from({ length: 399 }, () => []), [cell]] : [["id"], [cell]];
@@ -94,6 +100,43 @@ describe("a workbook", () => {
     expect(read(workbookOf(...sheets))).toEqual({ text, messages: [expect.stringMatching(message)] });
   });
 
+  describe("with a long sheet", () => {
+    const shared = (index: number): string => `<c t="s"><v>${index}</v></c>`;
+    const texts = ["id", "tickets", ...Array.from({ length: 120 }, (_, index) => `text ${index}`)];
+    const rowsBelow = (header: number, padding: number) => [
+      [shared(header)],
+      ...texts.slice(2).map((_, index) => [shared(2 + index) + " ".repeat(padding)]),
+    ];
+    const partsWith = (...sheets: HandMadeSheet[]) => workbookParts(sheets, [], "", texts);
+
+    it("parses only its start if another sheet is read", () => {
+      const parts = partsWith(
+        { name: "A", rows: rowsBelow(1, 9000) },
+        { name: "B", rows: [[shared(0)], [shared(121)]] },
+      );
+      const damaged = { ...parts, "xl/sheet0.xml": `${parts["xl/sheet0.xml"]?.slice(0, -5000)}<<` };
+      expect(read(decodeText(zipped(damaged))).text).toBe("id\ntext 119\n");
+      const { archive, shortened } = excerptOf(unzipSync(zipped(parts)));
+      expect([shortened, Buffer.from(archive).includes("text 100")]).toEqual([new Set([0]), false]);
+    });
+
+    it("reads all of it if it has the columns", () => {
+      const parts = partsWith(sheet("A", "notes"), { name: "B", rows: rowsBelow(0, 2000) });
+      expect(read(decodeText(zipped(parts))).text).toBe(`id\n${texts.slice(2).join("\n")}\n`);
+    });
+
+    it("has a limit only for the sheet that is read", () => {
+      const parts = {
+        ...unzipSync(zipped(partsWith(sheet("A", "id")))),
+        "xl/sheet0.xml": new Uint8Array(21e6),
+      };
+      expect([undefined, 0].map((position) => excerptWithinLimit(parts, position))).toMatchObject([
+        { shortened: new Set([0]) },
+        { error: expect.stringMatching(/20 MB, got 21 MB/) },
+      ]);
+    });
+  });
+
   /** Overwrites the unpacked size that the archive's directory states for its last part. */
   function withStatedSize(size: number, level?: 0): string {
     const archive = Buffer.from(zipped(workbookParts([sheet("A", "id")]), level));
@@ -104,7 +147,7 @@ describe("a workbook", () => {
     decodeText(Buffer.concat([Buffer.from("d0cf11e0a1b11ae1", "hex"), Buffer.from(stream, "utf16le")]));
 
   it.each([
-    ["unpacks to too much", withStatedSize(60e6, 0), /20 MB, got 61 MB/],
+    ["unpacks to too much", withStatedSize(600e6, 0), /200 MB, got 601 MB/],
     ["unpacks to more than it states", withStatedSize(10), /cannot be read/],
     ["is cut off", workbookOf(sheet("A", "id")).slice(0, 300), /cannot be read/],
     ["is .ods", decodeText(zipped({ "content.xml": "" })), /\.ods: save/],

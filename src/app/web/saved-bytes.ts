@@ -5,8 +5,8 @@
 import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import { writeXlsx } from "hucre/xlsx";
 import { present } from "../../base/assert.js";
-import { unquoted, writtenCells } from "../../base/csv-text.js";
 import { originalBytes } from "../../base/units/text.js";
+import { recordsOf } from "../../kube/read/csv.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { isWorkbook } from "../../kube/read/workbooks.js";
 
@@ -16,7 +16,7 @@ export const MODIFIED_AT = "1980-01-01T00:00:00";
 export async function savedBytes({ path, text }: TextFile): Promise<Uint8Array<ArrayBuffer>> {
   if (!/\.xls[xm]$/i.test(path) || isWorkbook(text)) return new Uint8Array(originalBytes(text));
   // Each cell stays text, so that it is read again exactly as the page has read it.
-  const rows = text.split(/\r\n|\n|\r/).map((line) => writtenCells(line).map(unquoted));
+  const rows = Array.from(recordsOf(text.split(/\r\n|\n|\r/), ","), ({ cells }) => [...cells]);
   const workbook = await writeXlsx({
     sheets: [{ name: "Sheet1", rows }],
     properties: { modified: new Date(`${MODIFIED_AT}Z`) },

@@ -192,9 +192,9 @@ export const TYPED_CELLS: CsvOptions = { cellText: (_column, text) => halfWidth(
 export const HEAD_LENGTH = 20_000;
 
 /** Returns the first of a column's accepted names that the header has, or else the first name. */
-export function firstColumnOf(text: string, names: readonly string[]): string {
+export function firstColumnOf(text: string, names: readonly string[], options: CsvOptions = {}): string {
   const head = text.slice(0, HEAD_LENGTH);
-  const isPresent = (name: string): boolean => readCsv(head, "", [name], new Problems()).length > 0;
+  const isPresent = (name: string): boolean => readCsv(head, "", [name], new Problems(), options).length > 0;
   return names.find(isPresent) ?? names[0] ?? "";
 }
 
@@ -353,6 +353,9 @@ interface CsvRecord {
   readonly hasUnclosedQuote: boolean;
 }
 
+/** Stands for a line break in a workbook's cell, where a real one would shift the line numbers of the rows below. */
+export const BREAK_IN_CELL = "\u2028";
+
 /** A quote that is still open after this many lines is treated as an error. */
 const CELL_LINES_MAX = 50;
 
@@ -364,6 +367,7 @@ export function* recordsOf(
   const csv = new CsvLines(lines, separator);
   for (let index = 0; index < lines.length; index++) {
     const line = index + 1;
+    const hasBreak = lines[index]?.includes(BREAK_IN_CELL);
     let cells = csv.cellsOf(lines[index] ?? "");
     const lastIndex = Math.min(index + CELL_LINES_MAX, lines.length - 1);
     for (let last = index + 1; cells === undefined && last <= lastIndex; last++) {
@@ -371,7 +375,8 @@ export function* recordsOf(
       cells = parseCsvRecord(lines.slice(index, last + 1).join("\n"), separator);
       if (cells !== undefined) index = last;
     }
-    const trimmed = cells?.map((cell) => cell.trim()) ?? [];
+    const trimmed =
+      cells?.map((cell) => (hasBreak ? cell.replaceAll(BREAK_IN_CELL, "\n") : cell).trim()) ?? [];
     yield { cells: trimmed, line, lineCount: index + 2 - line, hasUnclosedQuote: cells === undefined };
   }
 }

@@ -31,11 +31,30 @@ const MONTH_COLUMNS = [
   "时间",
 ];
 
-const FORECAST: TableKind = {
+export const FORECAST: TableKind = {
   content: 'a column "month"',
-  missingCount: (text) =>
-    missingColumns(text.slice(0, HEAD_LENGTH), [firstColumnOf(text, MONTH_COLUMNS)]).missing.length,
+  missingCount: (text) => headerOf(text).missing.length,
+  headerOf: (text) => ({
+    ...headerOf(text),
+    meaningOf: (header) => (MONTH_COLUMNS.includes(titleOf(header)) ? "month" : header.toLowerCase()),
+  }),
 };
+
+/** A format of dates, as in "Month (YYYY-MM)", does not change the column. The order of the months shows which it is. */
+function titleOf(header: string): string {
+  return header
+    .toLowerCase()
+    .replace(/\s*[([（][-/. dmyjta]+[)\]）]$/, (format) => (/yy|jj|aa/.test(format) ? "" : format));
+}
+
+function columnNames(headers: readonly string[]): string[] {
+  return headers.map((header) => (MONTH_COLUMNS.includes(titleOf(header)) ? titleOf(header) : header));
+}
+
+function headerOf(text: string) {
+  const monthColumn = firstColumnOf(text, MONTH_COLUMNS, { columnNames });
+  return { monthColumn, ...missingColumns(text.slice(0, HEAD_LENGTH), [monthColumn], { columnNames }) };
+}
 
 /** A larger change from one month to the next is taken for a misread separator or a change of unit. */
 const STEP_MAX = 100;
@@ -49,8 +68,8 @@ export function readForecast(
 ): Forecast | undefined {
   const text = tableText(content, file, FORECAST, problems, option);
   if (text === undefined) return undefined;
-  const monthColumn = firstColumnOf(text, MONTH_COLUMNS);
-  const rows = readCsv(text, file, [monthColumn], problems, TYPED_CELLS);
+  const { monthColumn } = headerOf(text);
+  const rows = readCsv(text, file, [monthColumn], problems, { ...TYPED_CELLS, columnNames });
   const [today] = rows;
   if (today === undefined || rows.length < 2) {
     if (!problems.hasErrors)
@@ -59,7 +78,7 @@ export function readForecast(
   }
   const { names, line } = today.header;
   const factors = new Map<string, number[]>();
-  for (const name of names.filter((one) => one !== "" && one.toLowerCase() !== monthColumn)) {
+  for (const name of names.filter((one) => one !== "" && titleOf(one) !== monthColumn)) {
     const at = { file, line, path: "", value: name };
     if (factors.has(name.toLowerCase()))
       problems.add({ ...at, message: "expected each column once", severity: "error" });

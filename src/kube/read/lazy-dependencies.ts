@@ -27,7 +27,7 @@ export function loadChardet(): Pick<typeof Chardet, "analyse"> {
   return require("chardet") as typeof Chardet;
 }
 
-export function loadFflate(): Pick<typeof Fflate, "unzipSync"> {
+export function loadFflate(): Pick<typeof Fflate, "unzipSync" | "zipSync"> {
   return require("fflate") as typeof Fflate;
 }
 

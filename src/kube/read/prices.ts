@@ -26,13 +26,23 @@ const TYPE_COLUMNS = [
   "型号",
 ];
 
-const PRICES: TableKind = {
+export const PRICES: TableKind = {
   content: "the columns type and price",
   missingCount: (text) => {
     const { names } = headerOf(text);
     return names.length === 0 ? 2 : Number(priceColumns(names).onDemand === undefined);
   },
+  headerOf: (text) => ({ ...headerOf(text), meaningOf }),
 };
+
+function meaningOf(header: string): string {
+  const { onDemand, spot } = priceColumns([header]);
+  const name = header.toLowerCase().replaceAll(/[\s-]+/g, "_");
+  if ((onDemand ?? spot) !== undefined) return onDemand === undefined ? "spot" : "price";
+  const isKnown =
+    [...TYPE_COLUMNS, "unit", "currency", "zone", "region"].includes(name) || COMMITMENT.test(header);
+  return isKnown ? name : "";
+}
 
 /** It has no names if the text has no column of types. */
 function headerOf(text: string) {

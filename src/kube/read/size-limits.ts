@@ -24,8 +24,15 @@ export const CHECK_LIMITS: SizeLimits = {
   of: "seatrial check",
 };
 
-/** A workbook is compressed, so a small file can unpack to gigabytes. The cells count from A1 to the last value. */
-export const WORKBOOK_LIMITS = { unpackedBytes: 20_000_000, cellsPerSheet: 5_000_000 } as const;
+/**
+ * A workbook is compressed, so a small file can unpack to gigabytes. `sheetBytes` is for the sheet that is read, with its
+ * texts. The cells count from A1 to the last value.
+ */
+export const WORKBOOK_LIMITS = {
+  unpackedBytes: 200_000_000,
+  sheetBytes: 20_000_000,
+  cellsPerSheet: 5_000_000,
+} as const;
 
 export function nodeLimitText({ nodes, of }: SizeLimits): string {
   return `expected at most ${nodes} nodes in all (the limit of ${of})`;

@@ -8,8 +8,8 @@ import { listText } from "../../base/words.js";
 import { CODE_PAGES, type Decoding, decodedAs, decodingsOf } from "./encodings.js";
 import type { Problems } from "./problems.js";
 import { isWorkbook } from "./workbooks.js";
-import { type WorkbookError, xlsxBytes } from "./xlsx.js";
-import { type SheetTable, sheetTables } from "./xlsx-sheets.js";
+import { excerptWithinLimit, unpackedWorkbook, type WorkbookError } from "./xlsx.js";
+import { type HeaderOf, type SheetTable, sheetTables } from "./xlsx-sheets.js";
 import { parseXlsx } from "./xlsx-thread.js";
 import { lineAndColumn } from "./yaml-parts.js";
 
@@ -18,6 +18,7 @@ export interface TableKind {
   readonly content: string;
   /** Returns how many of the required columns a text lacks. */
   readonly missingCount: (text: string) => number;
+  readonly headerOf: HeaderOf;
 }
 
 export interface EncodingOption {
@@ -71,14 +72,12 @@ function excerptOf(text: string, line: number): string {
 }
 
 function sheetText(text: string, file: string, kind: TableKind, problems: Problems): string | undefined {
-  const found = sheetsOf(text);
-  const sheets = "error" in found ? [] : found;
-  const choice = "error" in found ? found : chooseSheet(sheets, kind);
-  if ("error" in choice) {
-    problems.addFileError(file, choice.error);
+  if (last?.text !== text || last.kind !== kind) last = { text, kind, found: wantedSheet(text, kind) };
+  if ("error" in last.found) {
+    problems.addFileError(file, last.found.error);
     return undefined;
   }
-  const others = sheets.filter((one) => one !== choice);
+  const { choice, others } = last.found;
   if (others.length > 0) {
     const message = `the sheet "${choice.name}" is read, and not ${namesOf(others)}`;
     problems.add({ file, path: "", message, severity: "warning", warning: "noEffect" });
@@ -88,14 +87,30 @@ function sheetText(text: string, file: string, kind: TableKind, problems: Proble
 }
 
 /** A search compiles a scenario many times, and each compilation reads its prices. */
-let last: { readonly text: string; readonly sheets: readonly SheetTable[] | WorkbookError } | undefined;
+let last:
+  | { readonly text: string; readonly kind: TableKind; readonly found: WantedSheet | WorkbookError }
+  | undefined;
 
-function sheetsOf(text: string): readonly SheetTable[] | WorkbookError {
-  if (last?.text === text) return last.sheets;
-  const bytes = xlsxBytes(text);
-  const workbook = "error" in bytes ? bytes : parseXlsx(bytes);
-  last = { text, sheets: "error" in workbook ? workbook : sheetTables(workbook) };
-  return last.sheets;
+interface WantedSheet {
+  readonly choice: SheetTable;
+  readonly others: readonly SheetTable[];
+}
+
+function wantedSheet(text: string, kind: TableKind): WantedSheet | WorkbookError {
+  const workbook = unpackedWorkbook(text);
+  if ("error" in workbook) return workbook;
+  const chosenIn = (wholeSheet?: number): WantedSheet | WorkbookError => {
+    const excerpt = excerptWithinLimit(workbook.parts, wholeSheet);
+    if ("error" in excerpt) return excerpt;
+    const parsed = parseXlsx(excerpt.archive);
+    if ("error" in parsed) return parsed;
+    const sheets = sheetTables(parsed, kind.headerOf);
+    const choice = sheets.find(({ position }) => position === wholeSheet) ?? chooseSheet(sheets, kind);
+    if ("error" in choice) return choice;
+    if (excerpt.shortened.has(choice.position)) return chosenIn(choice.position);
+    return { choice, others: sheets.filter((sheet) => sheet !== choice) };
+  };
+  return chosenIn();
 }
 
 /** If no sheet has the columns, the result is the closest one, so that its reader can say which are missing. */

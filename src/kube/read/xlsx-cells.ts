@@ -5,6 +5,7 @@
  * ECMA-376 part 1 defines number formats in §18.8.31, and the two systems of dates in §18.17.4.
  */
 import type { Cell } from "hucre/xlsx";
+import { BREAK_IN_CELL } from "./csv.js";
 import type { ParsedWorkbook } from "./xlsx.js";
 
 const DAY_MS = 86_400_000;
@@ -21,8 +22,7 @@ export function cellText({ value, style }: Cell, dateSystem: ParsedWorkbook["dat
   const format = style?.numFmt ?? "";
   if (value === null) return "";
   if (typeof value === "boolean") return value ? "TRUE" : "FALSE";
-  // A line break would shift the line numbers of the rows below.
-  if (typeof value === "string") return value.replaceAll(/\s*[\r\n]\s*/g, " ").trim();
+  if (typeof value === "string") return value.trim().replaceAll(/\s*[\r\n]\s*/g, BREAK_IN_CELL);
   if (typeof value === "number")
     return ELAPSED.test(format) ? timeText(value * DAY_MS, format) : numberText(value, format);
   if (Number.isNaN(value.getTime())) return "#NUM!";

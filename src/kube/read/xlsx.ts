@@ -3,10 +3,12 @@
  * the command, which waits for it (`xlsx-thread.ts`), and the web page.
  */
 import type { ReadOptions, Workbook } from "hucre/xlsx";
+import { sumOf } from "../../base/units/lists.js";
 import { originalBytes } from "../../base/units/text.js";
 import { loadFflate } from "./lazy-dependencies.js";
 import { WORKBOOK_LIMITS } from "./size-limits.js";
 import { ARCHIVE_ERROR, formatError, otherFormatError } from "./workbooks.js";
+import { type Excerpt, excerptOf, isNeededPart, type Parts } from "./xlsx-excerpt.js";
 
 export type ParsedWorkbook = Pick<Workbook, "sheets" | "dateSystem">;
 
@@ -18,13 +20,12 @@ export const XLSX_OPTIONS = {
   // The number format tells a percentage or a time from a number.
   readStyles: true,
   sparse: true,
-  maxDecompressedBytes: WORKBOOK_LIMITS.unpackedBytes,
 } as const satisfies ReadOptions;
 
 export const SMALLER_WORKBOOK = "copy the table into a new workbook, or save it as CSV";
 
-/** Returns the bytes of a workbook that may be parsed. It unpacks nothing. */
-export function xlsxBytes(text: string): Uint8Array | WorkbookError {
+/** It checks the size before it unpacks anything. */
+export function unpackedWorkbook(text: string): { readonly parts: Parts } | WorkbookError {
   const error = otherFormatError(text);
   if (error !== undefined) return { error };
   const bytes = originalBytes(text);
@@ -34,11 +35,27 @@ export function xlsxBytes(text: string): Uint8Array | WorkbookError {
   if (parts.has("xl/workbook.bin")) return { error: formatError("the format .xlsb") };
   if (parts.has("Index/Document.iwa")) return { error: formatError("the format of Numbers") };
   if (!parts.has("[Content_Types].xml")) return { error: ARCHIVE_ERROR };
-  const unpackedBytes = [...parts.values()].reduce((sum, size) => sum + size, 0);
-  if (unpackedBytes <= WORKBOOK_LIMITS.unpackedBytes) return bytes;
-  const [limitMB, foundMB] = [WORKBOOK_LIMITS.unpackedBytes / 1e6, Math.ceil(unpackedBytes / 1e6)];
+  const unpackedBytes = sumOf([...parts], ([name, size]) => (isNeededPart(name) ? size : 0));
+  if (unpackedBytes > WORKBOOK_LIMITS.unpackedBytes)
+    return tooLarge("a workbook", WORKBOOK_LIMITS.unpackedBytes, unpackedBytes);
+  try {
+    return { parts: loadFflate().unzipSync(bytes, { filter: ({ name }) => isNeededPart(name) }) };
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    return damagedWorkbook(error.message);
+  }
+}
+
+/** Returns what hucre is to parse: the start of each sheet, and all of the one at the position `wholeSheet`. */
+export function excerptWithinLimit(parts: Parts, wholeSheet?: number): Excerpt | WorkbookError {
+  const excerpt = excerptOf(parts, wholeSheet);
+  const { sheetBytes } = WORKBOOK_LIMITS;
+  return excerpt.wholeBytes > sheetBytes ? tooLarge("a sheet", sheetBytes, excerpt.wholeBytes) : excerpt;
+}
+
+function tooLarge(what: string, limitBytes: number, bytes: number): WorkbookError {
   return {
-    error: `expected a workbook that unpacks to at most ${limitMB} MB, got ${foundMB} MB: ${SMALLER_WORKBOOK}`,
+    error: `expected ${what} that unpacks to at most ${limitBytes / 1e6} MB, got ${Math.ceil(bytes / 1e6)} MB: ${SMALLER_WORKBOOK}`,
   };
 }
 
@@ -51,7 +68,7 @@ export function damagedWorkbook(reason: string): WorkbookError {
 /** The largest ratio of DEFLATE, according to zlib's technical details. */
 const COMPRESSION_RATIO_MAX = 1032;
 
-/** Returns the unpacked size of each part. hucre stops at the size that the archive states, unless that is 0. */
+/** Returns the unpacked size of each part. fflate stops at the size that the archive states, unless that is 0. */
 function partsOf(bytes: Uint8Array): Map<string, number> | undefined {
   const { unzipSync } = loadFflate();
   const parts = new Map<string, number>();

@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from "vitest";
 import { savedBytes } from "../../../src/app/web/saved-bytes.js";
 import { zipOf } from "../../../src/app/web/zip.js";
 import { decodeText } from "../../../src/base/units/text.js";
+import { PRICES as PRICE_LIST } from "../../../src/kube/read/prices.js";
 import { XLSX_OPTIONS } from "../../../src/kube/read/xlsx.js";
 import { sheetTables } from "../../../src/kube/read/xlsx-sheets.js";
 import { GBK_TABLE, workbookParts, zipped } from "../../kube/hand-made-workbooks.js";
@@ -35,7 +36,9 @@ it.each([
   ["prices.XLSM", "sheet.macroEnabled.main"],
 ])("saves the table that the page holds as %s in a workbook with the same cells", async (path, type) => {
   const bytes = await savedBytes({ path, text: PRICES });
-  expect(sheetTables(await readXlsx(bytes, XLSX_OPTIONS))).toMatchObject([{ text: PRICES, problems: [] }]);
+  expect(sheetTables(await readXlsx(bytes, XLSX_OPTIONS), PRICE_LIST.headerOf)).toMatchObject([
+    { text: PRICES, problems: [] },
+  ]);
   expect(strFromU8(unzipSync(bytes)["[Content_Types].xml"] ?? new Uint8Array())).toContain(type);
 });
 

@@ -2,7 +2,7 @@
 import * as cel from "@marcbachmann/cel-js";
 import { analyse } from "chardet";
 import { CsvError, parse } from "csv-parse/browser/esm/sync";
-import { inflateSync, strFromU8, strToU8, unzipSync } from "fflate";
+import { inflateSync, strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import picomatch from "picomatch";
 import type * as Original from "../../../kube/read/lazy-dependencies.js";
 
@@ -13,7 +13,7 @@ export const loadCel: typeof Original.loadCel = () => cel;
 
 export const loadChardet: typeof Original.loadChardet = () => ({ analyse });
 
-export const loadFflate: typeof Original.loadFflate = () => ({ unzipSync });
+export const loadFflate: typeof Original.loadFflate = () => ({ unzipSync, zipSync });
 
 export const loadCsvParse: typeof Original.loadCsvParse = () => ({ parse, CsvError });
 

@@ -11,13 +11,17 @@ import {
 } from "../../../kube/read/table-file.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import { isWorkbook } from "../../../kube/read/workbooks.js";
-import { columnNames, REQUIRED_COLUMNS } from "./columns.js";
+import { columnNames, columnOf, isTechnologyHeader, REQUIRED_COLUMNS } from "./columns.js";
 import { environmentsIn, withOneEnvironment } from "./environments.js";
 import { withJoinedHeader } from "./two-row-header.js";
 
 export const SERVICES: TableKind = {
   content: "the columns name, replicas, cpu and memory",
   missingCount: (text) => serviceHeaderOf(withJoinedHeader(text.slice(0, HEAD_LENGTH))).missing.length,
+  headerOf: (text) => ({
+    ...serviceHeaderOf(withJoinedHeader(text.slice(0, HEAD_LENGTH))),
+    meaningOf: (header) => columnOf(header) || (isTechnologyHeader(header) ? "profile" : ""),
+  }),
 };
 
 export function serviceHeaderOf(text: string): ReturnType<typeof missingColumns> {

@@ -1,0 +1,170 @@
+/** Reads what a person sees in a workbook. The page's reader needs no thread, and shares all else with the command's. */
+import { type Cell, type WriteSheet, writeXlsx } from "hucre/xlsx";
+import { describe, expect, it } from "vitest";
+import { savedBytes } from "../../../src/app/web/saved-bytes.js";
+import { tableReadings } from "../../../src/app/web/table-readings.js";
+import { present } from "../../../src/base/assert.js";
+import { decodeText } from "../../../src/base/units/text.js";
+import { readForecast } from "../../../src/kube/read/forecast.js";
+import { readPrices } from "../../../src/kube/read/prices.js";
+import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import { readTables } from "../../../src/scenario/init/table/table.js";
+
+type TestCell = string | number | Partial<Cell>;
+
+const HEADER = ["Service", "Replicas", "CPU", "Memory (GiB)"];
+const STRUCK = { strikethrough: true };
+const struck = (value: string | number): TestCell => ({ value, style: { font: STRUCK } });
+const formula = (formulaResult: number): TestCell => ({ formula: "1+1", formulaResult });
+const hiding = (column: number): Partial<WriteSheet> => ({
+  columns: Array.from({ length: column + 1 }, (_, index) => ({ hidden: index === column })),
+});
+
+async function readingOf(bytes: Uint8Array) {
+  const [table] = await tableReadings([{ path: "t.xlsx", text: decodeText(bytes) }]);
+  return present(table?.readings[0], "a workbook has a reading");
+}
+
+function opened(rows: readonly (readonly TestCell[])[], sheet: Partial<WriteSheet> = {}) {
+  const cells = new Map(
+    rows.flatMap((row, y) =>
+      row.flatMap((cell, x) => (typeof cell === "object" ? [[`${y},${x}`, cell] as const] : [])),
+    ),
+  );
+  const values = rows.map((row) => row.map((cell) => (typeof cell === "object" ? null : cell)));
+  return writeXlsx({ sheets: [{ name: "S", rows: values, cells, ...sheet }] }).then(readingOf);
+}
+
+function servicesIn(text: string) {
+  const problems = new Problems();
+  const rows = readTables([{ path: "t", text }], [], problems).map(
+    ({ cells: _, warnings: __, ...row }) => row,
+  );
+  return {
+    rows,
+    errors: problems
+      .list()
+      .filter(({ severity }) => severity === "error")
+      .map(formatProblem),
+  };
+}
+
+describe("struck-out text", () => {
+  it.each([[[]], [["retired"]]])("leaves a row out, also beside the remark %j", async (remark) => {
+    const { text, warnings } = await opened([
+      [...HEADER, "Notes"],
+      ["web", 4, 1, 1],
+      [...["crm", 20, 4, 8].map(struck), ...remark],
+    ]);
+    expect(servicesIn(text)).toMatchObject({ rows: [{ name: "web" }], errors: [] });
+    expect(warnings).toEqual([expect.stringMatching(/row 3|A3/)]);
+  });
+
+  it("leaves the rest of a cell, and an empty cell if that is all", async () => {
+    const richText = [{ text: "4", font: STRUCK }, { text: " 6" }];
+    // The first run has the font of its cell.
+    const inherited = {
+      richText: [{ text: "8" }, { text: "2", font: { bold: true } }],
+      style: { font: STRUCK },
+    };
+    const { text, warnings } = await opened([
+      [...HEADER, "RTO"],
+      ["web", { richText }, inherited, 1, struck("1h")],
+    ]);
+    const [row] = servicesIn(text).rows;
+    expect([row?.replicas, row?.millicores, row?.objectives]).toEqual([6, 2000, {}]);
+    expect(warnings).toMatchSnapshot();
+  });
+
+  it.each([0, 1, 2])("is refused with its row if it is only the required cell %d", async (column) => {
+    const row = ["crm", 20, 4, 8].map((cell, index) => (index === column ? struck(cell) : cell));
+    const { text } = await opened([HEADER, ["web", 4, 1, 1], row]);
+    expect(servicesIn(text).errors).toEqual([expect.stringMatching(/^t:3: /)]);
+  });
+
+  it("is refused if a conditional format decides it", async () => {
+    const rule = {
+      type: "expression",
+      priority: 1,
+      formula: "$B2=0",
+      range: "A2:D9",
+      style: { font: STRUCK },
+    } as const;
+    const { errors } = await opened([HEADER, ["web", 4, 1, 1]], { conditionalRules: [rule] });
+    expect(errors).toEqual([expect.stringContaining("A2:D9")]);
+  });
+});
+
+describe("a hidden column", () => {
+  const beside = (header: string) =>
+    opened(
+      [
+        [...HEADER, header],
+        ["web", 4, 1, 1, 9],
+      ],
+      hiding(1),
+    );
+
+  it.each([
+    ["Pods", 9],
+    ["Max replicas", 4],
+    ["Owner", 4],
+  ])("of replicas beside %s gives %d of them", async (header, replicas) => {
+    const { text, errors, warnings } = await beside(header);
+    expect([errors, warnings]).toEqual([[], [expect.stringContaining("column B")]]);
+    expect(servicesIn(text)).toMatchObject({ rows: [{ replicas }], errors: [] });
+  });
+
+  it.each(["Replicas 2027", "Pods (new)"])("is refused beside %s", async (header) =>
+    expect((await beside(header)).errors).toEqual([expect.stringContaining(`"Replicas") and "${header}"`)]),
+  );
+
+  it("gives way in a price list, in which a row can be struck out too", async () => {
+    const rows = [["type", "price", "price per month"], ["a", 9, 730], ["b", 1, 1].map(struck)];
+    const { prices } = readPrices((await opened(rows, hiding(1))).text, "t", new Problems());
+    expect(prices).toMatchObject([{ type: "a", hourly: 1 }]);
+  });
+
+  it("gives way in a forecast", async () => {
+    const rows = [
+      ["Month (YYYY-MM)", "load", "Load"],
+      ["2027-01", 1, 1],
+      ["2027-02", 9, 2],
+    ];
+    const forecast = readForecast((await opened(rows, hiding(1))).text, "t", new Problems());
+    expect(forecast?.factors).toEqual(new Map([["load", [1, 2]]]));
+  });
+});
+
+it.each([
+  ["in a column that is read", [formula(0), 1, ""], [expect.stringContaining("C2")]],
+  ["in an unused column", [1, 1, formula(0)], []],
+  ["beside a calculated one", [formula(0), formula(2), ""], []],
+])("treats a formula with the saved value 0 %s", async (_, cells, expected) => {
+  const { errors, warnings } = await opened([
+    [...HEADER, "Total"],
+    ["web", 4, ...cells],
+  ]);
+  expect([errors, warnings]).toEqual([expected, []]);
+});
+
+it("reads a line break in a cell as CSV does, also after the page has saved it", async () => {
+  const rows = [
+    ["Service", "Replicas", "CPU", "Memory\n(GiB)", "Calls", "Technology"],
+    ["Web\nShop", 1, 1, 1, "Payment\nGateway", "Java\nSpring"],
+    ...["Payment", "Gateway", "Payment Gateway"].map((name) => [name, 1, 1, 1, "", ""]),
+    ["orders", 3, 1, 1, "", "SQL\nServer"],
+  ];
+  const csv = rows.map((row) => row.map((cell) => `"${cell}"`).join()).join("\n");
+  const { text } = await opened(rows);
+  const saved = await readingOf(await savedBytes({ path: "t.xlsx", text: csv }));
+  const services = servicesIn(text);
+  expect([servicesIn(csv), servicesIn(saved.text)]).toEqual([services, services]);
+  expect(services.rows[0]).toMatchObject({
+    label: "Web Shop",
+    calls: [{ to: "default/payment" }, { to: "default/gateway" }],
+  });
+  expect(services.rows[4]?.profile).not.toBe("");
+  // A message names the row of the sheet.
+  expect(servicesIn(text.replace("orders,3", "orders,x")).errors).toEqual([expect.stringMatching(/^t:6: /)]);
+});
