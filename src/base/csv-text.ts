@@ -26,3 +26,6 @@ export function writtenCells(record: string): string[] {
 export function unquoted(cell: string): string {
   return /^".*"$/s.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell;
 }
+
+/** Stands for a line break in a workbook's cell, where a real one would shift the line numbers of the rows below. */
+export const BREAK_IN_CELL = "\u2028";

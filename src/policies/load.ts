@@ -7,6 +7,7 @@ import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { decodeText, encodingOf } from "../base/units/text.js";
+import { FILE_BYTES_MAX, FILE_LIMIT } from "../kube/read/size-limits.js";
 import * as authoring from "./authoring.js";
 import type { PluginFactory } from "./framework/plugin.js";
 import { linesOnStack, withLocatedErrors } from "./located-errors.js";
@@ -33,6 +34,7 @@ export class PolicyFileError extends Error {
  */
 export async function loadPolicy(file: string, command?: readonly string[]): Promise<PluginFactory> {
   checkFile(file, command);
+  if (statSync(file).size > FILE_BYTES_MAX) throw new PolicyFileError(file, FILE_LIMIT);
   if (command !== undefined || extname(file) === PYTHON_EXTENSION) return loadProgram(file, command);
   const stackNames = [resolve(file), realpathSync(file)].flatMap((path) => [
     path,

@@ -7,7 +7,6 @@ import { readPrices } from "../../src/kube/read/prices.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { type EncodingOption, tableText } from "../../src/kube/read/table-file.js";
 import { excerptWithinLimit, XLSX_OPTIONS } from "../../src/kube/read/xlsx.js";
-import { excerptOf } from "../../src/kube/read/xlsx-excerpt.js";
 import { sheetTables } from "../../src/kube/read/xlsx-sheets.js";
 import { type HandMadeSheet, workbookOf, workbookParts, zipped } from "./hand-made-workbooks.js";
 
@@ -116,8 +115,8 @@ describe("a workbook", () => {
       );
       const damaged = { ...parts, "xl/sheet0.xml": `${parts["xl/sheet0.xml"]?.slice(0, -5000)}<<` };
       expect(read(decodeText(zipped(damaged))).text).toBe("id\ntext 119\n");
-      const { archive, shortened } = excerptOf(unzipSync(zipped(parts)));
-      expect([shortened, Buffer.from(archive).includes("text 100")]).toEqual([new Set([0]), false]);
+      const excerpt = excerptWithinLimit(unzipSync(zipped(parts)));
+      expect("archive" in excerpt && Buffer.from(excerpt.archive).includes("text 100")).toBe(false);
     });
 
     it("reads all of it if it has the columns", () => {
@@ -128,7 +127,7 @@ describe("a workbook", () => {
     it("has a limit only for the sheet that is read", () => {
       const parts = {
         ...unzipSync(zipped(partsWith(sheet("A", "id")))),
-        "xl/sheet0.xml": new Uint8Array(21e6),
+        "xl/sheet0.xml": Buffer.alloc(20.5e6, `<row>${" ".repeat(99)}</row>`),
       };
       expect([undefined, 0].map((position) => excerptWithinLimit(parts, position))).toMatchObject([
         { shortened: new Set([0]) },

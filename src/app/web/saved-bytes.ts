@@ -5,18 +5,23 @@
 import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import { writeXlsx } from "hucre/xlsx";
 import { present } from "../../base/assert.js";
+import { BREAK_IN_CELL, unquoted, writtenCells } from "../../base/csv-text.js";
 import { originalBytes } from "../../base/units/text.js";
-import { recordsOf } from "../../kube/read/csv.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { isWorkbook } from "../../kube/read/workbooks.js";
 
 /** ZIP stores local times. A date without an offset is parsed as local time, so it gives the same bytes in every time zone. */
 export const MODIFIED_AT = "1980-01-01T00:00:00";
 
+/** A quoted cell can have line breaks. */
+const RECORD = /((?:"[^"]*"|[^\r\n])*)(?:\r\n|\n|\r|$)/g;
+
 export async function savedBytes({ path, text }: TextFile): Promise<Uint8Array<ArrayBuffer>> {
   if (!/\.xls[xm]$/i.test(path) || isWorkbook(text)) return new Uint8Array(originalBytes(text));
   // Each cell stays text, so that it is read again exactly as the page has read it.
-  const rows = Array.from(recordsOf(text.split(/\r\n|\n|\r/), ","), ({ cells }) => [...cells]);
+  const rows = Array.from(text.matchAll(RECORD), ([, record = ""]) =>
+    writtenCells(record).map((cell) => unquoted(cell).replaceAll(BREAK_IN_CELL, "\n")),
+  );
   const workbook = await writeXlsx({
     sheets: [{ name: "Sheet1", rows }],
     properties: { modified: new Date(`${MODIFIED_AT}Z`) },

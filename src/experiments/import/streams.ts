@@ -4,6 +4,8 @@ import { createReadStream, readFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { createGunzip, gunzipSync } from "node:zlib";
 import { decodeText } from "../../base/units/text.js";
+import { FILE_BYTES_MAX } from "../../kube/read/size-limits.js";
+import { tooLarge } from "../input/bad-input.js";
 
 /**
  * The size of a read or write chunk, in bytes. Chunks this small are short-lived, so the garbage collector
@@ -14,11 +16,13 @@ export const CHUNK_LENGTH = 1 << 16;
 /** The first bytes of a gzip file. */
 const GZIP = [0x1f, 0x8b];
 
-/** The text of a gzip file; undefined if it cannot be read. */
+/** The text of a gzip file; undefined if it cannot be read. Throws `BadInput` if it unpacks to more than the size limit. */
 export function decompressedText(file: string): string | undefined {
   try {
-    return decodeText(gunzipSync(readFileSync(file)));
-  } catch {
+    return decodeText(gunzipSync(readFileSync(file), { maxOutputLength: FILE_BYTES_MAX }));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE")
+      throw tooLarge(`${file} (unpacked)`);
     return undefined;
   }
 }

@@ -2,6 +2,7 @@
 import type { InputMessage, Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { formatProblem, type Problems } from "../../kube/read/problems.js";
+import { FILE_LIMIT } from "../../kube/read/size-limits.js";
 
 /** Validation errors, possibly with warnings among them. The command line prints them and exits with code 2. */
 export class BadInput extends Error {
@@ -33,6 +34,10 @@ export function formatMessage(message: InputMessage): string {
 /** Throws {@link BadInput} with all problems, warnings included, if at least one is an error. */
 export function stopOnErrors(problems: Problems): void {
   if (problems.hasErrors) throw new BadInput(problems.list());
+}
+
+export function tooLarge(file: string): BadInput {
+  return new BadInput([{ file, path: "", message: FILE_LIMIT, severity: "error" }]);
 }
 
 /** The error for a name that does not exist, with the closest known name as a suggestion. */

@@ -5,19 +5,31 @@ import { isAbsolute, join, relative, resolve } from "node:path";
 import { asUtf8, decodeText } from "../../base/units/text.js";
 import { DEFAULT_KUBERNETES_VERSION } from "../../kube/api/version.js";
 import type { Renderings } from "../../kube/read/file-source.js";
-import { chunksOf, type FileSource, fileSource, realPathOf, withSlashes } from "../../kube/read/files.js";
+import {
+  attempt,
+  bytesWithinLimit,
+  chunksOf,
+  type FileSource,
+  fileSource,
+  realPathOf,
+  withSlashes,
+} from "../../kube/read/files.js";
+import { isStreamed } from "../../kube/read/json-documents.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { decompressedText } from "../import/streams.js";
 import { isSystemError, unlessSystemError } from "../results/system-errors.js";
 import { writeTogether } from "../results/write-together.js";
-import { BadInput } from "./bad-input.js";
+import { BadInput, tooLarge } from "./bad-input.js";
 import { SHIPPED_FOLDER } from "./shipped.js";
 
 export { recorded, type TextFile, withTexts } from "../../kube/read/texts.js";
 
 const STDIN = "-";
 
-/** Reads from the file system, and from the standard input for the path `-`. Relative paths start at `base`. */
+/**
+ * Reads from the file system, and from the standard input for the path `-`. Relative paths start at `base`. Reading a file
+ * above the size limit as one text throws {@link BadInput}.
+ */
 export function userFiles(base = "."): FileSource {
   const from = withPipes(withCompressedManifests(base));
   let text: string | undefined;
@@ -100,7 +112,12 @@ function withPipes(from: FileSource): FileSource {
 const COMPRESSED_MANIFEST = /\.(?:yaml|yml|json)\.gz$/;
 
 function withCompressedManifests(base: string): FileSource {
-  return withTextOf(fileSource(base), (path) =>
+  const onDisk: FileSource = fileSource(base, (path) => {
+    // Commands look into a file before they stream it.
+    const [start] = onDisk.readChunks?.(path) ?? [];
+    if (isPiped(path) || !isStreamed(start)) throw tooLarge(path);
+  });
+  return withTextOf(onDisk, (path) =>
     COMPRESSED_MANIFEST.test(path) ? decompressedText(isAbsolute(path) ? path : join(base, path)) : undefined,
   );
 }
@@ -119,11 +136,9 @@ function withTextOf(from: FileSource, textOf: (path: string) => string | undefin
 
 /** Returns undefined if there is no standard input. */
 function readStdin(): string | undefined {
-  try {
-    return decodeText(readFileSync(0));
-  } catch {
-    return undefined;
-  }
+  const bytes = attempt(() => bytesWithinLimit(0));
+  if (bytes === "too large") throw tooLarge(STDIN);
+  return bytes && decodeText(bytes);
 }
 
 /**

@@ -4,7 +4,7 @@
  * with their line numbers.
  */
 import { assert } from "../../base/assert.js";
-import { fromTextCell } from "../../base/csv-text.js";
+import { BREAK_IN_CELL, fromTextCell } from "../../base/csv-text.js";
 import { closestOf } from "../../base/spelling.js";
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import { halfWidth } from "./chinese-cells.js";
@@ -352,9 +352,6 @@ interface CsvRecord {
   /** Whether the record has a quote that is never closed. In that case, `cells` is empty. */
   readonly hasUnclosedQuote: boolean;
 }
-
-/** Stands for a line break in a workbook's cell, where a real one would shift the line numbers of the rows below. */
-export const BREAK_IN_CELL = "\u2028";
 
 /** A quote that is still open after this many lines is treated as an error. */
 const CELL_LINES_MAX = 50;

@@ -3,6 +3,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  fstatSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -15,6 +16,7 @@ import { asUtf8, decodeText, encodingOf } from "../../base/units/text.js";
 import type { ByteRange, FileSource } from "./file-source.js";
 import { loadPicomatch } from "./lazy-dependencies.js";
 import type { Problems } from "./problems.js";
+import { FILE_BYTES_MAX } from "./size-limits.js";
 import {
   type AdviseOnSource,
   detectManifestSource,
@@ -25,8 +27,11 @@ import {
 
 export type { ByteRange, FileSource } from "./file-source.js";
 
-/** Returns a FileSource for the file system. Relative paths are resolved against `base`. */
-export function fileSource(base = "."): FileSource {
+/**
+ * Returns a FileSource for the file system. Relative paths are resolved against `base`. A file above the size limit cannot be
+ * read as one text, and `onTooLarge` gets its path.
+ */
+export function fileSource(base = ".", onTooLarge?: (path: string) => void): FileSource {
   const open = <Value>(path: string, read: (name: string) => Value): Value | undefined => {
     for (const name of candidatePaths(base, path)) {
       const value = attempt(() => read(name));
@@ -36,7 +41,12 @@ export function fileSource(base = "."): FileSource {
   };
   return {
     folder: base,
-    readFile: (path) => open(path, (name) => decodeText(readFileSync(name))),
+    readFile: (path) => {
+      const bytes = open(path, bytesWithinLimit);
+      if (bytes !== "too large") return bytes && decodeText(bytes);
+      onTooLarge?.(path);
+      return undefined;
+    },
     list: (folder) =>
       open(folder === "" ? "." : folder, (name) =>
         readdirSync(name, { withFileTypes: true }).map((entry) => {
@@ -71,6 +81,20 @@ export function candidatePaths(
 
 export function withSlashes(path: string): string {
   return path.replaceAll("\\", "/");
+}
+
+/** Takes a name or a descriptor. Only a pipe has to be read to find that it is too large. */
+export function bytesWithinLimit(file: string | number): Uint8Array | "too large" {
+  const stats = typeof file === "number" ? fstatSync(file) : statSync(file);
+  if (stats.isFile()) return stats.size > FILE_BYTES_MAX ? "too large" : readFileSync(file);
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for (const chunk of chunksOf(file)) {
+    length += chunk.length;
+    if (length > FILE_BYTES_MAX) return "too large";
+    chunks.push(chunk.slice());
+  }
+  return Buffer.concat(chunks);
 }
 
 const CHUNK_LENGTH = 1 << 20;

@@ -4,10 +4,10 @@
 import { decodeChunks } from "../../base/units/text.js";
 import { completedCopy, isReducedCopy } from "./earlier-copies.js";
 import type { FileSource } from "./files.js";
-import { TEXT_LENGTH_MAX } from "./json-scanner.js";
 import { readJsonStream } from "./json-stream.js";
 import { Problems } from "./problems.js";
 import { withReleaseNamespaces } from "./release-namespace.js";
+import { FILE_BYTES_MAX, FILE_LIMIT } from "./size-limits.js";
 import type { YamlDocument } from "./yaml-document.js";
 import { readManifestYaml } from "./yaml-reader.js";
 
@@ -49,8 +49,8 @@ export function* readDocuments(
     }
   };
   bufferUpTo(streamedLengthMin);
-  const start = isComplete ? "" : new TextDecoder().decode(head[0]?.subarray(0, 1000));
-  if (/^(?:---)?\s*\{/.test(start)) {
+  const start = isComplete ? "" : startOf(head[0]);
+  if (JSON_START.test(start)) {
     const documents = readJsonStream(headAndRest(head, pieces), file, problems, {
       reread: (offset, length) => {
         const rangeChunks = from.readChunks?.(file, { offset, length });
@@ -63,13 +63,27 @@ export function* readDocuments(
     for (const document of documents) yield isCopy ? completedCopy(document) : document;
     return;
   }
-  bufferUpTo(TEXT_LENGTH_MAX);
+  // A file on a disk shows its length without being read. A pipe does not.
+  const [beyondLimit] =
+    (isComplete ? undefined : from.readChunks(file, { offset: FILE_BYTES_MAX, length: 1 })) ?? [];
+  if (!beyondLimit?.length) bufferUpTo(FILE_BYTES_MAX + 1);
   if (!isComplete) {
     pieces.return();
-    problems.addFileError(file, "expected YAML of less than 512 MB (JSON may have any size)");
+    problems.addFileError(file, FILE_LIMIT);
     return;
   }
   yield* readText(decodeChunks(head), file, from, problems);
+}
+
+const JSON_START = /^(?:---)?\s*\{/;
+
+/** Whether a large file with this first chunk is streamed, and so has no size limit. */
+export function isStreamed(chunk: Uint8Array | undefined): boolean {
+  return JSON_START.test(startOf(chunk));
+}
+
+function startOf(chunk: Uint8Array | undefined): string {
+  return new TextDecoder().decode(chunk?.subarray(0, 1000));
 }
 
 /** Parses YAML or JSON. It also accepts concatenated JSON objects, which are not valid YAML. */

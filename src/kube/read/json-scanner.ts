@@ -52,7 +52,7 @@ const CHECKED_LENGTH = 1 << 23;
  * The maximum length of a string in V8 (2^29 - 24 code units). It is also a safe limit for a number of UTF-8
  * bytes, because decoding never produces more code units than bytes.
  */
-export const TEXT_LENGTH_MAX = 536_870_888;
+const TEXT_LENGTH_MAX = 536_870_888;
 
 export class JsonScanner {
   readonly #chunks: Iterator<Uint8Array>;

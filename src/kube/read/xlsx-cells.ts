@@ -5,7 +5,7 @@
  * ECMA-376 part 1 defines number formats in §18.8.31, and the two systems of dates in §18.17.4.
  */
 import type { Cell } from "hucre/xlsx";
-import { BREAK_IN_CELL } from "./csv.js";
+import { BREAK_IN_CELL } from "../../base/csv-text.js";
 import type { ParsedWorkbook } from "./xlsx.js";
 
 const DAY_MS = 86_400_000;

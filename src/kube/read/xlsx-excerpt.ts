@@ -5,6 +5,8 @@
  * An excerpt has the start of each sheet, which shows its header, and only the texts to which those rows refer. A short sheet
  * is whole in it. If the wanted sheet is longer, a second excerpt has all of that one. ECMA-376 part 1 §12.3 lists the parts.
  */
+import { sumOf } from "../../base/units/lists.js";
+import { HEADER_LINE_MAX } from "./csv.js";
 import { loadFflate } from "./lazy-dependencies.js";
 import { WORKBOOK_LIMITS } from "./size-limits.js";
 
@@ -15,43 +17,32 @@ export interface Excerpt {
   readonly archive: Uint8Array;
   /** The positions of the sheets that are cut short, in the order of their tabs. */
   readonly shortened: ReadonlySet<number>;
-  /** Counts the whole sheet that was asked for, and the texts. */
-  readonly wholeBytes: number;
 }
 
 /** Pictures, charts, comments and copies of other data say nothing about a cell. */
+const OTHER_PART =
+  /\/(?:drawings|charts|pivot\w+|externalLinks|threadedComments)\/|^xl\/(?:calcChain|comments\d*)\./;
+
 export function isNeededPart(name: string): boolean {
-  return (
-    /\.(?:xml|rels)$/i.test(name) &&
-    !/drawings\/|charts\/|pivot|externalLinks\/|calcChain|comments/i.test(name)
-  );
+  return /\.(?:xml|rels)$/i.test(name) && !OTHER_PART.test(name);
 }
 
-/** A few hundred rows. */
-const HEAD_BYTES = 200_000;
-
-export function excerptOf(parts: Parts, wholeSheet?: number): Excerpt {
+/** If the excerpt is above the limit, the result is its size. */
+export function excerptOf(parts: Parts, wholeSheet?: number): Excerpt | { readonly bytes: number } {
   const { sheets, texts } = partNames(parts);
-  const kept = { ...parts };
+  const { [texts]: allTexts, ...kept } = parts;
   const shortened = new Set<number>();
-  const textIndices = new Set<number>();
-  let wholeBytes = 0;
   for (const [position, name] of sheets.entries()) {
-    const bytes = parts[name];
-    if (bytes === undefined) continue;
-    if (position === wholeSheet) wholeBytes += bytes.length;
-    else if (bytes.length > HEAD_BYTES) shortened.add(position);
-    if (wholeBytes > WORKBOOK_LIMITS.sheetBytes) return { archive: new Uint8Array(), shortened, wholeBytes };
-    const xml = shortened.has(position) ? firstRows(decoded(bytes.subarray(0, HEAD_BYTES))) : decoded(bytes);
-    if (shortened.has(position)) kept[name] = new TextEncoder().encode(xml);
-    // A number is taken for an index too, which only keeps a further text.
-    for (const [, index] of xml.matchAll(/[<:]v(?:\s[^<>]*)?>\s*(\d+)\s*</g)) textIndices.add(Number(index));
+    const head = position === wholeSheet ? undefined : firstRows(parts[name]);
+    if (head === undefined) continue;
+    kept[name] = new TextEncoder().encode(head);
+    shortened.add(position);
   }
-  if (parts[texts] !== undefined) {
-    kept[texts] = new TextEncoder().encode(withOnly(textIndices, decoded(parts[texts])));
-    wholeBytes += kept[texts].length;
-  }
-  return { archive: loadFflate().zipSync(kept, { level: 0, mtime: "1980-01-02" }), shortened, wholeBytes };
+  const size = (): number => sumOf(Object.values(kept), ({ length }) => length);
+  if (allTexts !== undefined && size() <= WORKBOOK_LIMITS.sheetBytes)
+    kept[texts] = new TextEncoder().encode(withOnly(textIndices(kept), decoded(allTexts)));
+  if (size() > WORKBOOK_LIMITS.sheetBytes) return { bytes: size() };
+  return { archive: loadFflate().zipSync(kept, { level: 0, mtime: "1980-01-02" }), shortened };
 }
 
 /** A name is "" if the workbook does not give it, which hucre then reports. */
@@ -78,12 +69,28 @@ function attributeOf(element: string, name: string): string {
   return new RegExp(`\\s${name}\\s*=\\s*(["'])(.*?)\\1`).exec(element)?.[2] ?? "";
 }
 
-/** Closes the XML after its last complete row. */
-function firstRows(head: string): string {
-  const last = [...head.matchAll(/<\/(\w+:)?row>/g)].at(-1);
-  if (last === undefined) return "<worksheet/>";
-  const [tag, prefix = ""] = last;
-  return `${head.slice(0, last.index)}${tag}</${prefix}sheetData></${prefix}worksheet>`;
+/** A few hundred rows, unless they are very wide. */
+const HEAD_BYTES = 200_000;
+
+/** Returns the start of a long sheet as complete XML, with the header and some rows below it. */
+function firstRows(sheet: Uint8Array = new Uint8Array()): string | undefined {
+  for (let length = HEAD_BYTES; length < sheet.length; length *= 4) {
+    const head = decoded(sheet.subarray(0, length));
+    const last = [...head.matchAll(/<\/(\w+:)?row>/g)].slice(HEADER_LINE_MAX).at(-1);
+    if (last === undefined) continue;
+    const [tag, prefix = ""] = last;
+    return `${head.slice(0, last.index)}${tag}</${prefix}sheetData></${prefix}worksheet>`;
+  }
+  return undefined;
+}
+
+/** A number is taken for an index too, which only keeps a further text. */
+function textIndices(parts: Parts): Set<number> {
+  const indices = new Set<number>();
+  for (const part of Object.values(parts))
+    for (const [, index] of decoded(part).matchAll(/[<:]v(?:\s[^<>]*)?>\s*(\d+)\s*</g))
+      indices.add(Number(index));
+  return indices;
 }
 
 /** A cell refers to a text by its position, so the others stay as empty items. */

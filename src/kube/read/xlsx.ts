@@ -49,8 +49,7 @@ export function unpackedWorkbook(text: string): { readonly parts: Parts } | Work
 /** Returns what hucre is to parse: the start of each sheet, and all of the one at the position `wholeSheet`. */
 export function excerptWithinLimit(parts: Parts, wholeSheet?: number): Excerpt | WorkbookError {
   const excerpt = excerptOf(parts, wholeSheet);
-  const { sheetBytes } = WORKBOOK_LIMITS;
-  return excerpt.wholeBytes > sheetBytes ? tooLarge("a sheet", sheetBytes, excerpt.wholeBytes) : excerpt;
+  return "bytes" in excerpt ? tooLarge("a sheet", WORKBOOK_LIMITS.sheetBytes, excerpt.bytes) : excerpt;
 }
 
 function tooLarge(what: string, limitBytes: number, bytes: number): WorkbookError {
