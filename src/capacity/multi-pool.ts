@@ -78,7 +78,7 @@ export async function planMultiPool(
   const fromScenario = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth, displayNames };
   const projection = projectionOf(options, setup.cluster.objects, warn, fromScenario);
   const supply = projection?.months === undefined ? [] : supplyPools(setup, projection, warn);
-  folder.claim(name, opened.read);
+  folder.claim(name, opened.read, given.model);
   const simulator = openSimulator(setup, folder, execution);
   for (const warning of setup.warnings) warn(formatMessage(warning));
   const isStopped = (): boolean => isAborted(execution);

@@ -5,8 +5,10 @@
  */
 
 import { join, resolve } from "node:path";
+import { omissionOfPlan } from "../assessment/challenge/left-out.js";
+import { possibleWitnesses } from "../assessment/challenge/witness-names.js";
 import { present } from "../base/assert.js";
-import type { ScenarioModel } from "../cluster/model/model.js";
+import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { discardJournal } from "../experiments/execution/resume.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { withUnwritten } from "../experiments/input/files.js";
@@ -144,7 +146,7 @@ export class PlanFolder {
   }
 
   /** Creates and locks the folder on the first call. Throws `BadInput` if the plan's files may not be written. */
-  claim(name: string, read: Iterable<string> = []): void {
+  claim(name: string, read: Iterable<string> = [], model?: Model): void {
     const path = this.pathFor(name);
     const { file, options, execution, isOfDesigns } = this.#command;
     const { months, forecast, usage = [], simulate } = options;
@@ -159,6 +161,7 @@ export class PlanFolder {
         ...(usage.length === 0 ? [] : [PLAN_FILES.usage]),
         // Which counter-examples the search writes is not known yet, so it claims every existing one.
         ...(simulate === false ? [] : existing.filter((file) => COUNTER_EXAMPLE.test(file))),
+        ...(model && omissionOfPlan(options) === undefined ? possibleWitnesses(path, [model]) : []),
       ],
       inputs: [file, ...this.#userFiles(read)],
       onSetAside: execution.onSetAside ?? execution.onWarning,

@@ -5,7 +5,7 @@
  */
 
 import { present } from "../base/assert.js";
-import { FIXED_FILE, PATCH_FILE } from "../experiments/results/fix-file-names.js";
+import { FIX_FILES } from "../experiments/results/fix-file-names.js";
 import type { Change } from "../remedies/fixes/fix.js";
 import { preemptedBy } from "../remedies/fixes/priority.js";
 import type { FieldEdit, Solution } from "../remedies/improvements/types.js";
@@ -182,7 +182,7 @@ async function withFiles(
   { saving, totals, planned }: ConfirmedSaving,
   { folder }: ChallengeContext,
 ): Promise<MultiPoolPlan> {
-  const isWritten = folder.mayWrite([FIXED_FILE, PATCH_FILE]);
+  const isWritten = folder.mayWrite(FIX_FILES);
   const patch = isWritten && !folder.hasConverted ? await patchOfSaving(saving) : undefined;
   const changes = planChangesOf(saving);
   const withChanges: SecondPlan = {

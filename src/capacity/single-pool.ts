@@ -166,7 +166,7 @@ export async function planSinglePool(
     now: currentCounts(opened.parsed.scenario),
   };
   const { name, terms, seed } = base.compiled.model;
-  planFolder.claim(name, opened.read);
+  planFolder.claim(name, opened.read, base.compiled.model);
   const folder = planFolder.path;
   const claim = { files: [MANIFEST_FILE, ...scenarioTableNames(base.compiled)], inputs: opened.read };
   checkCountFolders(folder, range, claim);

@@ -1,17 +1,14 @@
 /** Writes the fixes of `--try-fixes`, or the patch of a plan, into a results folder. */
 
 import { encodeLike } from "../../base/units/text.js";
-import { FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "../../experiments/results/fix-file-names.js";
+import { FIX_FILES, FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "../../experiments/results/fix-file-names.js";
 import { portableText } from "../../experiments/results/portable-scenario.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import type { FixFiles, FixPatch } from "../../remedies/patch/fix-files.js";
 import { type PatchNotes, patchComment } from "../../report/patch-notes.js";
 
-/** A command that searches for fixes claims both names before it simulates. */
-export const FIX_FILES = [FIXED_FILE, PATCH_FILE];
-
-/** The files of an earlier result are removed if this one lacks them. */
+/** The files of an earlier result are set aside if this one lacks them. */
 export function fixResultFiles(
   fixes: FixFiles | undefined,
   notes: PatchNotes | undefined,

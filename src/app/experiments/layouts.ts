@@ -8,6 +8,7 @@ import { basename } from "node:path";
 import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
+import { possibleWitnesses } from "../../assessment/challenge/witness-names.js";
 import { choose, chooseFrom } from "../../assessment/choice/choose.js";
 import { assessLayout, contendingLayouts } from "../../assessment/choice/layouts/assess-layouts.js";
 import {
@@ -241,6 +242,11 @@ export async function openLayoutsExperiment(
     ...experiment,
     setup: { layouts, variants, assessed: [] },
     followsUpInShard: "first",
+    possibleFilesIn: (folder) =>
+      possibleWitnesses(
+        folder,
+        scenarios.map(({ model }) => model),
+      ),
     async followUp(outcomes, runner, shard) {
       new PendingParts([PENDING.placements], runner).announceFirst(
         () => LAYOUTS.evaluate(experiment.setup, outcomes, experiment.head).details.answer.verdict,

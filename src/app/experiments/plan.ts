@@ -10,7 +10,7 @@ import { type CapacityExecution, type CapacityPlan, findPlan } from "../../capac
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanOptions } from "../../capacity/plan-options.js";
 import type { PlanRisks } from "../../capacity/risks.js";
-import { FIXED_FILE, PLAN_NOTICE } from "../../experiments/results/fix-file-names.js";
+import { FIX_FILES, FIXED_FILE, PLAN_NOTICE } from "../../experiments/results/fix-file-names.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import { planReport } from "../../report/data/plan.js";
@@ -24,7 +24,7 @@ import { plannedComment } from "../../report/plan/planned.js";
 import { placementsJson } from "../../report/plan/risks.js";
 import { planPatchNotes } from "../../report/plan/second-plan.js";
 import type { Headline } from "../../report/summary/types.js";
-import { FIX_FILES, patchFiles } from "./fix-files.js";
+import { patchFiles } from "./fix-files.js";
 import { reportFile } from "./report-page.js";
 import { witnessFiles } from "./witness-files.js";
 

@@ -7,6 +7,7 @@ import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import { KeptSamples } from "../../assessment/challenge/kept-samples.js";
 import { omissionOfScenario } from "../../assessment/challenge/left-out.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
+import { possibleWitnesses } from "../../assessment/challenge/witness-names.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
 import {
   assessPolicies,
@@ -36,6 +37,7 @@ import { openVariant } from "../../experiments/input/open-study.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { checkMeasured } from "../../experiments/input/primary.js";
 import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.js";
+import { FIX_FILES } from "../../experiments/results/fix-file-names.js";
 import { renderRun } from "../../experiments/results/rendered-runs.js";
 import type { RenderedRun } from "../../experiments/results/run-table.js";
 import { scenarioPlan } from "../../experiments/runner/experiment.js";
@@ -55,7 +57,6 @@ import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import { relativePath } from "../../scenario/paths.js";
 import { sourceEntries } from "../../scenario/rendered-sources.js";
 import { failFirstOptions, watchRuns } from "./early-answers.js";
-import { FIX_FILES } from "./fix-files.js";
 import { checkFollowUp, checkSurvive } from "./follow-up-options.js";
 import { PENDING, PendingParts } from "./pending.js";
 import {
@@ -176,6 +177,7 @@ export async function openScenarioExperiment(
   return {
     ...experiment,
     followUpParts: pending,
+    ...(isAssessed && { possibleFilesIn: (folder) => possibleWitnesses(folder, [scenario.model]) }),
     followUpFiles: [
       ...(improves ? [IMPROVEMENTS_FILE, ...FIX_FILES] : []),
       ...(options.margins ? [MARGINS_FILE] : []),

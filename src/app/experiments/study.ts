@@ -4,6 +4,7 @@
  */
 
 import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
+import { possibleWitnesses } from "../../assessment/challenge/witness-names.js";
 import {
   assessVariants,
   type ChallengedVariant,
@@ -274,7 +275,10 @@ export async function openStudyExperiment(
     setup,
     plan: runPlan,
     ...(plan.tunedAxes && { followUpFiles: [CONFIRMATION_FILE, TUNED_FILE, LOSSES_FILE] }),
-    ...(isAssessed && { followsUpInShard: "each" }),
+    ...(isAssessed && {
+      followsUpInShard: "each",
+      possibleFilesIn: (folder) => possibleWitnesses(folder, [compiledVariant(0).model]),
+    }),
     ...((isAssessed || plan.tunedAxes) && {
       followUp: async (outcomes, runner, shard) => {
         const ended = outcomes.filter((run) => run.status !== "skipped");

@@ -2,7 +2,8 @@
 
 import type { Micros } from "../units/time.js";
 
-export type StateName = "peak" | "lowestScale" | "beforeScaleUp" | "minReplicas" | "cronJobs";
+export type StateName = (typeof STATE_NAMES)[number];
+export const STATE_NAMES = ["peak", "lowestScale", "beforeScaleUp", "minReplicas", "cronJobs"] as const;
 
 /** It is plain data, which shards store and `--json` prints. */
 export interface ClusterState {

@@ -112,7 +112,7 @@ export async function findDesign(
   const objectives = await objectivesOf(basis);
   const { renderings } = given.from;
   return withPlanFolder({ file, options, execution, renderings, isOfDesigns: true }, async (folder) => {
-    folder.claim(basis.model.name, basis.opened.read);
+    folder.claim(basis.model.name, basis.opened.read, basis.model);
     const journal = folder.openJournal<StoredTrial>(
       basis.opened,
       (await compileAndValidate(basis.opened)).compiled,

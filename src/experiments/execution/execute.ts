@@ -99,7 +99,11 @@ export async function executeExperiment<Details, Setup, Result>(
     sideFolder !== undefined && out === undefined && completeReplications(mainFolder) > 1;
   const path = usesSideFolder ? join(mainFolder, sideFolder) : mainFolder;
   makeFolder(path);
-  const files = [...resultFiles({ kind, head, setup }), ...followUpFiles];
+  const files = [
+    ...resultFiles({ kind, head, setup }),
+    ...followUpFiles,
+    ...(experiment.possibleFilesIn?.(path) ?? []),
+  ];
   let folder: ResultsFolder | undefined;
   try {
     folder = new ResultsFolder(path, { files, inputs: source.files, onSetAside });

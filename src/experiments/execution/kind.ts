@@ -58,6 +58,8 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
   readonly sideFolder?: string;
   /** The files that the follow-up adds to the results. */
   readonly followUpFiles?: readonly string[];
+  /** Returns the files in the results folder that have a name which the follow-up may give to one of its findings. */
+  readonly possibleFilesIn?: (folder: string) => readonly string[];
   /** The parts that the follow-up can have, in their order. */
   readonly followUpParts?: readonly string[];
   /** Set if the follow-up can do without the runs of other shards. Either the first shard has it, or each has a part. */

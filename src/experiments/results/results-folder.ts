@@ -2,8 +2,9 @@
  * The owner of a results folder. Every command that has such a folder writes through it.
  *
  * It replaces or removes a file only if Seatrial wrote it, it is unchanged, and the command does not read it. Any other
- * result is set aside when its name is needed, and a file that Seatrial never wrote is a collision. A command claims its
- * files before it simulates, so that a collision costs no time. Each file is checked again when it is written.
+ * result is set aside when its name is needed, and so are fixes, which may have taken long to find. A file that Seatrial never
+ * wrote is a collision. A command claims its files before it simulates, so that a collision costs no time. Each file is checked
+ * again when it is written.
  */
 import {
   accessSync,
@@ -21,6 +22,7 @@ import type { TextFile } from "../../kube/read/texts.js";
 import { BadInput, type Warn } from "../input/bad-input.js";
 import { createFolder } from "./create-folder.js";
 import { FileRecord, hashing, hashOfFile } from "./file-record.js";
+import { FIX_FILES } from "./fix-file-names.js";
 import { lockFolder } from "./folder-lock.js";
 import { SetAsideFiles } from "./set-aside.js";
 import { isSystemError, unlessSystemError } from "./system-errors.js";
@@ -132,15 +134,18 @@ export class ResultsFolder {
     }
   }
 
-  /** Removes a file of an earlier result, or sets it aside if it is unverified. Any other file of that name stays. */
+  /** Removes a file of an earlier result, or sets it aside if it is unverified or has fixes. Any other file of that name stays. */
   removeEarlier(file: string): void {
-    if (this.#isInput(file)) return;
+    const isFix = FIX_FILES.includes(file);
+    // A run of fixed.yaml tests the patch, which the user is about to apply.
+    if ((isFix ? FIX_FILES : [file]).some((name) => this.#isInput(name))) return;
     const state = this.#record.stateOf(file);
     if (state === "changed")
       this.#onSetAside?.(
         `warning: ${join(this.path, file)} is not part of the new results; it stays because it was edited`,
       );
-    if (state === "own") rmSync(join(this.path, file));
+    if (state === "own" && isFix) this.#setAside.addFix(file);
+    else if (state === "own") rmSync(join(this.path, file));
     else if (state === "unverified") this.#setAside.add(file, state);
     else return;
     this.#record.forget(file);
@@ -177,7 +182,10 @@ export class ResultsFolder {
     if (state === "missing") return;
     if (state === "foreign") throw new BadInput([collisionLine(join(this.path, file), state)]);
     const reason = this.#isInput(file) ? "input" : state;
-    if (reason !== "own" && hashOfFile(join(this.path, file)) !== newHash) this.#setAside.add(file, reason);
+    if (reason === "own" && !FIX_FILES.includes(file)) return;
+    if (hashOfFile(join(this.path, file)) === newHash) return;
+    if (reason === "own") this.#setAside.addFix(file);
+    else this.#setAside.add(file, reason);
   }
 
   /** Whether the command reads the file, or a sub-folder of the results that holds it. */

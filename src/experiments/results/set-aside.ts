@@ -3,6 +3,7 @@ import { lstatSync, renameSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import type { Warn } from "../input/bad-input.js";
 import { createFolder } from "./create-folder.js";
+import { FIX_FILES } from "./fix-file-names.js";
 import { unlessSystemError } from "./system-errors.js";
 
 export type SetAsideReason = "changed" | "input" | "unverified";
@@ -20,11 +21,25 @@ export class SetAsideFiles {
   readonly #folder: string;
   readonly #notify: Warn | undefined;
   #subFolder: string | undefined;
+  #fixLabel: string | undefined;
   #hasUnverified = false;
 
   constructor(folder: string, notify: Warn | undefined) {
     this.#folder = folder;
     this.#notify = notify;
+  }
+
+  /** Keeps a file with fixes, whether or not a new result takes its place. */
+  addFix(file: string): void {
+    const path = join(this.#folder, file);
+    // The scenario and the patch of one result get the same number.
+    this.#fixLabel ??= firstFreeLabel((label) =>
+      FIX_FILES.map((name) => labelled(join(this.#folder, name), label)),
+    );
+    const kept = labelled(path, this.#fixLabel);
+    renameSync(path, kept);
+    this.keptAs.set(file, kept);
+    this.#notify?.(`warning: ${path} has the fixes of an earlier command, so it is kept as ${kept}`);
   }
 
   add(file: string, reason: SetAsideReason): void {
@@ -49,17 +64,27 @@ export class SetAsideFiles {
   }
 }
 
-/** The copy keeps its folder and its extension, so that its relative paths hold and the same programs open it. */
 export function setAsideInPlace(path: string, reason: SetAsideReason, notify: Warn | undefined): string {
-  const extension = extname(path);
-  const kept = firstFree((label) => join(dirname(path), `${basename(path, extension)}.${label}${extension}`));
+  const kept = labelled(
+    path,
+    firstFreeLabel((label) => [labelled(path, label)]),
+  );
   renameSync(path, kept);
   notify?.(lineOf(path, kept, reason));
   return kept;
 }
 
+/** The copy keeps its folder and its extension, so that its relative paths hold and the same programs open it. */
+function labelled(path: string, label: string): string {
+  const extension = extname(path);
+  return join(dirname(path), `${basename(path, extension)}.${label}${extension}`);
+}
+
 export function freeSetAsideFolder(resultsFolder: string): string {
-  return firstFree((label) => join(resultsFolder, label));
+  return join(
+    resultsFolder,
+    firstFreeLabel((label) => [join(resultsFolder, label)]),
+  );
 }
 
 /** Whether an entry of a results folder has the name of a file or a folder that was set aside. */
@@ -67,10 +92,10 @@ export function isSetAsideName(name: string): boolean {
   return /(?:^|\.)set-aside-[0-9]+(?:\.\w+|\/)?$/.test(name);
 }
 
-function firstFree(pathOf: (label: string) => string): string {
+function firstFreeLabel(pathsOf: (label: string) => readonly string[]): string {
   for (let number = 1; ; number++) {
-    const path = pathOf(`set-aside-${number}`);
-    if (unlessSystemError(() => lstatSync(path)) === undefined) return path;
+    const label = `set-aside-${number}`;
+    if (pathsOf(label).every((path) => unlessSystemError(() => lstatSync(path)) === undefined)) return label;
   }
 }
 

@@ -30,7 +30,7 @@ export function isNeededPart(name: string): boolean {
 /** If the excerpt is above the limit, the result is its size. */
 export function excerptOf(parts: Parts, wholeSheet?: number): Excerpt | { readonly bytes: number } {
   const { sheets, texts } = partNames(parts);
-  const { [texts]: allTexts, ...kept } = parts;
+  const { [texts]: allTexts, ...kept }: Record<string, Uint8Array> = parts;
   const shortened = new Set<number>();
   for (const [position, name] of sheets.entries()) {
     const head = position === wholeSheet ? undefined : firstRows(parts[name]);

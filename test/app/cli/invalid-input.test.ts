@@ -2,8 +2,15 @@
  * Tests that for invalid input, a command reports every error with its line number, exits with code 2 and
  * writes no results.
  */
+import { truncateSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { userFiles } from "../../../src/experiments/input/files.js";
+import { type ByteRange, fileSource } from "../../../src/kube/read/files.js";
+import { readDocuments } from "../../../src/kube/read/json-documents.js";
+import { Problems } from "../../../src/kube/read/problems.js";
+import { FILE_LIMIT } from "../../../src/kube/read/size-limits.js";
+import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
 
 let workspace: Workspace;
 
@@ -175,6 +182,7 @@ describe("an invalid command line", () => {
     ["run nowhere.yaml", /nowhere\.yaml: /],
     ["run good/scenario.yaml --replications 0 --out out", /'--replications <n>' .*'0'/],
     ["run good/scenario.yaml --horizon soon --out out", /'--horizon <duration>' .*'soon'/],
+    ["run good/scenario.yaml --horizon 300y --out out", /'300y' .*285 years/],
     ["run good/scenario.yaml --warm-up 2m --out out", /^--horizon: .*1m/m],
     ["run good/scenario.yaml --policy Worstfit --out out", /^--policy: .*"Worstfit".*"WorstFit"/m],
     ["compare good/scenario.yaml --policy Random --policy Random --out out", /^--policy: .*Random/m],
@@ -190,6 +198,69 @@ describe("an invalid command line", () => {
     expect(output).toMatch(expected);
     expect(output).toMatchSnapshot();
     expect({ code, stdout, written: workspace.has("out") }).toEqual({ code: 2, stdout: "", written: false });
+  });
+});
+
+describe("a file of 513 MB", () => {
+  /** It is sparse, and so takes no space. */
+  function large(name: string, start = "a: b\n"): string {
+    const path = join(workspace.folder, workspace.write(name, start));
+    truncateSync(path, 513e6);
+    return path;
+  }
+
+  it.each([
+    ["run", "large.yaml"],
+    ["check", "large.yaml"],
+    ["init", "large.csv"],
+    ["init", "large.xlsx"],
+    ["run good/scenario.yaml --policy", "large.mjs"],
+    ["plan good/scenario.yaml --prices", "large.csv"],
+  ])("is refused with the limit by %s %s", async (line, name) => {
+    large(name);
+    const { code, stderr } = await workspace.inProcess(...line.split(" "), name, "--out", "out");
+    expect([code, stderr, workspace.has("out")]).toEqual([
+      2,
+      expect.stringMatching(`${name}: .*512 MB`),
+      false,
+    ]);
+  });
+
+  it("is refused as YAML after its start has been read", () => {
+    const [from, problems] = [fileSource(), new Problems()];
+    let bytes = 0;
+    function* readChunks(path: string, range?: ByteRange) {
+      for (const chunk of from.readChunks?.(path, range) ?? []) {
+        bytes += chunk.length;
+        yield chunk;
+      }
+    }
+    expect([...readDocuments(large("large.yaml"), { ...from, readChunks }, problems, 1)]).toEqual([]);
+    expect([problems.list()[0]?.message, bytes < 5e6]).toEqual([FILE_LIMIT, true]);
+  });
+
+  it("is left to the reader of streams if it is JSON", () =>
+    expect(userFiles().readFile(large("large.json", '{"items": ['))).toBeUndefined());
+});
+
+describe("a user's file in risks/", () => {
+  it("is refused before the simulation if a witness could have its name", async () => {
+    const names = [
+      "web-in-a",
+      "layout.web-in-b-2",
+      "web-lowest-scale",
+      "web-in-a-mine",
+      "my-web-in-a",
+      "notes",
+    ];
+    for (const name of names) workspace.write(`kept/risks/${name}.yaml`, "mine");
+    const scenario = join(ROOT, "test/answers/run/fix-removes-a-risk/scenario.yaml");
+    for (const command of ["run", "plan"]) {
+      const { code, stdout, stderr } = await workspace.inProcess(command, scenario, "--out", "kept");
+      const refused = names.filter((name) => stderr.includes(`risks/${name}.yaml`));
+      expect([code, stdout, refused]).toEqual([2, "", names.slice(0, 3)]);
+      expect(Object.keys(workspace.allTexts("kept"))).toHaveLength(names.length);
+    }
   });
 });
 

@@ -66,6 +66,30 @@ function writeAsUser(name: string, content: string | object): void {
   writeFileSync(pathOf(name), typeof content === "string" ? content : JSON.stringify(content));
 }
 
+describe("the fixes in a results folder", () => {
+  const fixes = (text: string) => ({ "fixed.yaml": text, "fixes.patch": text });
+
+  it("are set aside in pairs when other fixes replace them, or a result has none", () => {
+    writeResults({ "fixed.yaml": "1" });
+    expect(writeResults(fixes("2")).map(withoutFolder)).toMatchSnapshot();
+    expect(writeResults(fixes("2"))).toEqual([]);
+    withResultsFolder(folder, { files: [] }, (results) => {
+      for (const file of ["fixes.patch", "fixed.yaml"]) results.removeEarlier(file);
+    });
+    expect(Object.fromEntries(readdirSync(folder).map((name) => [name, read(name)]))).toEqual({
+      "fixed.set-aside-1.yaml": "1",
+      "fixed.set-aside-2.yaml": "2",
+      "fixes.set-aside-2.patch": "2",
+    });
+  });
+
+  it("stay when fixed.yaml is run", () => {
+    writeResults(fixes("1"));
+    remove("fixes.patch", [pathOf("fixed.yaml")]);
+    expect(read("fixes.patch")).toBe("1");
+  });
+});
+
 describe("a results folder", () => {
   it("replaces and removes its own files, and the folders that become empty", () => {
     writeResults({ "a.csv": "1", "trials/web/scenario.yaml": "1" });
