@@ -6,8 +6,8 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { FILE_BYTES_MAX, FILE_LIMIT } from "../base/file-limit.js";
 import { decodeText, encodingOf } from "../base/units/text.js";
-import { FILE_BYTES_MAX, FILE_LIMIT } from "../kube/read/size-limits.js";
 import * as authoring from "./authoring.js";
 import type { PluginFactory } from "./framework/plugin.js";
 import { linesOnStack, withLocatedErrors } from "./located-errors.js";

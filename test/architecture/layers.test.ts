@@ -284,6 +284,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "hucre/xlsx": [
     "kube/read/xlsx.ts",
     "kube/read/xlsx-cells.ts",
+    "kube/read/xlsx-marks.ts",
     "kube/read/xlsx-sheets.ts",
     "app/web/table-readings.ts",
     "app/web/saved-bytes.ts",

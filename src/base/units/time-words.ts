@@ -30,9 +30,9 @@ const UNITS: readonly (readonly [seconds: number, words: string, unspaced: strin
   ],
 ];
 
-/** These match a whole word of a header. */
+/** These match a whole word of a header, where "time" is not the Danish hour. */
 export const TIME_UNITS = UNITS.map(
-  ([seconds, words, unspaced]) => [new RegExp(`^(?:${words}|${unspaced})$`, "u"), seconds] as const,
+  ([seconds, words, unspaced]) => [new RegExp(`^(?!time$)(?:${words}|${unspaced})$`, "u"), seconds] as const,
 );
 
 const AFTER_A_NUMBER = [

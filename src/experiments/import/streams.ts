@@ -3,8 +3,8 @@
 import { createReadStream, readFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { createGunzip, gunzipSync } from "node:zlib";
+import { FILE_BYTES_MAX } from "../../base/file-limit.js";
 import { decodeText } from "../../base/units/text.js";
-import { FILE_BYTES_MAX } from "../../kube/read/size-limits.js";
 import { tooLarge } from "../input/bad-input.js";
 
 /**

@@ -12,11 +12,11 @@ import {
   statSync,
 } from "node:fs";
 import nodePath from "node:path";
+import { FILE_BYTES_MAX } from "../../base/file-limit.js";
 import { asUtf8, decodeText, encodingOf } from "../../base/units/text.js";
 import type { ByteRange, FileSource } from "./file-source.js";
 import { loadPicomatch } from "./lazy-dependencies.js";
 import type { Problems } from "./problems.js";
-import { FILE_BYTES_MAX } from "./size-limits.js";
 import {
   type AdviseOnSource,
   detectManifestSource,

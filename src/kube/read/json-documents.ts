@@ -1,13 +1,14 @@
 /**
  * Reads the documents of a file. Large JSON is streamed, while YAML and small JSON are read as one string.
  */
+
+import { FILE_BYTES_MAX, FILE_LIMIT } from "../../base/file-limit.js";
 import { decodeChunks } from "../../base/units/text.js";
 import { completedCopy, isReducedCopy } from "./earlier-copies.js";
 import type { FileSource } from "./files.js";
 import { readJsonStream } from "./json-stream.js";
 import { Problems } from "./problems.js";
 import { withReleaseNamespaces } from "./release-namespace.js";
-import { FILE_BYTES_MAX, FILE_LIMIT } from "./size-limits.js";
 import type { YamlDocument } from "./yaml-document.js";
 import { readManifestYaml } from "./yaml-reader.js";
 

@@ -1,4 +1,4 @@
-/** The largest clusters, files and workbooks that are accepted. docs/reference/input-formats.md lists them. */
+/** The largest clusters and workbooks that are accepted. docs/reference/input-formats.md lists them. */
 
 export interface SizeLimits {
   readonly podsPerWorkload: number;
@@ -23,10 +23,6 @@ export const CHECK_LIMITS: SizeLimits = {
   nodes: 5000,
   of: "seatrial check",
 };
-
-/** Of a file that is read as one text. A string of V8 holds little more. */
-export const FILE_BYTES_MAX = 512_000_000;
-export const FILE_LIMIT = `expected a file of at most ${FILE_BYTES_MAX / 1e6} MB (only manifests in JSON and traces can be larger)`;
 
 /**
  * A workbook is compressed, so a small file can unpack to gigabytes. `sheetBytes` is for the sheet that is read, with its

@@ -27,7 +27,7 @@ const FIELD_WORDS = [
 const [DAYS, HOURS, MINUTES, SECONDS] = FIELD_WORDS.map(([, words]) => `(${words})`);
 const COLON = "\\s*:\\s*";
 const CLOCK_FORMAT = new RegExp(
-  `(?<![a-zа-я])(?:(?:${DAYS}[: ])?${HOURS}${COLON})?${MINUTES}(?:${COLON}${SECONDS}(?:[.,][0fs]+)?)?(?![a-zа-я])`,
+  `(?<![a-zа-я])(?:(?:${DAYS}[:. ])?${HOURS}${COLON})?${MINUTES}(?:${COLON}${SECONDS}(?:[.,][0fs]+)?)?(?![a-zа-я])`,
   "giu",
 );
 /** The words that introduce a unit or a format, as in "RTO (in Minuten)". */

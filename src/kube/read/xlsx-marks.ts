@@ -37,7 +37,7 @@ export function withoutStruckText(all: readonly PlacedCell[]): SeenCells {
   const keptRows = new Set(cells.map(({ row }) => row));
   const inKeptRows = struck.filter(({ row }) => keptRows.has(row));
   const places = [...rowsText(struck.filter(({ row }) => !keptRows.has(row))), ...inKeptRows.map(addressOf)];
-  const message = `struck-out text is left out: ${listText(places)}`;
+  const message = `the struck-out text in ${listText(places)} does not count`;
   return { cells, problems: problemAt(struck, message, "warning") };
 }
 
@@ -83,7 +83,7 @@ export function withoutReplacedColumns(
       return {
         line,
         severity: "warning",
-        message: `${hidden} is left out, and ${JSON.stringify(same)} is read`,
+        message: `${JSON.stringify(same)} is read in place of ${hidden}`,
       };
     }
     const similar = visible.find((other) => resembles(other, name, meaningOf));

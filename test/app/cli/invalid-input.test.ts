@@ -5,11 +5,11 @@
 import { truncateSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { FILE_LIMIT } from "../../../src/base/file-limit.js";
 import { userFiles } from "../../../src/experiments/input/files.js";
 import { type ByteRange, fileSource } from "../../../src/kube/read/files.js";
 import { readDocuments } from "../../../src/kube/read/json-documents.js";
 import { Problems } from "../../../src/kube/read/problems.js";
-import { FILE_LIMIT } from "../../../src/kube/read/size-limits.js";
 import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
 
 let workspace: Workspace;

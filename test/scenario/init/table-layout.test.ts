@@ -183,6 +183,13 @@ describe("the unit or format in a header", () => {
     expect(readCell(header, "4").rows).toMatchObject([{ unreadObjectives: [{ isUnclear: true }] }]),
   );
 
+  it("is not the word time, which is an hour in Danish", () =>
+    expect(readCell("Start-up time", "15").errors).toEqual([expect.stringContaining("unit")]));
+
+  it.each(["Start time (hh:mm)", "Start day"])("makes no start-up time of %s", (header) =>
+    expect(readCell(header, "22:00")).toMatchObject({ rows: [{ startupUs: undefined }], errors: [] }),
+  );
+
   it("is no unit of time in a column of amounts", () =>
     expect(read("Name,Replicas (min),Replicas (max),CPU (m),Memory (ГБ)\na,2,4,250,1").rows).toMatchObject([
       { autoscaler: { min: 2, max: 4 }, millicores: 250, memoryBytes: 2 ** 30 },

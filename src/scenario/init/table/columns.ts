@@ -2,6 +2,7 @@
  * Recognises the columns of a table of services by the words of their headers. Every word must be known, so that
  * "CPU limit" or "Total memory" is never taken for the request of one pod.
  */
+import { HOUR, SECOND } from "../../../base/units/time.js";
 import { TIME_UNITS } from "../../../base/units/time-words.js";
 import { halfWidth } from "../../../kube/read/chinese-cells.js";
 import { splitHeader, type TimeFormat } from "../../../kube/read/time-formats.js";
@@ -77,7 +78,11 @@ export const COLUMNS = {
   },
   namespace: { names: /^(?:namespace|ns)$/, fillers: /^(?:kubernetes|k8s)$/ },
   /** In seconds. */
-  startup: { names: /^(?:startup|start|boot)$/, fillers: /^(?:up|time|duration|in)$/, units: TIME_UNITS },
+  startup: {
+    names: /^(?:startup|start|boot)$/,
+    fillers: /^(?:up|time|duration|in|mm|ss)$/,
+    units: TIME_UNITS,
+  },
   calls: { names: /^(?:calls|depends|dependency|dependencies)$/, fillers: /^(?:on|to|services?)$/ },
   profile: { names: /^profile$/, fillers: /^(?:app|application)$/ },
   pool: { names: /^(?:pool|nodepool|nodegroup)$/, fillers: /^(?:node|name)$/ },
@@ -117,10 +122,12 @@ export function isObjectiveColumn(column: string): boolean {
   return OBJECTIVE_COLUMNS.some((name) => name === column);
 }
 
+const LOCAL = /^(?:lo[ck]al(?:e[rs]?|n[aey])?|локальн\p{L}+|ha)$/u;
+
 /** Whether a cell above the headers of objectives, such as "High availability", is about the loss of a node or a centre. */
 export function isLocalGroup(text: string): boolean {
   const has = (pattern: RegExp): boolean => wordsOf(text).some((word) => pattern.test(word));
-  if (has(/^(?:lo[ck]al(?:e[rs]?|n[aey])?|локальн\p{L}+|ha)$/u)) return true;
+  if (has(LOCAL)) return true;
   return has(/^(?:availability|node|cent(?:re|er)|zone|az)$/) && !has(/^(?:disaster|dr|site|region|remote)$/);
 }
 
@@ -147,7 +154,11 @@ export function columnOf(header: string): string {
 }
 
 function knownColumnOf(header: string): string {
-  const [words, titleWords] = [wordsOf(header), wordsOf(splitHeader(header).title)];
+  const { title, format } = splitHeader(header);
+  const [words, titleWords] = [wordsOf(header), wordsOf(title)];
+  // "Start time (hh:mm)" and "Start day" say when a job runs.
+  const isSchedule = titleWords.includes("start") && !titleWords.includes("up");
+  if (isSchedule && (format.fields?.[0] ?? format.unit ?? 0) >= HOUR / SECOND) return "";
   const fitting = Object.entries<Column>(COLUMNS).find(([, column]) =>
     fits(column.units === TIME_UNITS ? titleWords : words, column),
   );
@@ -168,7 +179,7 @@ function objectiveAmongUnknownWords(header: string, known: readonly string[]): s
   const isObjective = other === undefined && !words.some((word) => NO_OBJECTIVE.test(word));
   if (metric === "" || !isObjective) return "";
   const local = metric === "rto" ? "localRto" : "localRpo";
-  const column = isLocalGroup(header) ? local : metric;
+  const column = words.some((word) => LOCAL.test(word)) ? local : metric;
   return known.includes(column) ? "" : column;
 }
 
