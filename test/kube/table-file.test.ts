@@ -46,6 +46,7 @@ describe("a cell of a workbook", () => {
     [4 / 24, "h:mm", "4:00"],
     [1.5, "[h]:mm", "36:00:00"],
     [15 / 1440, "[m]", "0:15:00"],
+    [90 / 1440, "[mm]:ss", "1h30m"],
     [22.25 / 24, "h:mm AM/PM", "10:15 PM"],
   ])("with %d in the format %s is %s", async (value, format, expected) => {
     const sheet = await sheetOf([{ rows: [[`<c s="1"><v>${value}</v></c>`]] }], [format]);

@@ -6,6 +6,7 @@
  */
 import type { Cell } from "hucre/xlsx";
 import { BREAK_IN_CELL } from "../../base/csv-text.js";
+import { formatDuration, MILLISECOND } from "../../base/units/time.js";
 import type { ParsedWorkbook } from "./xlsx.js";
 
 const DAY_MS = 86_400_000;
@@ -42,6 +43,8 @@ function timeText(totalMs: number, format: string): string {
     Math.floor(ms / 60_000) % 60,
     (ms % 60_000) / 1000,
   ];
+  // [mm]:ss shows 90:00, so under a header with "mm:ss", 1:30:00 would seem to be a typing error.
+  if (hours > 0 && /\[(?:m+|s+)\]/i.test(format)) return formatDuration(ms * MILLISECOND);
   const padded = (number: number): string => `${number < 10 ? "0" : ""}${number}`;
   const hasSeconds = seconds > 0 || /s/i.test(codes) || ELAPSED.test(format);
   const rest = `:${padded(minutes)}${hasSeconds ? `:${padded(seconds)}` : ""}`;

@@ -148,6 +148,19 @@ it.each([
   expect([errors, warnings]).toEqual([expected, []]);
 });
 
+it.each([
+  // A spreadsheet takes a typed 15:00 for 15 hours, and shows it as it was typed.
+  ["h:mm", 15 / 24, 900],
+  ["mm:ss", 15 / 1440, 900],
+  ["[mm]:ss", 90 / 1440, 5400],
+])("reads a time in the format %s below mm:ss as it is shown", async (numFmt, value, seconds) => {
+  const { text } = await opened([
+    [...HEADER, "RTO (mm:ss)"],
+    ["web", 4, 1, 1, { value, style: { numFmt } }],
+  ]);
+  expect(servicesIn(text)).toMatchObject({ rows: [{ objectives: { rto: seconds * 1e6 } }], errors: [] });
+});
+
 it("reads a line break in a cell as CSV does, also after the page has saved it", async () => {
   const rows = [
     ["Service", "Replicas", "CPU", "Memory\n(GiB)", "Calls", "Technology"],
