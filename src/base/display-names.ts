@@ -55,6 +55,13 @@ export function displayNameOf(subject: string, names: DisplayNames): string {
   return (Object.hasOwn(names, key) && names[key]) || "";
 }
 
+const GENERATED = "generated/";
+
+/** The key for a word that Seatrial has made of the user's names, such as `city-lost`. Only pages have such keys. */
+export function generatedKey(word: string): string {
+  return GENERATED + word;
+}
+
 /** `init` ends a name in a hash if it cannot spell it in ASCII. Such a name is unmistakable, also inside a longer one. */
 export function isHashed(name: string): boolean {
   return /-[\da-f]{8}$/.test(name);
@@ -88,8 +95,13 @@ const TERMS = new Set(
   ),
 );
 
-function displayOf(names: DisplayNames): Display {
-  const shown = shownByWord(names);
+function displayOf(all: DisplayNames): Display {
+  const entries = Object.entries(all);
+  const names = Object.fromEntries(entries.filter(([key]) => !key.startsWith(GENERATED)));
+  const generated = entries.flatMap(([key, text]) =>
+    key.startsWith(GENERATED) ? [[key.slice(GENERATED.length), text] as const] : [],
+  );
+  const shown = new Map([...generated, ...shownByWord(names)]);
   const hashed = new Map(
     Object.entries(names).flatMap(([key, text]) => {
       const { name } = parseSubject(key);
@@ -97,7 +109,7 @@ function displayOf(names: DisplayNames): Display {
     }),
   );
   const inWord = hashed.size > 0 && new RegExp(anyOf([...hashed.keys()]), "gi");
-  const done = [...shown.values()].filter((text) => !shown.has(text));
+  const done = [...shown.values()].filter((text) => !shown.has(text) && !shown.has(`default/${text}`));
   const kept = [...(done.length > 0 ? [`(?:${anyOf(done)})(?![\\w-])`] : []), ...TYPED];
   const pattern = new RegExp(`${kept.join("|")}|(${WORD})`, "g");
   return (text) =>
@@ -105,7 +117,7 @@ function displayOf(names: DisplayNames): Display {
       if (word === undefined || PATH.test(word)) return found;
       // A sentence may have capitalised it.
       const name = /[\d-]/.test(word) ? word.charAt(0).toLowerCase() + word.slice(1) : word;
-      const whole = shown.get(name.replace(/^default\//, ""));
+      const whole = shown.get(name.replace(/^default\//, "")) ?? shown.get(name);
       if (whole !== undefined) return word === text || isName(name, text.slice(0, at)) ? whole : found;
       return inWord ? word.replace(inWord, (part) => hashed.get(part.toLowerCase()) ?? part) : found;
     });

@@ -85,7 +85,11 @@ function marksOf({ field, decidesResult, accepts, ignores }: DeclaredAssumption)
 
 /** Returns the first path that matches `field` and still has the placeholder. */
 export function placeholderPath(spec: object, field: string, placeholder: unknown): YamlPath | undefined {
-  return matchingPaths(spec, field).find((path) => isDeepEqual(valueAt(spec, path), placeholder));
+  return placeholderPaths(spec, field, placeholder)[0];
+}
+
+export function placeholderPaths(spec: object, field: string, placeholder: unknown): YamlPath[] {
+  return matchingPaths(spec, field).filter((path) => isDeepEqual(valueAt(spec, path), placeholder));
 }
 
 /**

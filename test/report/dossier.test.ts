@@ -7,6 +7,7 @@ import {
   overallVerdict,
   type PrintedRun,
 } from "../../src/report/print/dossier.js";
+import { summaryParts } from "../../src/report/print/first-page.js";
 import type { Untried } from "../../src/report/print/untried.js";
 
 const UNTRIED: Untried = {
@@ -21,9 +22,20 @@ const UNTRIED: Untried = {
 };
 
 function runOf(status: VerdictStatus, untried: Partial<Untried> = {}, label?: string): PrintedRun {
-  const lists = { reasons: [], proposals: [], gaps: [], objectives: [], placeholders: ["SHARED"] };
+  const lists = {
+    reasons: [],
+    proposals: [],
+    gaps: [],
+    objectives: [],
+    dataCaveats: [],
+    placeholders: { all: [], deciding: [] },
+  };
   const printed = { ...lists, statement: "OWN", system: { links: [] }, untried: { ...UNTRIED, ...untried } };
   return { verdict: { status, label }, printed } as unknown as PrintedRun;
+}
+
+function withPrinted(run: PrintedRun, fields: Partial<PrintedRun["printed"]>): PrintedRun {
+  return { ...run, printed: { ...run.printed, ...fields } };
 }
 
 function partOf(topic: Alternative["topic"], outcome: Alternative["outcome"]): Alternative {
@@ -32,7 +44,10 @@ function partOf(topic: Alternative["topic"], outcome: Alternative["outcome"]): A
 
 const ran = (topic: Alternative["topic"], run: PrintedRun) => partOf(topic, { kind: "run", run });
 const compared = (isOwnMissed: boolean) =>
-  partOf("etcd", { kind: "layouts", layouts: { statement: "", isOwnMissed, rows: [], notes: [] } });
+  partOf("etcd", {
+    kind: "layouts",
+    layouts: { statement: "", isOwnMissed, study: { design: "", cells: {} }, rows: [], notes: [] },
+  });
 
 describe("the overall verdict", () => {
   it.each([
@@ -52,14 +67,15 @@ describe("the overall verdict", () => {
     expect(overallVerdict(runOf("pass"), parts.slice(0, 1)).label).toBe("MET");
   });
 
-  it("names the placeholders that only a failing part has", () => {
-    const detailOf = (status: VerdictStatus): string => {
-      const run = runOf(status);
-      const printed = { ...run.printed, placeholders: ["SHARED", "BACKUP"] };
-      return overallVerdict(runOf("pass"), [ran("damage", { ...run, printed })]).detail;
-    };
-    expect(detailOf("fail")).toMatch(/part-damage.*: BACKUP\.$/);
-    expect(detailOf("pass")).toBe("");
+  it("names the placeholders on which the parts with its status rest, each once", () => {
+    const resting = (status: VerdictStatus, ...deciding: string[]): PrintedRun =>
+      withPrinted(runOf(status), { placeholders: { all: [..."ABCDEF", ...deciding], deciding } });
+    const namesIn = (base: PrintedRun, ...parts: Alternative[]) =>
+      overallVerdict(base, parts).detail.match(/[A-Z]{3,}/g);
+    const base = resting("pass", "RTO");
+    expect(namesIn(base)).toEqual(["RTO"]);
+    expect(namesIn(base, ran("damage", resting("fail", "BACKUP")))).toEqual(["BACKUP"]);
+    expect(namesIn(base, ran("damage", resting("pass", "RTO", "BACKUP")))).toEqual(["RTO", "BACKUP"]);
   });
 
   it("ignores a comparison, unless the study's own layout misses an objective in it", () => {
@@ -69,6 +85,28 @@ describe("the overall verdict", () => {
     });
     expect(overallVerdict(runOf("pass"), [compared(true)]).status).toBe("warn");
     expect(overallVerdict(runOf("fail"), [compared(true)]).status).toBe("fail");
+  });
+});
+
+describe("the table on the first page", () => {
+  const withObjectives = (count: number): PrintedRun =>
+    withPrinted(runOf("pass"), {
+      objectives: Array.from({ length: count }, (_, index) => ({
+        ...{ label: `RTO ${index}`, reached: "5s under a", value: "5s" },
+        ...{ result: "met", spare: "", status: "pass" },
+      })),
+    });
+
+  it("has the objectives of the study and of each further scenario", () => {
+    const parts = summaryParts(withObjectives(4), [ran("damage", withObjectives(2)), compared(false)]);
+    expect(parts.map(({ rows }) => rows.length)).toEqual([4, 2, 0]);
+    expect(parts[0]?.rows[0]).toEqual(["RTO 0", "5s under a", "met"]);
+  });
+
+  it("shortens many objectives, and counts those of the last part that have no line", () => {
+    const [study, damage] = summaryParts(withObjectives(20), [ran("damage", withObjectives(9))]);
+    expect([study?.rows.length, study?.rows[0]?.[1], study?.isInFull]).toEqual([20, "5s", false]);
+    expect(damage?.omitted).toContain(`${9 - Number(damage?.rows.length)} met`);
   });
 });
 

@@ -207,14 +207,15 @@ describe("the short report", () => {
     expect(briefOf(summaryWith([{}]), [])?.margins?.groups).toMatchObject([{ label: MET.label }]);
   });
 
-  it("counts the placeholders, and states the assumptions of the files that decide the result", () => {
+  it("names a placeholder, and states the assumptions of the files that decide the result", () => {
     const assumptions = [
       { text: "4 nodes", file: "shop.yaml", line: 1, isPlaceholder: true },
       { text: "db is stateless; say so", file: "shop.yaml", line: 2, decidesResult: true },
       { text: "pods are evicted after 5m", file: "shop.yaml", decidesResult: true },
     ] as const;
-    expect(briefOf(summaryWith([], { assumptions }), [])?.caveats).toEqual([
-      expect.stringContaining("1 placeholder"),
+    const placeholders = { all: ["4 nodes"], deciding: [] };
+    expect(briefOf(summaryWith([], { assumptions }), [], null, [], placeholders)?.caveats).toEqual([
+      expect.stringContaining("1 placeholder: 4 nodes"),
       "Assumed: db is stateless.",
     ]);
   });

@@ -23,10 +23,10 @@ describe("the prediction", () => {
     printed = report.printed;
   });
 
-  it("marks defaults and unchanged placeholders as assumed, and other values as stated", () => {
+  it("tells defaults, unchanged placeholders and stated values apart", () => {
     expect(printed.inputs).toEqual(
       expect.arrayContaining([
-        ["Time to decide", "2m", "assumed"],
+        ["Time to decide", "2m", "placeholder"],
         ["Time to fence db in city", "30s", "stated"],
         ["Replication", "db: asynchronous", "stated"],
         [expect.stringMatching(/^Lag/), "db: 3s", "stated"],

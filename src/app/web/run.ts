@@ -31,7 +31,8 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
   const { details, folder, warnings } = evaluated;
   const isShipped = folder.id === "" && changes.length === 0;
   const files = (folder.layouts ?? [folder.path]).map((path) => fileArgument(path, isShipped));
-  const report = { ...reportOf(evaluated), ...displayNamesIn(evaluated) };
+  const data = reportOf(evaluated);
+  const report = { ...data, ...displayNamesIn(data, evaluated) };
   const scenario = details.kind === "Scenario" ? details : undefined;
   const isReplayed = scenario !== undefined && report.kind === "run";
   const before = isReplayed ? (await evaluateBefore({ ...request, choice }, options))?.details : undefined;

@@ -116,7 +116,11 @@ export function failureColumn(
 }
 
 /** Each figure is the worst of its kind, so they can come from different failures. */
-function worstCell(cells: readonly LayoutCell[], showsCapacity: boolean, storesMax: number): ComparisonCell {
+export function worstCell(
+  cells: readonly LayoutCell[],
+  showsCapacity: boolean,
+  storesMax = STORES_MAX,
+): ComparisonCell {
   const [slowest] = cells.toSorted(slowerFirst);
   if (slowest === undefined) return { text: NONE };
   const [text, remark] = timeParts(outcomeOf(slowest));

@@ -13,7 +13,7 @@ export function markedNames({ name, values = [name], isChosen }: ComparisonCandi
 
 export function markedText(
   { text, isMiss, isClear }: ComparisonCell,
-  { isResult }: ComparisonColumn,
+  { isResult }: Pick<ComparisonColumn, "isResult">,
 ): string {
   return `${isMiss && !isResult ? `${MISS_MARK} ` : ""}${text}${isClear ? ` ${CLEAR_MARK}` : ""}`;
 }

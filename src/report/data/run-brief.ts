@@ -2,10 +2,11 @@
 
 import type { VerdictStatus } from "../../assessment/label.js";
 import { secondsText } from "../../base/units/duration-text.js";
-import { countText, listText } from "../../base/words.js";
+import { listText } from "../../base/words.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { withCourses } from "../course-text.js";
 import { type MarginText, marginRows, marginsNote } from "../margin-text.js";
+import { type PlaceholderNames, restsOnSentences } from "../print/placeholder-text.js";
 import { assumedSentences } from "../summary/closing-text.js";
 import { decidingCauses, objectiveResultCell } from "../summary/prose.js";
 import type { ObjectiveResult, Summary } from "../summary/types.js";
@@ -52,7 +53,7 @@ interface DecidingInput {
   readonly text: string;
   /** The field or the line that sets it. */
   readonly place: string;
-  readonly source: "given" | "assumed";
+  readonly source: "given" | "placeholder" | "assumed";
 }
 
 /** With the limits on the failures, the stages and the remedies, this keeps the report short. */
@@ -64,6 +65,7 @@ export function briefOf(
   byFailure: readonly FailureResults[],
   table: ServiceTable | null = null,
   runWarnings: readonly string[] = [],
+  placeholders: PlaceholderNames = { all: [], deciding: [] },
 ): Brief | null {
   const { objectives, recovery } = summary;
   if (objectives.length === 0 && recovery === null) return null;
@@ -85,7 +87,11 @@ export function briefOf(
       ...(summary.unchallenged === undefined ? [] : [summary.unchallenged]),
       ...assumedSentences({ ...summary, assumptions: [] }, 0),
     ].join(" "),
-    caveats: [...caveatsOf(summary), ...runWarnings.map((text) => `Warning: ${text}`)],
+    caveats: [
+      ...restsOnSentences(placeholders),
+      ...doubtSentences(summary),
+      ...runWarnings.map((text) => `Warning: ${text}`),
+    ],
     isJudged: objectives.length > 0 || summary.judgement.result !== "none",
     courses: courses.filter((one) => one === courses.find(({ failure }) => failure === one.failure)),
     course: course && { ...course, notes: [...course.notes, ...endless] },
@@ -106,21 +112,17 @@ export function objectiveRow(one: ObjectiveResult): Brief["objectives"][number] 
     reached: one.measured,
     result: objectiveResultCell(one),
     spare: one.spareSeconds === undefined ? "" : `${secondsText(one.spareSeconds)} to spare`,
-    status: one.status,
+    status: one.hasNoSubject ? "none" : one.status,
   };
 }
 
 /** Kubernetes' defaults have no line in a file, and are left to the list of assumptions. */
-function caveatsOf({ assumptions }: Summary): string[] {
-  const placeholders = new Set(assumptions.flatMap(({ text, isPlaceholder }) => (isPlaceholder ? text : [])));
+function doubtSentences({ assumptions }: Summary): string[] {
   const doubts = assumptions.filter(
     (one) => one.decidesResult && !one.isPlaceholder && one.line !== undefined,
   );
-  return [
-    ...(placeholders.size > 0 ? [`This rests on ${countText(placeholders.size, "placeholder")}.`] : []),
-    // What follows a semicolon says how to change the files.
-    ...doubts.map(({ text }) => `Assumed: ${text.replace(/; .*/s, "")}.`),
-  ];
+  // What follows a semicolon says how to change the files.
+  return doubts.map(({ text }) => `Assumed: ${text.replace(/; .*/s, "")}.`);
 }
 
 function marginChart(summary: Summary): Pick<Brief, "margins"> {
@@ -152,5 +154,9 @@ function assumedInputs({ assumptions }: Summary): DecidingInput[] {
     ...assumptions.filter((one) => one.decidesResult),
     ...assumptions.filter((one) => one.isKey),
   ]);
-  return Array.from(deciding, (one) => ({ text: one.text, place: placeText(one), source: "assumed" }));
+  return Array.from(deciding, (assumption) => ({
+    text: assumption.text,
+    place: placeText(assumption),
+    source: assumption.isPlaceholder ? "placeholder" : "assumed",
+  }));
 }

@@ -7,6 +7,7 @@ import { countText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import { type FixListData, fixListOf } from "../fix-list.js";
 import type { SourcedInputs } from "../print/inputs.js";
+import { placeholdersOf } from "../print/placeholders.js";
 import { type Prediction, predictionOf } from "../print/prediction.js";
 import { measuredText } from "../recovery-text.js";
 import { witnessCommand } from "../risk-text.js";
@@ -20,6 +21,7 @@ import { uncoveredNotes } from "../uncovered-text.js";
 import { type Advice, adviceOf, type TriedChange, triedChanges } from "./advice.js";
 import type { AnyChart } from "./chart-types.js";
 import { ganttChart } from "./gantt.js";
+import { generatedNames } from "./generated-names.js";
 import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { Note, ReportBase, VerdictData } from "./report.js";
 import { riskNotes } from "./risks.js";
@@ -136,10 +138,12 @@ export function runReportOf(parts: RunReportInput): RunReport {
   const courses = coursesOf(summary.recovery?.failures ?? []);
   const serviceTable = serviceTableOf(input, summary, parts.model);
   const runWarnings = [...new Set(runs.flatMap((run) => run.warnings))];
-  const brief = briefOf(summary, byFailure, serviceTable, runWarnings);
+  const placeholders = placeholdersOf(summary, byFailure, parts.sourcedInputs?.placeholderValues ?? []);
+  const brief = briefOf(summary, byFailure, serviceTable, runWarnings, placeholders);
   return {
     kind: "run",
     name: input.name,
+    displayNames: generatedNames(parts.model),
     verdict: { ...runVerdict(parts), detail: [...sentences.slice(1), ...caveats].join(" ") },
     explanation,
     text: [
@@ -158,7 +162,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
     advice: adviceOf(summary, byFailure, parts.hasTryFixes === true),
     brief,
     serviceTable,
-    printed: predictionOf(parts, byFailure, brief?.course?.failure),
+    printed: predictionOf(parts, byFailure, brief?.course?.failure, placeholders),
     screen: runScreenOf(
       parts,
       byFailure,

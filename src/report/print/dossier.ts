@@ -11,6 +11,7 @@ import type { VerdictStatus } from "../../assessment/label.js";
 import { capitalised, countText, listText } from "../../base/words.js";
 import type { RunReport } from "../data/run.js";
 import type { PrintedLayouts } from "./layouts.js";
+import { NAMED_MAX, restsOnSentences } from "./placeholder-text.js";
 
 export type PrintedRun = Pick<RunReport, "verdict" | "brief" | "printed" | "recovery" | "serviceTable">;
 
@@ -72,7 +73,7 @@ export function overallVerdict(base: PrintedRun, alternatives: readonly Alternat
   const detail = [
     ...(isContradicted ? [headline] : []),
     ...(parts.length === 1 ? base.printed.reasons : []),
-    ...(status === "pass" ? [] : worst.flatMap((part) => placeholderSentences(part, base))),
+    ...(parts.length === 1 ? restsOnSentences(base.printed.placeholders) : placeholderSentences(worst)),
     ...(base.printed.proposals.length > 0 ? ["This result depends on the proposed changes below."] : []),
     ...(absent.length > 0
       ? [
@@ -89,15 +90,25 @@ export function overallVerdict(base: PrintedRun, alternatives: readonly Alternat
   return { status, label: worst.find(({ run }) => run.verdict.label)?.run.verdict.label, headline, detail };
 }
 
-const PLACEHOLDERS_NAMED = 6;
+/** A part inherits most of its placeholders, so each names only those that no earlier part has named. */
+function placeholderSentences(parts: readonly JudgedPart[]): string[] {
+  const named = new Set<string>();
+  return parts.flatMap(({ title, run }) => {
+    const { all, deciding } = run.printed.placeholders;
+    const names = (deciding.length > 0 ? deciding : all)
+      .filter((name) => !named.has(name))
+      .slice(0, NAMED_MAX);
+    for (const name of names) named.add(name);
+    if (names.length === 0) return [];
+    return `The verdict on ${titlesOf([{ title }])} rests on ${names.length === 1 ? "a placeholder" : "placeholders"}: ${names.join("; ")}.`;
+  });
+}
 
-/** The form asks for an alternative's own values last, so its miss is often about values that Seatrial has invented. */
-function placeholderSentences({ title, run }: JudgedPart, base: PrintedRun): string[] {
-  const names = run.printed.placeholders.filter((name) => !base.printed.placeholders.includes(name));
-  if (names.length === 0) return [];
-  return [
-    `For ${titlesOf([{ title }])}, these values are only placeholders: ${listText(names, PLACEHOLDERS_NAMED)}.`,
-  ];
+/** Whether the further scenarios have a part in the overall verdict. Otherwise it is that of the study. */
+export function hasFurtherVerdicts(alternatives: readonly Alternative[]): boolean {
+  return alternatives.some(
+    ({ outcome }) => outcome.kind === "run" || (outcome.kind === "layouts" && outcome.layouts.isOwnMissed),
+  );
 }
 
 function partsSentence(status: VerdictStatus, worst: readonly JudgedPart[], count: number): string {

@@ -1,11 +1,11 @@
-/** Tells whether a value of a scenario is the user's own, comes from a drill or a fix, or is a default or a guess. */
+/** Tells whether a value of a scenario is the user's own, comes from a drill or a fix, or is a placeholder or a default. */
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { locationOf, matchingPaths } from "../../scenario/assumptions.js";
 import { type CurrentValue, type Proposal, proposalsOf } from "../../scenario/proposals.js";
 
-export type Source = "stated" | "measured" | "proposed" | "assumed";
+export type Source = "stated" | "measured" | "proposed" | "placeholder" | "assumed";
 
 export type Inputs = Pick<OpenedScenario, "parsed" | "from" | "read">;
 
@@ -49,7 +49,9 @@ export class InputSources {
       return "assumed";
     if (this.#hasMeasurements && this.#isMeasured(path)) return "measured";
     const guesses = this.#guesses.filter((guess) => overlap(guess.path, path));
-    for (const { text, isPlaceholder } of guesses) if (isPlaceholder) this.placeholders.add(text);
+    const placeholders = guesses.filter(({ isPlaceholder }) => isPlaceholder);
+    for (const { text } of placeholders) this.placeholders.add(text);
+    if (placeholders.length > 0) return "placeholder";
     return guesses.length > 0 ? "assumed" : "stated";
   }
 

@@ -27,11 +27,13 @@ import { fractionOf, fullReference } from "../../scenario/scalars.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { modeText } from "../layout-sketch.js";
 import { InputSources, type Inputs, type Source } from "./input-sources.js";
+import { type PlaceholderValue, placeholderValuesOf } from "./placeholders.js";
 
 export interface SourcedInputs {
   readonly rows: readonly (readonly [label: string, value: string, source: Source])[];
   /** The texts of the placeholders that the rows show. */
-  readonly placeholders: readonly string[];
+  readonly shownPlaceholders: readonly string[];
+  readonly placeholderValues: readonly PlaceholderValue[];
   /** Describes each change that a fix has made, as far as the files still have it. */
   readonly proposals: readonly string[];
 }
@@ -75,7 +77,12 @@ export function sourcedInputsOf(opened: Inputs, model: Model): SourcedInputs {
     ...fixes,
     ...leftoverTexts(leftovers, all),
   ]);
-  return { rows: rowsOf(all), placeholders: [...sources.placeholders], proposals: [...new Set(proposals)] };
+  return {
+    rows: rowsOf(all),
+    shownPlaceholders: [...sources.placeholders],
+    placeholderValues: placeholderValuesOf(spec),
+    proposals: [...new Set(proposals)],
+  };
 }
 
 /** Each text has the values of one label, and the questions that they raise. */
@@ -215,7 +222,10 @@ function stores({ spec, model, add }: Context): void {
     if (partitions) {
       const value = `${partitions.factor} copies, ${partitions.minInSync} in sync`;
       add("Replication", of, value, undefined, origin(partitions.assumed.length > 0));
-    } else add("Replication", of, replicationText(store), at("replication.mode"));
+    } else {
+      const path = hasModeOfProduct(store) ? undefined : at("replication.mode");
+      add("Replication", of, replicationText(store), path);
+    }
     if (serves === "primary")
       add(
         "Lag of a replica that confirms no writes",
@@ -288,6 +298,11 @@ function stores({ spec, model, add }: Context): void {
       const value = mode === "async" ? `${timeText(lagUs)} behind` : mode;
       add("Standby copy", `${nameText(of)} in ${centresText([centre])}`, value, path);
     }
+}
+
+/** A generated study repeats the only mode of such a product, which nobody has chosen. */
+function hasModeOfProduct({ profile, isAsyncOnly, replication }: ApplicationModel): boolean {
+  return profile !== undefined && (isAsyncOnly === true || replication.confirmations === "majority");
 }
 
 function replicationText({ serves, replication }: ApplicationModel): string {

@@ -23,12 +23,15 @@ import { printedCourses } from "./courses.js";
 import { twoWritersSentences, uncoveredStoreSentences } from "./data-caveats.js";
 import { describedFindings, type Findings, judgedFindings } from "./findings.js";
 import type { SourcedInputs } from "./inputs.js";
+import { studyCells } from "./layouts.js";
 import { type LoadRow, loadRows } from "./load.js";
+import type { PlaceholderNames } from "./placeholder-text.js";
 import { type SystemDrawing, systemOf } from "./system.js";
 import { type Untried, untriedOf } from "./untried.js";
 
 export interface Prediction extends Findings {
-  readonly objectives: Brief["objectives"];
+  /** `value` is `reached` without the subject and the failure. */
+  readonly objectives: readonly (Brief["objectives"][number] & { readonly value: string })[];
   /** The losses of data that `objectives` does not show. */
   readonly dataCaveats: readonly string[];
   /** Says where the times start. */
@@ -44,16 +47,19 @@ export interface Prediction extends Findings {
   /** What the runs had but no objective covers, and what they left out. */
   readonly gaps: readonly string[];
   readonly load: readonly LoadRow[];
+  /** The study's cells in a comparison of layouts, by the title of their column. */
+  readonly layoutCells: Readonly<Record<string, string>>;
   readonly courses: readonly Course[];
   readonly hasMargins: boolean;
   readonly inputs: SourcedInputs["rows"];
   /** The changes that fixes have made to the inputs. */
   readonly proposals: readonly string[];
-  /** The texts of all unchanged placeholders. */
-  readonly placeholders: readonly string[];
+  readonly placeholders: PlaceholderNames;
+  /** Those that `inputs` lacks. */
+  readonly otherPlaceholders: readonly string[];
   /** The assumptions on which the verdict rests. */
   readonly deciding: readonly string[];
-  /** Those that `inputs` and `deciding` lack. */
+  /** The other assumptions that are no placeholders. */
   readonly assumptions: readonly string[];
   readonly hash: string | undefined;
   readonly command: string;
@@ -67,10 +73,11 @@ export function predictionOf(
   parts: RunReportInput,
   byFailure: readonly FailureResults[],
   deciding: string | undefined,
+  placeholders: PlaceholderNames,
 ): Prediction {
   const { summary, model, input, runs, sourcedInputs, hash } = parts;
   const failures = summary.recovery?.failures ?? [];
-  const { rows = [], placeholders = [], proposals = [] } = sourcedInputs ?? {};
+  const { rows = [], shownPlaceholders = [], proposals = [] } = sourcedInputs ?? {};
   const isJudged = requiresAnything(requirementsIn(input));
   const flags = [summary.improvements && "--try-fixes", summary.margins && "--margins"];
   const textsOf = (some: Summary["assumptions"]): string[] => [
@@ -84,6 +91,7 @@ export function predictionOf(
     ...(isJudged ? judgedFindings(summary, byFailure) : describedFindings(summary)),
     objectives: summary.objectives.map((objective) => ({
       ...objectiveRow(objective),
+      value: objective.reached,
       // Its longer text says how to decide it.
       ...(objective.isUndecided && { reached: objective.reached }),
     })),
@@ -106,14 +114,16 @@ export function predictionOf(
     untried: untriedOf(model, input, failures),
     gaps: gapsOf(parts),
     load: loadRows(failures),
+    layoutCells: studyCells(summary, byFailure),
     courses: printedCourses(failures, byFailure, deciding),
     hasMargins: summary.margins !== undefined,
     inputs: rows,
     proposals,
-    placeholders: textsOf(summary.assumptions.filter(({ isPlaceholder }) => isPlaceholder)),
+    placeholders,
+    otherPlaceholders: placeholders.all.filter((text) => !shownPlaceholders.includes(text)),
     deciding: decisive,
-    assumptions: textsOf(summary.assumptions).filter(
-      (text) => !placeholders.includes(text) && !decisive.includes(text),
+    assumptions: textsOf(summary.assumptions.filter(({ isPlaceholder }) => !isPlaceholder)).filter(
+      (text) => !decisive.includes(text),
     ),
     hash,
     command: [parts.command(), ...flags].filter(Boolean).join(" "),

@@ -36,6 +36,10 @@ export interface ObjectiveVerdicts {
   readonly hadRunbook: boolean;
   /** Whether the objective is met because the failures did no harm. */
   readonly isUnharmed: boolean;
+  /** Whether the objective's exceptions leave it nothing that is measured. */
+  readonly hasNoSubject: boolean;
+  /** The Services without users at which requests failed, and which the objective only seems to cover. */
+  readonly callees: readonly string[];
   /** Whether a runbook can still restore or promote the store, so that its loss is not known. */
   readonly awaitsRunbook: boolean;
   readonly unit: string;
@@ -45,7 +49,7 @@ export interface ObjectiveVerdicts {
 /** For example `8s for db under zone-a, in 1 of 3 runs; also under zone-b`. */
 export function measuredText(verdicts: ObjectiveVerdicts): string {
   const { worst, group } = verdicts;
-  if (verdicts.isUnharmed) return "not affected";
+  if (verdicts.isUnharmed) return unharmedText(verdicts);
   if (verdicts.awaitsRunbook)
     return `a runbook can still restore or promote ${nameText(worst.of)}${whenText(worst)}`;
   if (worst.runs === 0) return untestedText(verdicts);
@@ -62,7 +66,7 @@ export function objectiveCells(verdicts: ObjectiveVerdicts): { label: string; re
   const value = awaitsRunbook ? "unknown" : valueText(worst, endlessText(verdicts));
   return {
     label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms, true)}` : ""}`,
-    reached: isUnharmed ? "not affected" : worst.runs === 0 ? "–" : value,
+    reached: isUnharmed ? unharmedText(verdicts) : worst.runs === 0 ? "–" : value,
   };
 }
 
@@ -79,6 +83,8 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
       ? metricPhrase(metric, of)
       : metricTitle({ metric: objective.metric, of, label: short });
   const title = of === objective.of ? subject + exceptionText(of, objective.except) : subject;
+  if (verdicts.hasNoSubject)
+    return `The objective on the ${title} does not apply: ${unharmedText(verdicts)}.`;
   if (verdicts.isUnharmed)
     return `The objective on the ${title} is met, because no failure ${objective.metric === "rto" ? "interrupted" : "affected"} it.`;
   if (verdicts.awaitsRunbook)
@@ -110,6 +116,15 @@ export function untestedSentence(verdicts: readonly ObjectiveMeasurement[], term
   return distinct.length === 0
     ? ""
     : `The objectives for ${selectorsText(distinct, terms)} were not tested, because no such failure occurred.`;
+}
+
+export function calleesText(callees: readonly string[]): string {
+  return `no objective for calls to ${listText(callees.map(nameText))}`;
+}
+
+function unharmedText({ hasNoSubject, callees }: ObjectiveVerdicts): string {
+  if (callees.length > 0) return hasNoSubject ? calleesText(callees) : "users not affected";
+  return hasNoSubject ? "no other is measured" : "not affected";
 }
 
 const SHORT_LABELS: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO" };

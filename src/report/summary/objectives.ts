@@ -8,10 +8,12 @@ import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { parseSubject } from "../../base/metrics/subject.js";
+import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
+import type { Objective } from "../../scenario/objectives.js";
 import type { Health } from "../data/report.js";
-import { measuredText, objectiveCells, objectiveSentence } from "./objective-text.js";
+import { calleesText, measuredText, objectiveCells, objectiveSentence } from "./objective-text.js";
 import type { ObjectiveResult } from "./types.js";
 
 /**
@@ -27,7 +29,11 @@ export function objectiveResults(
   const groups = groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
   return [...groups.values()]
     .flatMap((group) => resultOf(group, hasPolicies, input, chosen))
-    .sort((a, b) => worseStatusFirst(a.status, b.status));
+    .sort(
+      (a, b) =>
+        Number(a.hasNoSubject ?? false) - Number(b.hasNoSubject ?? false) ||
+        worseStatusFirst(a.status, b.status),
+    );
 }
 
 /** Returns the tested objectives that a verdict can state: the missed ones first, and then those on the recovery. */
@@ -36,7 +42,7 @@ export function statedObjectives(results: readonly ObjectiveResult[]): Objective
     (status === "fail" ? (isUndecided ? 2 : 0) : status === "warn" && !untested ? 4 : 6) +
     Number(metric !== "rto" && metric !== "rpo");
   return results
-    .filter(({ status, untested }) => status !== "none" && untested !== "all")
+    .filter(({ status, untested, hasNoSubject }) => status !== "none" && untested !== "all" && !hasNoSubject)
     .sort((a, b) => rank(a) - rank(b))
     .slice(0, STATED_MAX);
 }
@@ -109,7 +115,11 @@ function resultOf(
       ?.failures.find(({ failure }) => failure === (verdict.failure ?? failure));
   const [isFailed, isOpen] = [fails(judgement), judgement.result === "undecided"];
   const isUnharmed = worst.unharmed === true && !judgement.reasons.some(({ kind }) => NO_TEST.includes(kind));
-  const hasResult = worst.runs > 0 || isUnharmed;
+  // Only the verdict for an objective's exceptions has no subject of its own.
+  const hasNoSubject =
+    isUnharmed && worst.objective.except !== undefined && group.every((verdict) => verdict.of === of);
+  const hasResult = worst.runs > 0 || (isUnharmed && !hasNoSubject);
+  const callees = failedCallees(worst.objective, isUnharmed, input);
   const isOwn = (row: string): boolean =>
     row === worst.of || input.runs.some(({ backends }) => backends?.[row]?.includes(worst.of));
   const outages =
@@ -137,6 +147,8 @@ function resultOf(
     isOnlyFailure: input.trialFacts?.failures?.length === 1,
     hadRunbook: (outcomeOf(worst)?.timeline?.steps.length ?? 0) > 0,
     isUnharmed,
+    hasNoSubject,
+    callees,
     awaitsRunbook: open.length > 0,
   };
   const untested = worst.untested ? undefined : group.find((one) => one.untested)?.untested;
@@ -145,6 +157,7 @@ function resultOf(
       ? []
       : [`not evaluated with ${listText(unevaluated)}, because no run finished`]),
     ...(untested ? [`not tested for ${selectorsText(untested, terms)}`] : []),
+    ...(callees.length > 0 && !hasNoSubject ? [calleesText(callees)] : []),
   ];
   const measured = [measuredText(words), ...notes].join("; ");
   const outcome = hasResult
@@ -172,6 +185,7 @@ function resultOf(
       bound,
       status: statusOf(judgement),
       ...(isOpen && { isUndecided: true }),
+      ...(hasNoSubject && { hasNoSubject }),
       ...(worst.untested && { untested: "all" }),
       ...(untested && !isFailed && worst.missedRuns === 0 && hasResult && { untested: "some" }),
       ...((firstKind === "simplification" || firstKind === "doubt") && { isSimplified: true }),
@@ -186,6 +200,28 @@ function resultOf(
       sentence: objectiveSentence(words),
     },
   ];
+}
+
+/**
+ * An RTO is measured only at Services with users. A reader would take "the others", or "not affected", to include the Services that
+ * are only called, so this returns those at which requests have failed.
+ */
+function failedCallees(
+  { metric, of, except }: Objective,
+  isUnharmed: boolean,
+  { runs, recovery = [] }: ScenarioResults,
+): string[] {
+  if (metric !== "rto" || of !== "*" || (except === undefined && !isUnharmed)) return [];
+  const withUsers = new Set(runs.flatMap(({ backends = {} }) => Object.keys(backends)));
+  const failed = [
+    ...runs.flatMap(({ causes = [] }) => causes.flatMap(({ via, failure }) => (failure && via) || [])),
+    ...recovery.flatMap(({ failures }) =>
+      failures.flatMap(({ calleeOutages = [] }) => calleeOutages.map((outage) => outage.of)),
+    ),
+  ];
+  return sortTexts([...new Set(failed)]).filter(
+    (name) => parseSubject(name).kind === "service" && !withUsers.has(name),
+  );
 }
 
 /** An objective counts as healthy only if the user chose it and every run met it. */

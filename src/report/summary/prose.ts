@@ -26,7 +26,9 @@ export function objectiveResultCell({
   untested,
   atRisk,
   isUnsearched,
+  hasNoSubject,
 }: ObjectiveResult): string {
+  if (hasNoSubject) return "does not apply";
   if (isUndecided) return "not decided";
   if (untested === "all") return "not tested";
   if (atRisk) return "at risk";

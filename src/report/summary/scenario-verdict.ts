@@ -254,10 +254,11 @@ function lossStatements({ facts }: PolicyFacts, missed: ObjectiveResult | undefi
 /** Says which of its three meanings a WARN has. `failures` are the covered ones, which `noun` names. */
 export function metSentence(
   { reasons: [reason] }: Judgement,
-  objectives: readonly ObjectiveResult[],
+  all: readonly ObjectiveResult[],
   failures: readonly FailureOutcome[],
   noun: string,
 ): string {
+  const objectives = all.filter(({ hasNoSubject }) => !hasNoSubject);
   const subjects = ["The requirements are", "The objective is", "Both objectives are"];
   const met = `${subjects[objectives.length] ?? `All ${objectives.length} objectives are`} met`;
   if (reason === undefined) {

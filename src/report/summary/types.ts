@@ -229,6 +229,8 @@ export interface ObjectiveResult extends MetricRef {
   readonly isUndecided?: true;
   /** Set if all or some of the failures that it is limited to did not occur, and no other reason counts against it. */
   readonly untested?: "all" | "some";
+  /** Set if its exceptions leave it no subject that is measured. It then counts neither for nor against the verdict. */
+  readonly hasNoSubject?: true;
   /** Set if it is met by way of a simplification. */
   readonly isSimplified?: true;
   /** Set if it is met, but missed on another placement. */

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { withoutFlags, withoutLine } from "../../../src/app/web/page/page-advice.js";
+import { pageText } from "../../../src/app/web/page/page-advice.js";
 import { horizonFlag } from "../../../src/report/recovery-text.js";
+
+const withoutFlags = (text: string): string => pageText(text, false);
 
 describe("advice on the page", () => {
   it.each([
@@ -10,8 +12,13 @@ describe("advice on the page", () => {
     "Use a policy (--policy).",
   ])("names no flag of Seatrial in: %s", (text) => expect(withoutFlags(text)).toMatch(/^[^-]+\.$/));
 
-  it("can leave out the line of a generated file", () => {
-    expect(withoutLine("Add a node. See services.yaml:205.")).toBe("Add a node.");
+  it.each([
+    ["Add a node. See services.yaml:205.", "Add a node."],
+    ["2 nodes (scenario.yaml:28)", "2 nodes"],
+    ["scenario.yaml:78: warning: rename it and run init again", "rename it"],
+  ])("leaves out the lines of a generated study, but not those of the user's files: %s", (text, shown) => {
+    expect(pageText(text, true)).toBe(shown);
+    expect(pageText(text, false)).toMatch(/\.yaml:\d/);
   });
 
   it("keeps the horizon to use, and the flags of Kubernetes", () => {

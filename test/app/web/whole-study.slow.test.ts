@@ -18,6 +18,8 @@ import {
 
 const HEADER = ["Service", "Replicas", "CPU", "Memory", "Calls", "Technology"];
 const MARKUP = "<img src=x onerror=console.log(1)> & Co";
+/** What the user has not typed: generated names, flags, commands and lines of files. */
+const INTERNAL = /\w-lost|centre-cut-off|link-down|node-of-|recover-|default\/|\s--[a-z]|\binit\b|\.yaml/;
 /** More than any step has controls. */
 const TAB_STOPS_MAX = 200;
 
@@ -79,6 +81,9 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 900_000 }, () 
     await type(page.locator("#step [name=currency]"), "EUR");
     await type(page.locator('#step [name="People/decide"]'), "10");
     await leaveBy("Run the study");
+    await page.click("#fold-assumptions > summary");
+    await page.waitForSelector(".result-assumptions");
+    expect(await page.innerText(".result")).not.toMatch(INTERNAL);
     expect(await verdict()).toMatch(/^FAIL .*web/);
     expect(await page.locator(".services [data-state=missed]").count()).toBeGreaterThan(0);
   });
@@ -95,22 +100,32 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 900_000 }, () 
     expect(await verdict()).toBe(`PASS ${answer?.verdict.headline}`);
   });
 
-  it("prints a dossier with the part that was run, and lists the others as not covered", async () => {
+  it("shows before printing that a further scenario fails, and prints that verdict with the objectives", async () => {
+    const headline = await verdict();
     await enter("Print");
-    for (const box of (await page.locator(".dossier-parts input").all()).slice(1)) {
-      await tabTo(box);
+    for (const name of ["A slow centre", "Layouts of the clusters", "Layouts of etcd"]) {
+      await tabTo(page.locator(".dossier-parts label", { hasText: name }).locator("input"));
       await page.keyboard.press("Space");
     }
     await enter("Run the selected parts");
-    await page.locator(".dossier-parts .badge").waitFor({ timeout: 600_000 });
+    await page.locator(".dossier-parts .badge").nth(1).waitFor({ timeout: 600_000 });
+    expect(await page.innerText("dialog .verdict h1")).toMatch(/^FAIL/);
     expect(await accessibilityProblems(page)).toEqual([]);
     await page.keyboard.press("Escape");
+    const overall = (await page.locator(".view .verdict-text").first().innerText()).replace(/\s+/g, " ");
+    expect(overall).toMatch(/^FAIL .*damaged data.* placeholders: .*not protected.* Outages PASS/);
+    expect((await page.innerText(".result h1")).replace(/\s+/g, " ")).toBe(headline);
+
     const text = await printedText(page);
-    for (const expected of [MARKUP, "<b>coast</b>", "Date", "Owner", "Approv", "proposed"])
+    const firstPage = text.slice(0, text.indexOf("Approved by"));
+    expect(firstPage).toContain(overall.slice(0, overall.indexOf(" Outages PASS")));
+    expect(firstPage).toMatch(/Outages.* PASS .*RTO ≤ 4m.* met .*way back.{0,120}PASS/);
+    expect(firstPage).toMatch(/RPO ≤ 45s.* met .*slow centre.{0,120}not covered.* FAIL RTO ≤ 6h.* missed/i);
+    for (const expected of [MARKUP, "<b>coast</b>", "Date", "Owner", "proposed"])
       expect(text).toContain(expected);
-    expect(text).toMatch(/way back.{0,120}PASS/i);
-    expect(text).toMatch(/slow centre.{0,120}not covered/i);
+    expect(text.slice(0, text.indexOf("How to repeat"))).not.toMatch(INTERNAL);
     expect(await page.locator("body img[src=x], b:text-is('coast')").count()).toBe(0);
+    await page.setViewportSize({ width: 1440, height: 900 });
   });
 
   it("shows the verdict, the table and the map of eight services without scrolling", async () => {

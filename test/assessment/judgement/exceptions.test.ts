@@ -5,6 +5,7 @@ import { evaluateObjectives } from "../../../src/experiments/runner/objectives.j
 import { summaryRow } from "../../../src/experiments/statistics/summary.js";
 import { decidingStep } from "../../../src/report/summary/deciding-step.js";
 import { objectiveResults } from "../../../src/report/summary/objectives.js";
+import { objectiveResultCell } from "../../../src/report/summary/prose.js";
 import type { Objective } from "../../../src/scenario/objectives.js";
 import { inputOf, runOf } from "../../report/hand-made-runs.js";
 
@@ -43,6 +44,16 @@ describe("an RPO for all stores but one", () => {
   ])("has the result of the RPO for all stores if %s", (_, affectedIn, result) => {
     const results = [RPO, others].map((objective) => judgeVerdicts(verdictsOf(objective, affectedIn)).result);
     expect(results).toEqual([result, result]);
+  });
+
+  it("is shown as met only if another store is left", () => {
+    const shown = (affectedIn: Record<string, number>) => {
+      const objectives = verdictsOf(others, affectedIn);
+      return objectiveResults(objectives, inputOf([runOf(0, [])], [], { objectives })).map(
+        objectiveResultCell,
+      );
+    };
+    expect([shown({ [DB]: 0, [ETCD]: 1 }), shown({ [DB]: 0 })]).toEqual([["met"], ["does not apply"]]);
   });
 
   it("still needs each failure that it names", () => {

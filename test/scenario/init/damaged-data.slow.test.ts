@@ -101,8 +101,8 @@ describe("A study of Patroni, Kafka and a cache", () => {
   it("has only its own objectives, and a placeholder for each invented value", () => {
     const { spec, placeholders, assumptions } = opened(study);
     expect(spec.objectives).toMatchObject([{ $patch: "replace" }, { atMost: "6h" }, { atMost: "2h" }]);
-    expect(placeholders).toHaveLength(8);
-    expect(opened(study, nightly).placeholders).toHaveLength(4);
+    expect(placeholders).toHaveLength(9);
+    expect(opened(study, nightly).placeholders).toHaveLength(5);
     expect(assumptions.find(({ field }) => field === "failures")).toMatchObject({
       decidesResult: true,
       text: expect.stringContaining("kafka"),

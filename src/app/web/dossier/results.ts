@@ -20,6 +20,7 @@ const NOT_RUN: AlternativeResult = { outcome: { kind: "absent", reason: "notRun"
 export class AlternativeResults {
   #state: StudyState | undefined;
   readonly #results = new Map<Alternative["topic"], AlternativeResult>();
+  readonly #listeners = new Set<() => void>();
 
   get(state: StudyState, topic: Alternative["topic"]): AlternativeResult {
     return (this.#isFor(state) && this.#results.get(topic)) || NOT_RUN;
@@ -30,6 +31,13 @@ export class AlternativeResults {
     if (!this.#isFor(state)) this.#results.clear();
     this.#state = state;
     this.#results.set(topic, result);
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Calls `listener` after each new result, until the returned function is called. */
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   #isFor({ path, files }: StudyState): boolean {

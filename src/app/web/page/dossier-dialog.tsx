@@ -1,5 +1,6 @@
 /** Lets the user run a study's alternatives before the dossier is printed. */
 import "./dossier-dialog.css";
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Badge } from "../../../report/ui/common/badge.js";
 import { Button } from "../../../report/ui/common/controls.js";
@@ -9,6 +10,7 @@ import type { StudyAlternative } from "../dossier/alternatives.js";
 import type { AlternativeResult, AlternativeResults, StudyState } from "../dossier/results.js";
 import { Dialog } from "./dialog.js";
 import type { Engine, FinalReply } from "./engine-client.js";
+import { runOnPage } from "./page-advice.js";
 
 export interface Study extends StudyState {
   readonly alternatives: readonly StudyAlternative[];
@@ -16,6 +18,8 @@ export interface Study extends StudyState {
 
 interface DossierDialogProps {
   readonly study: Study;
+  /** The overall verdict that would be printed. */
+  readonly verdict: ComponentChildren;
   readonly results: AlternativeResults;
   readonly engine: Engine;
   readonly onClose: () => void;
@@ -27,7 +31,7 @@ interface Running {
   readonly fraction: number;
 }
 
-export function DossierDialog({ study, results, engine, onClose }: DossierDialogProps) {
+export function DossierDialog({ study, verdict, results, engine, onClose }: DossierDialogProps) {
   const [skipped, setSkipped] = useState<readonly string[]>([]);
   const [running, setRunning] = useState<Running>();
   const isRunning = useRef(false);
@@ -90,6 +94,7 @@ export function DossierDialog({ study, results, engine, onClose }: DossierDialog
           );
         })}
       </ul>
+      {verdict}
       <div class="dossier-actions">
         <span class="muted" role="status">
           {running?.text}
@@ -142,8 +147,13 @@ function Outcome({ outcome, errors = [] }: AlternativeResult) {
 
 function resultOf(reply: FinalReply): AlternativeResult {
   switch (reply.kind) {
-    case "dossier":
-      return { outcome: reply.outcome };
+    case "dossier": {
+      const { outcome } = reply;
+      // Only a generated study has alternatives.
+      return {
+        outcome: outcome.kind === "run" ? { ...outcome, run: runOnPage(outcome.run, true) } : outcome,
+      };
+    }
     case "stopped":
       return { outcome: { kind: "absent", reason: "stopped" } };
     case "invalid":

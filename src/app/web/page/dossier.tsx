@@ -1,12 +1,16 @@
-/** Prints a result, together with the alternatives of its study. */
-import { useMemo, useState } from "preact/hooks";
+/** Shows and prints a result together with the alternatives of its study. The screen and the paper get the same values. */
+import { useEffect, useMemo, useState } from "preact/hooks";
+import type { RunReport } from "../../../report/data/run.js";
+import { type Alternative, hasFurtherVerdicts } from "../../../report/print/dossier.js";
 import { Button } from "../../../report/ui/common/controls.js";
 import { useIsPrinting } from "../../../report/ui/common/use-printing.js";
+import { OverallVerdictCard } from "../../../report/ui/pages/overall-verdict.js";
 import { PrintedDocument } from "../../../report/ui/pages/printed.js";
 import { alternativesOf } from "../dossier/alternatives.js";
 import { AlternativeResults } from "../dossier/results.js";
 import type { ViewProps } from "./app.js";
 import { DossierDialog, type Study } from "./dossier-dialog.js";
+import { runOnPage } from "./page-advice.js";
 import { type ExperimentView, filesOf } from "./session.js";
 
 type DossierProps = ViewProps & { readonly view: ExperimentView };
@@ -27,6 +31,7 @@ export function PrintControl({ view, session }: DossierProps) {
       {opened === view.result && (
         <DossierDialog
           study={study}
+          verdict={<OverallResult view={view} />}
           results={results}
           engine={session.engine}
           onClose={() => setOpened(undefined)}
@@ -36,21 +41,37 @@ export function PrintControl({ view, session }: DossierProps) {
   );
 }
 
-/** What the browser prints. */
-export function PrintedResult({ view }: DossierProps) {
-  const { report, command } = view.result;
-  if (!useIsPrinting() || report.kind !== "run") return null;
-  const study = studyOf(view);
-  const alternatives = study.alternatives.map((alternative) => ({
-    ...alternative,
-    outcome: results.get(study, alternative.topic).outcome,
-  }));
+/** The verdict at the top of the dossier. It is shown once a further scenario has a part in it. */
+export function OverallResult({ view }: Pick<DossierProps, "view">) {
+  const { report } = view.result;
+  const { alternatives } = useAlternatives(view);
+  if (report.kind !== "run" || !hasFurtherVerdicts(alternatives)) return null;
+  const base = runOnPage(report, view.generated !== undefined);
+  return <OverallVerdictCard base={base} alternatives={alternatives} showsParts />;
+}
+
+/** What the browser prints. `report` is the one on the screen. */
+export function PrintedResult({ view, report }: Pick<DossierProps, "view"> & { readonly report: RunReport }) {
+  const { command } = view.result;
+  const { study, alternatives } = useAlternatives(view);
+  if (!useIsPrinting()) return null;
   // The commands of a study's parts are all run in its folder.
   const shownCommand =
     alternatives.length > 0
       ? command.replace(`./${study.path}`, () => study.path.replace(/^.*\//, ""))
       : command;
   return <PrintedDocument data={report} command={shownCommand} alternatives={alternatives} />;
+}
+
+function useAlternatives(view: ExperimentView): { study: Study; alternatives: Alternative[] } {
+  const study = useMemo(() => studyOf(view), [view]);
+  const [, setVersion] = useState(0);
+  useEffect(() => results.subscribe(() => setVersion((version) => version + 1)), []);
+  const alternatives = study.alternatives.map((alternative) => ({
+    ...alternative,
+    outcome: results.get(study, alternative.topic).outcome,
+  }));
+  return { study, alternatives };
 }
 
 function studyOf(view: ExperimentView): Study {

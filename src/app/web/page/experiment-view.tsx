@@ -11,7 +11,7 @@ import { NotesCard } from "../../../report/ui/pages/notes.js";
 import { ReportPage } from "../../../report/ui/pages/pages.js";
 import { detailsUnder, RunSections } from "../../../report/ui/pages/run-sections.js";
 import type { ViewProps } from "./app.js";
-import { PrintedResult } from "./dossier.js";
+import { OverallResult, PrintedResult } from "./dossier.js";
 import { FixList } from "./fix-list.js";
 import { InteractiveScreen } from "./interactive-screen.js";
 import { MarginSearch } from "./margin-search.js";
@@ -34,7 +34,8 @@ export function ExperimentView(props: ExperimentProps) {
   const { replay } = props.view.result;
   return (
     <IsEmbedded.Provider value={true}>
-      <PrintedResult {...props} />
+      {shown.kind === "run" && <PrintedResult view={props.view} report={shown} />}
+      <OverallResult view={props.view} />
       {shown.kind === "run" && shown.brief?.isJudged && replay !== undefined && !isAboutReplay(props) ? (
         <StudyResult
           {...props}

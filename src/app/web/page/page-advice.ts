@@ -1,54 +1,82 @@
-/** The sentences of a result are written for the command line. The page has settings in the place of its flags. */
+/**
+ * The sentences of a result are written for the command line. The page has controls in the place of its flags and of `init`, and the
+ * user of a generated study has never seen its files. Every text of a result passes through here, for the screen and for the paper.
+ */
+import { isMapping } from "../../../base/units/plain-data.js";
 import type { RunReport } from "../../../report/data/run.js";
+import type { Brief } from "../../../report/data/run-brief.js";
+import type { PrintedRun } from "../../../report/print/dossier.js";
+import { GENERATED_FILE } from "../messages.js";
+
+type Rewording = readonly [RegExp, string];
 
 /** Only Seatrial's own flags are listed, because a remedy may well name one of Kubernetes. */
-const REWORDINGS: readonly (readonly [RegExp, string])[] = [
+const FLAGS: readonly Rewording[] = [
   [/--horizon (\d\w*)/g, "a horizon of $1 (in the settings)"],
   [/a longer --horizon/g, "a longer horizon (in the settings)"],
   [/, and run without that flag/g, ', and choose "Failures of the file"'],
   [/(?:add|use) --each-failure/g, 'choose "Each failure"'],
   [/--each-failure/g, '"Each failure"'],
   [/, and add --failure \S+(?=\.)/g, ""],
-  [/ \(--(?:policy|details|fail-on-risk)\)/g, ""],
+  [/ \(--(?:policy|details|fail-on-risk|horizon)\)/g, ""],
+  [/,? and run init again(?:, or set it in spec\.objectives and delete this line)?/g, ""],
+  [/\bbecause init\b/g, "because it"],
+  [/, which are marked REPLACE/g, ""],
 ];
 
-export function withoutFlags(text: string): string {
-  return REWORDINGS.reduce((reworded, [flag, words]) => reworded.replace(flag, words), text);
+const LINE = String.raw`[\w./-]+\.yaml(?::\d+)?`;
+const LINES: readonly Rewording[] = [
+  [new RegExp(String.raw` See ${LINE}\.(?= |$)`, "g"), ""],
+  [new RegExp(String.raw` \(${LINE}\)`, "g"), ""],
+  [new RegExp(`^${LINE}: (?:warning: )?`), ""],
+  [new RegExp(String.raw`(?<=\. )${LINE}: `, "g"), "In detail: "],
+];
+
+/** `isGenerated` also removes the references to lines of files. */
+export function pageText(text: string, isGenerated: boolean): string {
+  const rewordings = isGenerated ? [...FLAGS, ...LINES] : FLAGS;
+  return rewordings.reduce((reworded, [found, words]) => reworded.replace(found, words), text);
 }
 
-/** Removes the reference to a line of a file with which a next step ends. */
-export function withoutLine(text: string): string {
-  return text.replace(/ See \S+:\d+\.(?= |$)/, "");
-}
-
-/** The page lists the fixes itself, so their summary is left out too. The user has never seen the files of a generated study. */
-export function withPageAdvice(report: RunReport, isGenerated = false): RunReport {
-  const { verdict, explanation, brief, recovery, courses, sections } = report;
-  const courseOf = (course: RunReport["courses"][number]) => ({
-    ...course,
-    tables: course.tables.map((table) => ({ ...table, title: withoutFlags(table.title) })),
-    notes: course.notes.map(withoutFlags),
-  });
+/** The page lists the fixes itself, so their summary is left out. */
+export function withPageAdvice(report: RunReport, isGenerated: boolean): RunReport {
+  const { explanation, courses, risks, advice, sections } = report;
+  const { findings, details, warnings } = sections;
+  const parts = { explanation: explanation.filter(({ isSolution }) => !isSolution), courses, risks, advice };
   return {
     ...report,
-    verdict: { ...verdict, headline: withoutFlags(verdict.headline), detail: withoutFlags(verdict.detail) },
-    explanation: explanation.flatMap((part) =>
-      part.isSolution
-        ? []
-        : { ...part, text: withoutFlags(isGenerated ? withoutLine(part.text) : part.text) },
-    ),
-    brief: brief && {
-      ...brief,
-      detail: withoutFlags(brief.detail),
-      course: brief.course && courseOf(brief.course),
-      courses: brief.courses.map(courseOf),
-    },
-    recovery: recovery && {
-      ...recovery,
-      notes: recovery.notes.map(withoutFlags),
-      remarks: recovery.remarks.map(withoutFlags),
-    },
-    courses: courses.map(courseOf),
-    sections: { ...sections, findings: sections.findings.map(withoutFlags) },
+    ...runOnPage(report, isGenerated),
+    ...withPageTexts(parts, isGenerated),
+    sections: { ...sections, ...withPageTexts({ findings, details, warnings }, isGenerated) },
   };
+}
+
+/** The same for what the dossier has of a result. */
+export function runOnPage(run: PrintedRun, isGenerated: boolean): PrintedRun {
+  const { verdict, brief, printed, recovery, serviceTable } = run;
+  const withSteps = brief && isGenerated ? { ...brief, inputs: brief.inputs.map(withStep) } : brief;
+  const reworded = withPageTexts({ verdict, brief: withSteps, printed, recovery, serviceTable }, isGenerated);
+  return { ...reworded, printed: { ...reworded.printed, command: printed.command } };
+}
+
+/** Names the control that changes an input of a generated study. */
+function withStep(input: Brief["inputs"][number]): Brief["inputs"][number] {
+  const { source, place } = input;
+  if (source === "placeholder") return { ...input, place: "Values" };
+  if (!new RegExp(`^${LINE}$`).test(place)) return input;
+  return {
+    ...input,
+    place: source === "given" && !place.startsWith(GENERATED_FILE) ? "Services" : "Edit files",
+  };
+}
+
+/** `data` is plain JSON, and keeps its shape. */
+function withPageTexts<Data>(data: Data, isGenerated: boolean): Data {
+  const reworded = (value: unknown): unknown => {
+    if (typeof value === "string") return pageText(value, isGenerated);
+    if (Array.isArray(value)) return value.map(reworded);
+    if (!isMapping(value)) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, reworded(item)]));
+  };
+  return reworded(data) as Data;
 }

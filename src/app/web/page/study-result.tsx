@@ -13,6 +13,7 @@ import type { ViewProps } from "./app.js";
 import { FixList } from "./fix-list.js";
 import { InteractiveScreen } from "./interactive-screen.js";
 import { MarginSearch } from "./margin-search.js";
+import { pageText } from "./page-advice.js";
 import { ReplayHint, verdictOnPage } from "./replay-screen.js";
 import type { ExperimentView } from "./session.js";
 import { ChangeList } from "./what-if.js";
@@ -36,7 +37,15 @@ export function StudyResult({ report, brief, replay, reproduce, ...page }: Study
     () => ({
       ...report,
       verdict: verdictOnPage(view, report, address.changes),
-      sections: { ...sections, warnings: [...new Set([...view.warnings, ...sections.warnings])] },
+      sections: {
+        ...sections,
+        warnings: [
+          ...new Set([
+            ...view.warnings.map((text) => pageText(text, view.generated !== undefined)),
+            ...sections.warnings,
+          ]),
+        ],
+      },
     }),
     [report, view, address],
   );

@@ -16,6 +16,7 @@ export function Inputs({ base, others }: InputsProps) {
   const assumptions = [...new Set(runs.flatMap(({ printed }) => printed.assumptions))].filter(
     (text) => !deciding.includes(text),
   );
+  const placeholders = [...new Set(runs.flatMap(({ printed }) => printed.otherPlaceholders))];
   const shown = new Set(base.printed.inputs.map((row) => row.join()));
   const groups = [
     { title: "Input", rows: base.printed.inputs },
@@ -28,8 +29,8 @@ export function Inputs({ base, others }: InputsProps) {
     <Section title="The inputs">
       <p>
         <b>Stated:</b> given by the author of the study. <b>Measured:</b> taken from a drill or a snapshot of
-        the cluster. <b>Proposed:</b> chosen by a fix. <b>Assumed:</b> a default, a guess or an unchanged
-        placeholder. A time that varies is given by its mean.
+        the cluster. <b>Proposed:</b> chosen by a fix. <b>Placeholder:</b> invented by Seatrial, and not
+        confirmed. <b>Assumed:</b> a default or a guess. A time that varies is given by its mean.
       </p>
       <div class="printed-inputs">
         {groups.map(({ title, rows }) => (
@@ -44,13 +45,19 @@ export function Inputs({ base, others }: InputsProps) {
           />
         ))}
       </div>
-      {assumptions.length > 0 && (
-        <div class="printed-assumptions">
-          <h3>Also assumed</h3>
-          <List items={assumptions} />
-        </div>
-      )}
+      <FurtherInputs title="Other placeholders" items={placeholders} />
+      <FurtherInputs title="Also assumed" items={assumptions} />
     </Section>
+  );
+}
+
+function FurtherInputs({ title, items }: { readonly title: string; readonly items: readonly string[] }) {
+  if (items.length === 0) return null;
+  return (
+    <div class="printed-assumptions">
+      <h3>{title}</h3>
+      <List items={items} />
+    </div>
   );
 }
 

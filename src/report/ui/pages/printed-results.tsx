@@ -1,29 +1,28 @@
 /** The results of each part of the printed report. */
 import type { RecoveryCell, RecoveryData } from "../../data/recovery.js";
 import type { Course } from "../../data/run-courses.js";
-import type { Alternative, JudgedPart, PrintedRun } from "../../print/dossier.js";
+import type { JudgedPart, PrintedRun } from "../../print/dossier.js";
+import { resultText } from "../../print/first-page.js";
 import { Prose } from "../common/prose.js";
 import { CourseCard } from "./course.js";
-import { Section, StatusBadge, Table, Texts } from "./printed-parts.js";
+import { StatusBadge, Table, Texts } from "./printed-parts.js";
 import { Services } from "./printed-services.js";
 
 interface ResultsProps extends JudgedPart {
   /** The study. Its alternatives do not repeat what it has shown. */
   readonly base: PrintedRun;
-  /** Set if the first page has its verdict and its objectives. */
+  /** Set if no other part was judged. The first page then has its reasons and its cause. */
+  readonly isAlone: boolean;
+  /** Set if the first page has all its objectives in full. */
   readonly isOnFirstPage: boolean;
 }
 
 const TERMS =
   "The RTO is the time until requests succeed again, and the RPO is the period whose writes are lost.";
 
-export function Results({ title, question, run, base, isOnFirstPage }: ResultsProps) {
+export function Results({ title, question, run, base, isAlone, isOnFirstPage }: ResultsProps) {
   const { verdict, printed, recovery, serviceTable } = run;
   const isBase = run === base;
-  // An alternative is short, so it has only the objectives that its table of services lacks.
-  const objectives = printed.objectives.filter(
-    ({ label }) => isBase || run.brief?.otherObjectives.some((other) => other.label === label),
-  );
   const load = isBase ? printed.load : [];
   const courses = isBase ? printed.courses : newCourses(printed.courses, base.printed.courses);
   const remarks = printed.remarks.filter((text) => isBase || !base.printed.remarks.includes(text));
@@ -31,7 +30,7 @@ export function Results({ title, question, run, base, isOnFirstPage }: ResultsPr
     <section>
       <div class="printed-together">
         <h2 class="printed-title">
-          {title} {!isOnFirstPage && <StatusBadge {...verdict} />}
+          {title} {!isAlone && <StatusBadge {...verdict} />}
         </h2>
         <Texts
           texts={[
@@ -42,9 +41,9 @@ export function Results({ title, question, run, base, isOnFirstPage }: ResultsPr
             ].join(" "),
           ]}
         />
-        {!isOnFirstPage && (
+        {!isOnFirstPage && <Objectives objectives={printed.objectives} />}
+        {!isAlone && (
           <>
-            <Objectives objectives={objectives} />
             <Texts texts={[printed.reasons.join(" ")]} />
             <Cause run={run} />
           </>
@@ -85,15 +84,11 @@ export function Cause({ run: { printed } }: Pick<ResultsProps, "run">) {
   );
 }
 
-export function Objectives({ objectives }: Pick<PrintedRun["printed"], "objectives">) {
+function Objectives({ objectives }: Pick<PrintedRun["printed"], "objectives">) {
   return (
     <Table
       header={["Objective", "Predicted", "Result"]}
-      rows={objectives.map(({ label, reached, result, spare }) => [
-        label,
-        reached,
-        spare ? `${result}, ${spare}` : result,
-      ])}
+      rows={objectives.map((objective) => [objective.label, objective.reached, resultText(objective)])}
     />
   );
 }
@@ -122,57 +117,5 @@ function Failures({ scope, columns, failures, ...grouped }: RecoveryData) {
         {hidden} {hasGroups && "A row with a count has the worst values of its failures."}
       </p>
     </div>
-  );
-}
-
-/** All comparisons share one table. Each has its own runs, so each has a row for the study. */
-export function Layouts({ alternatives }: { readonly alternatives: readonly Alternative[] }) {
-  const comparisons = alternatives.flatMap(({ title, outcome }) =>
-    outcome.kind === "layouts" ? { title, ...outcome.layouts } : [],
-  );
-  if (comparisons.length === 0) return null;
-  const columns = [
-    ...new Set(comparisons.flatMap(({ rows }) => rows.flatMap(({ cells }) => Object.keys(cells)))),
-  ];
-  return (
-    <Section title="Layouts">
-      <div class="printed-together printed-layouts">
-        <p>This compares the study with other designs, for information. It is no verdict on the system.</p>
-        <table class="printed-table">
-          <thead>
-            <tr>
-              {["Layout", ...columns].map((title) => (
-                <th key={title}>{title}</th>
-              ))}
-            </tr>
-          </thead>
-          {comparisons.map(({ title, rows }) => (
-            <tbody key={title}>
-              <tr>
-                <th colSpan={columns.length + 1}>{title}</th>
-              </tr>
-              {rows.map(({ name, design, cells }) => (
-                <tr key={name}>
-                  <td>
-                    {name}
-                    <div class="printed-note">{design}</div>
-                  </td>
-                  {columns.map((column) => (
-                    <td key={column}>
-                      <Prose text={cells[column] ?? "–"} />
-                    </td>
-                  ))}
-                </tr>
-              ))}
-            </tbody>
-          ))}
-        </table>
-        <p class="printed-note">
-          A time is the longest RTO under failures of that kind, "manual" means that people must act, and !
-          marks a missed objective. Each comparison has its own runs, so the study's times can differ. The
-          prices leave out links, storage and licences. {comparisons.flatMap(({ notes }) => notes).join(" ")}
-        </p>
-      </div>
-    </Section>
   );
 }

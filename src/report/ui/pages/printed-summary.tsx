@@ -1,60 +1,40 @@
 /** The first page of the printed report, which is all that a manager needs to approve it. */
 import { countText } from "../../../base/words.js";
 import {
-  ABSENCES,
   type Alternative,
-  BASE_TITLE,
   dataCaveats,
   judgedParts,
   notCovered,
-  overallVerdict,
   type PrintedRun,
 } from "../../print/dossier.js";
-import { Verdict } from "../verdict/verdict.js";
-import { List, Section, StatusBadge, Table, Texts } from "./printed-parts.js";
-import { Cause, Objectives } from "./printed-results.js";
+import type { SummaryPart } from "../../print/first-page.js";
+import { Prose } from "../common/prose.js";
+import { OverallVerdictCard } from "./overall-verdict.js";
+import { List, Section, StatusBadge, Texts } from "./printed-parts.js";
+import { Cause } from "./printed-results.js";
 
 interface FirstPageProps {
   readonly base: PrintedRun;
   readonly alternatives: readonly Alternative[];
+  readonly summary: readonly SummaryPart[];
 }
 
-export function FirstPage({ base, alternatives }: FirstPageProps) {
+export function FirstPage({ base, alternatives, summary }: FirstPageProps) {
   const parts = judgedParts(base, alternatives);
-  const { label, ...verdict } = overallVerdict(base, alternatives);
   const { proposals } = base.printed;
   return (
     <div class="printed-first">
-      <Verdict {...verdict} {...(label && { label })} question="" numbers={[]} assumptions={[]} />
-      {parts.length === 1 && (
-        <>
-          <Cause run={base} />
-          <Objectives objectives={base.printed.objectives} />
-        </>
-      )}
+      <OverallVerdictCard base={base} alternatives={alternatives} />
+      {parts.length === 1 && <Cause run={base} />}
+      <SummaryTable parts={summary} />
       <List items={dataCaveats(base, alternatives)} />
-      {alternatives.length > 0 && (
-        <div class="printed-summary">
-          <Table
-            header={["Part", "Verdict", "Finding"]}
-            rows={[
-              [
-                BASE_TITLE,
-                <StatusBadge key="" {...base.verdict} />,
-                parts.length === 1 ? "See above." : base.printed.statement,
-              ],
-              ...alternatives.map((alternative) => [alternative.title, ...outcomeCells(alternative)]),
-            ]}
-          />
-        </div>
-      )}
       {proposals.length > 0 && (
         <Section title="Proposed changes">
           <p>The real system may not have these changes yet. The prediction holds only with them.</p>
           <List items={proposals} />
         </Section>
       )}
-      <Basis runs={parts.map(({ run }) => run)} />
+      <Basis base={base} others={parts.slice(1).map(({ run }) => run)} />
       <Section title="What is not covered">
         <List items={notCovered(base, alternatives)} />
       </Section>
@@ -70,42 +50,69 @@ export function FirstPage({ base, alternatives }: FirstPageProps) {
   );
 }
 
-function outcomeCells({ outcome, question }: Alternative) {
-  switch (outcome.kind) {
-    case "run":
-      return [<StatusBadge key="" {...outcome.run.verdict} />, outcome.run.printed.statement];
-    case "layouts":
-      return ["For information", outcome.layouts.statement];
-    case "absent":
-      return [<b key="">Not covered</b>, `${question} ${ABSENCES[outcome.reason]}`];
-  }
+/** A study without further scenarios needs no heading for its only part. */
+function SummaryTable({ parts }: { readonly parts: readonly SummaryPart[] }) {
+  const hasObjectives = parts.some(({ rows }) => rows.length > 0);
+  if (parts.length === 1 && !hasObjectives) return null;
+  return (
+    <table class="printed-table printed-summary">
+      {hasObjectives && (
+        <thead>
+          <tr>
+            {["Objective", "Predicted", "Result"].map((title) => (
+              <th key={title}>{title}</th>
+            ))}
+          </tr>
+        </thead>
+      )}
+      {parts.map(({ title, verdict, finding, rows, omitted }) => (
+        <tbody key={title}>
+          {parts.length > 1 && (
+            <tr class="printed-part">
+              <td colSpan={2}>
+                <b>{title}.</b> <Prose text={finding} />
+              </td>
+              <td>{typeof verdict === "string" ? <b>{verdict}</b> : <StatusBadge {...verdict} />}</td>
+            </tr>
+          )}
+          {rows.map((cells, index) => (
+            <tr key={index}>
+              {cells.map((text, column) => (
+                <td key={column}>
+                  <Prose text={text} />
+                </td>
+              ))}
+            </tr>
+          ))}
+          {omitted && (
+            <tr>
+              <td colSpan={3}>{omitted}</td>
+            </tr>
+          )}
+        </tbody>
+      ))}
+    </table>
+  );
 }
 
-function Basis({ runs }: { readonly runs: readonly PrintedRun[] }) {
-  const names = [...new Set(runs.flatMap(({ printed }) => printed.placeholders))];
-  const size = names.length;
-  const deciding = [...new Set(runs.flatMap(({ printed }) => printed.deciding))];
-  const placeholders =
-    size === 0
-      ? "No input is a placeholder."
-      : `${countText(size, "input")} ${size === 1 ? "is still a placeholder" : "are still placeholders"}, which nobody has confirmed for the real system: ${namesText(names)}.`;
+function Basis({ base, others }: { readonly base: PrintedRun; readonly others: readonly PrintedRun[] }) {
+  const deciding = [...new Set([base, ...others].flatMap(({ printed }) => printed.deciding))];
+  const assumed = deciding.length > 0 ? " The result also rests on these assumptions:" : "";
   return (
     <Section title="What the result rests on">
-      <Texts
-        texts={[
-          `${placeholders}${deciding.length > 0 ? " The result also rests on these assumptions:" : ""}`,
-        ]}
-      />
+      <Texts texts={[placeholdersText(base, others) + assumed]} />
       <List items={deciding} />
     </Section>
   );
 }
 
-/** More would push the lines for the approval off the page. */
-const PLACEHOLDERS_MAX = 12;
-
-function namesText(names: readonly string[]): string {
-  const rest = names.length - PLACEHOLDERS_MAX;
-  const more = rest > 0 ? [`and ${rest} more under "The inputs"`] : [];
-  return [...names.slice(0, PLACEHOLDERS_MAX), ...more].join("; ");
+/** The study's count is that of the screen, so the further scenarios have their own. */
+function placeholdersText(base: PrintedRun, others: readonly PrintedRun[]): string {
+  const { all } = base.printed.placeholders;
+  const further = new Set(
+    others.flatMap(({ printed }) => printed.placeholders.all).filter((text) => !all.includes(text)),
+  );
+  if (all.length + further.size === 0) return "No input is a placeholder.";
+  const more = further.size > 0 ? `, and its further scenarios add ${further.size}` : "";
+  return `The study has ${countText(all.length, "placeholder")}${more}. A placeholder is a value that nobody has confirmed for the real system. "The inputs" lists them.`;
 }

@@ -4,10 +4,12 @@ import { useLayoutEffect } from "preact/hooks";
 import { displayed } from "../../../base/display-names.js";
 import type { RunReport } from "../../data/run.js";
 import { type Alternative, judgedParts } from "../../print/dossier.js";
+import { summaryParts } from "../../print/first-page.js";
 import { useIsPrinting } from "../common/use-printing.js";
 import { Identity, Inputs, Margins } from "./printed-basis.js";
+import { Layouts } from "./printed-layouts.js";
 import { Drawing, Section } from "./printed-parts.js";
-import { Layouts, Results } from "./printed-results.js";
+import { Results } from "./printed-results.js";
 import { FirstPage } from "./printed-summary.js";
 
 interface PrintedProps {
@@ -46,18 +48,25 @@ export function PrintedDocument({ data, command, alternatives = [] }: PrintedPro
     );
   const parts = judgedParts(data, alternatives);
   const others = parts.slice(1);
+  const summary = summaryParts(data, alternatives);
   return (
     <article class="printed printed-alone">
       {heading}
-      <FirstPage base={data} alternatives={alternatives} />
+      <FirstPage base={data} alternatives={alternatives} summary={summary} />
       <Section title="The system">
         <Drawing {...printed.system} />
       </Section>
       {parts.map((part) => (
-        <Results key={part.title} {...part} base={data} isOnFirstPage={others.length === 0} />
+        <Results
+          key={part.title}
+          {...part}
+          base={data}
+          isAlone={others.length === 0}
+          isOnFirstPage={summary.some(({ title, isInFull }) => title === part.title && isInFull)}
+        />
       ))}
       {printed.hasMargins && <Margins margins={brief.margins} />}
-      <Layouts alternatives={alternatives} />
+      <Layouts base={data} alternatives={alternatives} />
       <Inputs base={data} others={others} />
       <Section title="How to repeat this prediction">{identity}</Section>
     </article>

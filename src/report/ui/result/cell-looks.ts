@@ -31,6 +31,6 @@ export function resultText({ state, objective }: ServiceCell): string {
 }
 
 /** For example `4m / site 1h`. */
-export function objectivesText({ kind, objectives }: ServiceTableRow): string {
-  return objectives.join(" / ") || (kind === "called" ? "its callers'" : "none");
+export function objectivesText({ objectives }: ServiceTableRow): string {
+  return objectives.join(" / ") || "no objective";
 }

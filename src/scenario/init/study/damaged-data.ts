@@ -80,6 +80,10 @@ export function damagedData(study: Study, at: string): Alternative[] {
       key: "unnoticedFor",
       anchor: "notice",
     }),
+    marked(linesOf("failures").slice(-1), PLACEHOLDERS.attack, {
+      text: "ransomware also destroys unprotected backups",
+      value: true,
+    }),
     onOneLine(...linesOf("failures")),
     marked(["objectives[1]"], PLACEHOLDERS.damageRto, {
       text: `an RTO objective of ${BOUNDS.rto} for damaged data`,

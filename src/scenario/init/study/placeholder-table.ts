@@ -104,6 +104,13 @@ export const PLACEHOLDERS = {
     help: "how long damaged data goes unnoticed",
     fields: ["failures[].unnoticedFor"],
   },
+  attack: {
+    group: "Objectives",
+    label: "Ransomware reaches the backups",
+    unit: ["true", "false"],
+    help: "whether the attacker also destroys every backup that is not protected",
+    fields: ["failures[].destroysBackups"],
+  },
   timeout: {
     group: "Objectives",
     label: "Users' timeout",

@@ -1,0 +1,119 @@
+/**
+ * Gives the pages readable names for what Seatrial itself has named after the user's places and services.
+ *
+ * A generated study calls a failure `frankfurt-lost` or `centre-cut-off/fra-1`, because a file and `--failure` need one word. Its
+ * user has typed "Frankfurt" and "FRA 1", and has seen neither. A page shows "site Frankfurt lost" and "centre FRA 1 cut off", in the
+ * form of the standard failures. The names follow from the topology and the stores, so they also serve the further scenarios of
+ * a dossier.
+ */
+
+import { type DisplayNames, displayNameOf, generatedKey } from "../../base/display-names.js";
+import { parseSubject } from "../../base/metrics/subject.js";
+import { termFor } from "../../base/topology-terms.js";
+import { nameText } from "../../base/words.js";
+import { storeRulesOf } from "../../cluster/applications/rules/places.js";
+import type { Model } from "../../cluster/model/model.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { classifyFailure } from "../../scenario/failure-classes.js";
+
+type Entry = readonly [word: string, text: string];
+
+export function generatedNames(model: Model): DisplayNames {
+  const entries = [
+    ...placeNames(model),
+    ...linkNames(model),
+    ...nodeFailureNames(model),
+    ...storeNames(model),
+    ...defaultNames(model),
+  ];
+  return Object.fromEntries(entries.map(([word, text]) => [generatedKey(word), text]));
+}
+
+function placeNames({ topology, terms, failures, displayNames = {} }: Model): Entry[] {
+  const ofPlace = (kind: "site" | "centre", name: string): Entry[] => {
+    const shown = displayNameOf(`${kind}/${name}`, displayNames) || name;
+    const place = `${termFor(kind, terms)} ${shown}`;
+    // A user can give that name to another failure.
+    const isOtherFailure = failures.some(
+      (failure) => failure.name === `${name}-lost` && classifyFailure(failure, topology)[kind] !== name,
+    );
+    const ofCentre: Entry[] = [
+      [`centre-lost/${name}`, `${place} lost`],
+      [`centre-cut-off/${name}`, `${place} cut off`],
+      [`slow/${name}`, `${place} slow`],
+    ];
+    return [
+      ...(isOtherFailure ? [] : [[`${name}-lost`, `${place} lost`] as const]),
+      [`recover-${name}`, `recover ${shown}`],
+      ...(kind === "centre" ? ofCentre : []),
+    ];
+  };
+  const pools = topology.nodes.flatMap(({ centre, pool }): Entry[] => {
+    const name = topology.centres[centre]?.name;
+    const shown = displayNameOf(`centre/${name}`, displayNames);
+    return shown === "" || pool === "" ? [] : [[`${name}/${pool}`, `${shown}/${pool}`]];
+  });
+  return [
+    ...topology.sites.flatMap(({ name }) => ofPlace("site", name)),
+    ...topology.centres.flatMap(({ name }) => ofPlace("centre", name)),
+    ...pools,
+  ];
+}
+
+function linkNames({ topology: { centres }, displayNames = {} }: Model): Entry[] {
+  const shown = (name: string): string => displayNameOf(`centre/${name}`, displayNames) || name;
+  return centres.flatMap(({ id, name: from }) =>
+    centres.slice(id + 1).flatMap(({ name: to }): Entry[] => {
+      const link = `${shown(from)}–${shown(to)}`;
+      const isRenamed = link !== `${from}–${to}`;
+      return [
+        [`link-down/link-${from}-${to}`, `link ${link} down`],
+        ...(isRenamed ? [[`${from}-${to}`, link] as const] : []),
+      ];
+    }),
+  );
+}
+
+/** A study loses each node, or that of one Deployment and those of the members of its stores. */
+function nodeFailureNames({ failures, objects, displayNames = {} }: Model): Entry[] {
+  const names = failures.map(({ name }) => name);
+  const ofWorkloads = objects.flatMap((object) => {
+    if (object.kind !== "Deployment" && object.kind !== "StatefulSet") return [];
+    const start = `node-of-${nameText(subjectOf(object)).replaceAll("/", ".")}`;
+    const shown = shownName(subjectOf(object), displayNames);
+    return names.flatMap((name): Entry[] => {
+      const ordinal = name.startsWith(start) ? name.slice(start.length) : undefined;
+      if (ordinal === "") return [[name, `node of ${shown} lost`]];
+      const isOfMember = object.kind === "StatefulSet" && /^-\d+$/.test(ordinal ?? "");
+      return isOfMember ? [[name, `node of ${shown}${ordinal} lost`]] : [];
+    });
+  });
+  const ofNodes = names.flatMap((name): Entry[] =>
+    name.startsWith("node-lost/") ? [[name, `node ${name.slice("node-lost/".length)} lost`]] : [],
+  );
+  return [...ofWorkloads, ...ofNodes];
+}
+
+function storeNames(model: Model): Entry[] {
+  const ofStores = storeRulesOf(model).flatMap(({ name }) => {
+    const shown = shownName(name, model.displayNames ?? {});
+    return [parseSubject(name).name, name.replaceAll("/", ".")].flatMap((suffix): Entry[] => [
+      [`wrong-delete-${suffix}`, `a wrong DELETE in ${shown}`],
+      [`restore-${suffix}`, `restore ${shown}`],
+    ]);
+  });
+  return [["wrong-delete", "a wrong DELETE"], ...ofStores];
+}
+
+/** A table of services needs no namespaces, so its user does not know `default`. */
+function defaultNames({ objects }: Model): Entry[] {
+  return objects.flatMap((object): Entry[] => {
+    if (!["Service", "Deployment", "StatefulSet"].includes(object.kind)) return [];
+    const { namespace, name } = parseSubject(subjectOf(object));
+    return namespace === "default" ? [[`default/${name}`, name]] : [];
+  });
+}
+
+function shownName(of: string, names: DisplayNames): string {
+  return displayNameOf(of, names) || nameText(of);
+}

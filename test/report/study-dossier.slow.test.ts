@@ -1,0 +1,120 @@
+/** What the screen and the dossier say about a generated study: Web calls api, whose only replica calls an asynchronous database. */
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { openLayoutsExperiment } from "../../src/app/experiments/layouts.js";
+import { runReport } from "../../src/app/experiments/scenario.js";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
+import { present } from "../../src/base/assert.js";
+import { displayed, withDisplayNames } from "../../src/base/display-names.js";
+import { evaluateInMemory } from "../../src/experiments/execution/in-memory.js";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import type { RunReport } from "../../src/report/data/run.js";
+import { sourcedInputsOf } from "../../src/report/print/inputs.js";
+import { printedLayouts } from "../../src/report/print/layouts.js";
+import { compile } from "../../src/scenario/compile/compile.js";
+import { parseScenario } from "../../src/scenario/scenario.js";
+import { Workspace } from "../app/cli/harness.js";
+import { studyOf, tableWith } from "../scenario/init/generated-study.js";
+
+const TABLE = `name,replicas,cpu,memory,calls,profile,Local RTO
+Web,3,500m,1Gi,api,stateless,10m
+api,1,500m,1Gi,db,stateless,
+db,3,1,2Gi,,patroni,
+`;
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+const study = studyOf("Frankfurt=North,South,West", TABLE);
+for (const { path, text } of [...study.inputs, ...study.files])
+  workspace.write(path, text.replace("mode: sync, lag", "mode: async, lag"));
+
+function open(file: string) {
+  return openScenarioExperiment(join(workspace.folder, file), {}, "first");
+}
+
+async function reportOf(file: string): Promise<RunReport> {
+  return runReport((await evaluateInMemory(await open(file), { workers: 0 })).details);
+}
+
+describe("a generated study", { timeout: 300_000 }, () => {
+  let report: RunReport;
+  beforeAll(async () => {
+    report = await reportOf("scenario.yaml");
+  }, 300_000);
+
+  it("calls no objective met that has no Service, and says that api has none", () => {
+    const others = present(report.printed.objectives.at(-1), "the study has objectives");
+    expect(others).toMatchObject({ label: expect.stringContaining("RTO of the others"), status: "none" });
+    expect(others.result).not.toMatch(/met/);
+    expect(others.value).toMatch(/^no objective .* api/);
+    expect(JSON.stringify(report.printed)).not.toContain("not affected");
+  });
+
+  it("names the placeholders behind the lost writes, beside the verdict", () => {
+    const { deciding } = report.printed.placeholders;
+    expect(deciding).toEqual([expect.stringMatching(/RPO.* 0s/), expect.stringMatching(/lag.* 2s/)]);
+    expect(report.brief?.caveats[0]).toContain(deciding.join("; "));
+  });
+
+  it("shows its failures and services by the typed names", async () => {
+    const names = { ...report.displayNames, ...(await open("scenario.yaml")).head.displayNames };
+    const texts = [...(report.recovery?.failures ?? []).map(({ failure }) => failure), "default/api"];
+    const shown = withDisplayNames(names, () => texts.map(displayed));
+    expect(shown).toEqual(expect.arrayContaining(["centre North lost", "link North–West down", "api"]));
+    expect(shown.join()).not.toMatch(/north|south|west|web|-lost|default/);
+  });
+
+  it("has only the covered failures in a comparison of layouts, and its own values in its row", async () => {
+    const paths = ["scenario.yaml", "etcd-2-2-1.yaml"].map((file) => join(workspace.folder, file));
+    const experiment = await openLayoutsExperiment(paths, {
+      eachFailure: true,
+      replications: 1,
+      challenge: false,
+    });
+    const { rows } = printedLayouts((await evaluateInMemory(experiment, { workers: 0 })).details);
+    // No layout survives the loss of the only site, for which there is no objective.
+    expect(JSON.stringify(rows)).not.toMatch(/until repair|no copy|Site lost/);
+    expect(Object.keys(rows[0]?.cells ?? {})).toEqual(
+      expect.arrayContaining(Object.keys(report.printed.layoutCells)),
+    );
+    expect(report.printed.layoutCells["Centre lost"]?.split("\n")[0]).toBe(cellOf("web", "Centre lost").text);
+  });
+
+  it("says that ransomware destroys the backup only because of placeholders", async () => {
+    const { verdict, printed } = await reportOf("damaged-data.yaml");
+    expect(verdict.status).toBe("fail");
+    expect(printed.placeholders.deciding.toSorted()).toEqual([
+      expect.stringContaining("not protected"),
+      expect.stringContaining("destroys"),
+    ]);
+    expect(printed.inputs).toContainEqual([
+      expect.stringContaining("destroys"),
+      "ransomware: yes",
+      "placeholder",
+    ]);
+  });
+
+  function cellOf(name: string, column: string) {
+    const { rows, columns } = present(report.serviceTable ?? undefined, "the study has a table");
+    const cell = rows.find((row) => row.name === name)?.cells[columns.indexOf(column)];
+    return present(cell ?? undefined, "the table has the cell");
+  }
+});
+
+it.each(["patroni", "mongodb", "redis-sentinel"])(
+  "calls no input stated that nobody typed, in any scenario of a study with %s",
+  (profile) => {
+    const { inputs, files } = studyOf("city=a,b remote=far", tableWith(profile));
+    const from = withTexts(NO_FILES, "", [...inputs, ...files]);
+    const stated = ["scenario", "way-back", "slow-centre", "damaged-data"]
+      .flatMap((name) => files.filter(({ path }) => path === `${name}.yaml`))
+      .flatMap(({ path }) => {
+        const parsed = present(parseScenario(path, from).scenario, "the scenario is valid");
+        const { model } = present(compile(parsed, from).compiled, "the scenario compiles");
+        return sourcedInputsOf({ parsed, from, read: new Set() }, model).rows.filter(
+          (row) => row[2] === "stated",
+        );
+      });
+    expect(stated).toEqual([]);
+  },
+);
