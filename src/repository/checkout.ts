@@ -7,6 +7,7 @@ import { isKustomization } from "../kube/read/unrendered-sources.js";
 import { repositoryName } from "./deployers/context.js";
 import { ENVIRONMENTS_FOLDER, environmentOfPath } from "./discovery/names.js";
 import { commonFolder, isInside } from "./discovery/walk.js";
+import { hiddenFiles } from "./fixes/hidden-files.js";
 import { SourceFiles } from "./fixes/source-files.js";
 import { type Checkout, checkoutInMemory } from "./in-memory.js";
 import { createRenderer, type RendererOptions } from "./render/renderer.js";
@@ -38,13 +39,14 @@ export function openCheckout(
   );
   const disk = new Disk(root, cwd, undefined, named);
   const linksOut = new Set<string>();
+  const hiddenBy = gitRoot === undefined ? () => undefined : hiddenFiles(gitRoot, folders, cwd);
   return {
     ...createRenderer({ root, cwd, named, onRead: from.onRead, ...options }),
     root,
     isGit: gitRoot !== undefined,
     from: confined(from, disk, linksOut),
     linksOut,
-    sourceFiles: (...settings) => new SourceFiles(disk, ...settings),
+    sourceFiles: (...settings) => new SourceFiles({ disk, hiddenBy }, ...settings),
     names: [...remotesOf(resolve(cwd, root)), slashed(resolve(cwd, root))].map(repositoryName),
   };
 }

@@ -197,6 +197,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/runner/records.ts",
     "repository/render/programs.ts",
     "repository/render/repository-files.ts",
+    "repository/render/temporary-folder.ts",
     "repository/checkout.ts",
     "check/fixes/edited-files.ts",
     "base/package-files.ts",
@@ -233,7 +234,12 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "node:child_process": ["app/cli", PROGRAMS, "repository/render/programs.ts"],
   "node:url": ["policies/load.ts", "app/cli", "experiments/execution/job", "experiments/input"],
   "node:timers/promises": ["app/cli"],
-  "node:os": [FOLDER_LOCK, "app/cli", "repository/render/programs.ts"],
+  "node:os": [
+    FOLDER_LOCK,
+    "app/cli",
+    "repository/render/programs.ts",
+    "repository/render/temporary-folder.ts",
+  ],
   "node:util": ["app/cli", "experiments/runner/worker-messages.ts"],
   "node:crypto": [
     "app/cli",
@@ -319,6 +325,7 @@ const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   [
     /\bprocess\.(?!kind\b|ratePerSecond\b|intervalUs\b|atUs\b)/,
     "repository/render/programs.ts",
+    "repository/render/temporary-folder.ts",
     FOLDER_LOCK,
     PROGRAMS,
   ],

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { valuesLayers } from "../../src/repository/discovery/values-layers.js";
+import { isBaseOf, valuesLayers } from "../../src/repository/discovery/values-layers.js";
 
 it.each([
   ["a stage each", ["chart/values-prod.yaml", "chart/values-dev.yaml"], [[0], [1]]],
@@ -27,4 +27,18 @@ it.each([
 ])("the values files with %s are layered", (_, files, expected) => {
   const layers = valuesLayers(files, "chart");
   expect(layers.map((list) => list.map((file) => files.indexOf(file)))).toEqual(expected);
+});
+
+it.each([
+  ["values.yaml", "values-prod.yaml", true],
+  ["values-prod.yaml", "values-prod-eu.yaml", true],
+  ["envs/common/values.yaml", "envs/prod/values.yaml", true],
+  ["prod/common.yaml", "prod/web.yaml", true],
+  ["values.yaml", undefined, true],
+  ["envs/prod/values.yaml", undefined, false],
+  ["envs/prod/values.yaml", "envs/prod/secrets.yaml", false],
+  ["values-prod.yaml", "image-tag.yaml", false],
+  ["values.yaml", "secrets.yaml", false],
+])("by its name, %s also serves releases that lack %s: %s", (file, later, expected) => {
+  expect(isBaseOf(file, later)).toBe(expected);
 });

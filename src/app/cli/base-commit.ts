@@ -2,8 +2,7 @@
  * Prepares `check --base`. The commit is exported below a temporary folder at the absolute path of the work tree, so
  * that a relative path means the same in both, wherever the current folder is.
  */
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { valueAt } from "../../base/units/plain-data.js";
 import { CONFIG_NAMES } from "../../check/open-check.js";
@@ -13,6 +12,7 @@ import { fileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { remotesOf } from "../../repository/checkout.js";
+import { TemporaryFolder } from "../../repository/render/temporary-folder.js";
 import type { OpenBase } from "../experiments/check-base.js";
 import { exportCommit, isInside, mergeBase, workTreeOf } from "./git.js";
 
@@ -32,7 +32,8 @@ export function baseCommit(ref: string, paths: readonly string[], warn: Warn): O
     ]);
   const commit = mergeBase(root, ref);
   return async (work) => {
-    const temporary = realpathSync(mkdtempSync(join(tmpdir(), "seatrial-base-")));
+    const folder = new TemporaryFolder("seatrial-base-");
+    const temporary = folder.path;
     const copyOf = (path: string): string => join(temporary, resolve(path).replace(/^(\w):/, "$1"));
     const pathOf = (path: string): string => {
       // Settings and values from outside the repository apply to both versions.
@@ -56,7 +57,7 @@ export function baseCommit(ref: string, paths: readonly string[], warn: Warn): O
       const reason = error.message.replaceAll(temporary, "");
       throw new BadInput([`--base: the commit could not be written to a temporary folder (${reason})`]);
     } finally {
-      rmSync(temporary, { recursive: true, force: true });
+      folder.remove();
     }
   };
 }

@@ -14,7 +14,7 @@ import { PRODUCTION } from "../../base/check/production-name.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import type { ChartSource } from "../types.js";
 import { chartDefaults, INCOMPLETE, releaseName, valuesFilesOf } from "./chart-roots.js";
-import { ENVIRONMENTS_FOLDER, environmentOfValues } from "./names.js";
+import { ENVIRONMENTS_FOLDER, environmentOfPath, environmentOfValues, isSameEnvironment } from "./names.js";
 import type { FoundFolder, Scan } from "./scan.js";
 import { isQualifier } from "./stages.js";
 import { isInside } from "./walk.js";
@@ -60,6 +60,20 @@ export function valuesLayers(files: readonly string[], chart: string): string[][
       ...files.filter((base) => isBeneath(base, file)).sort((a, b) => rankOf(a) - rankOf(b)),
       file,
     ]);
+}
+
+/**
+ * Whether the names say that other releases share a values file, because a later one is for fewer of them. values.yaml is a
+ * base of values-prod.yaml, and that of values-prod-eu.yaml. But prod/values.yaml is no base of prod/images.yaml. `later`
+ * is undefined for the values in a deployer.
+ */
+export function isBaseOf(file: string, later: string | undefined): boolean {
+  const stage = environmentOfPath(file);
+  if (COMMON_NAME.test(stage ?? "") || wordsOf(posix.basename(file)).some((word) => COMMON_NAME.test(word)))
+    return true;
+  if (later === undefined) return stage === undefined;
+  const added = wordsOf(later).filter((word) => !wordsOf(file).includes(word));
+  return !isSameEnvironment(stage, environmentOfPath(later) ?? stage) || added.some(isQualifier);
 }
 
 function isBaseInFolder(base: string, file: string, chart: string): boolean {

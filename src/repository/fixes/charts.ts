@@ -2,6 +2,7 @@
 import { isDeepEqual, textAt, valueAt } from "../../base/units/plain-data.js";
 import { listText } from "../../base/words.js";
 import { formatPath } from "../../kube/read/field.js";
+import { isBaseOf } from "../discovery/values-layers.js";
 import type { ChartSource, Release } from "../types.js";
 import { REPLICA_NAMES, relatedValues } from "./chart-candidates.js";
 import { type Assignment, findValues, type OwnBudget } from "./chart-probes.js";
@@ -34,7 +35,7 @@ export async function traceChart(
         : noValueText(need, context.files.text(need.document.file) ?? "");
       return [need, () => ({ routes: [], obstacle })];
     }
-    const excluded = setsMinAvailable(need) ? layersBelowReplicas(layers) : [];
+    const excluded = setsMinAvailable(need) ? layersBelowReplicas(layers, context) : [];
     const parts = assignments.map((one) => traceValue(one, layers, excluded, context, upward));
     return [need, (known) => together(parts.map((part) => part(known)))];
   });
@@ -66,12 +67,18 @@ function setsMinAvailable({ path, value, isNewObject }: Need): boolean {
  * Returns the layers below the last one that sets replicas. Other releases read them with fewer replicas, so a
  * `minAvailable` there could block their drains. The release's last own values are exempt, since only `--set` follows.
  */
-function layersBelowReplicas(layers: readonly Layer[]): Layer[] {
+function layersBelowReplicas(layers: readonly Layer[], context: TraceContext): Layer[] {
   const index = layers.findLastIndex(({ data }) =>
     entriesBelow(data).some(({ path }) => REPLICA_NAMES.test(String(path.at(-1)))),
   );
-  const lastOwn = layers.findLast((layer) => !("assignment" in layer) && !layer.isDefault);
+  const lastOwn = layers.findLast((layer) => takesNewValues(layer, context));
   return layers.slice(0, Math.max(0, index)).filter((layer) => layer !== lastOwn);
+}
+
+/** A file that Git ignores or that is encrypted is for secrets, and a Secret's values are written nowhere. */
+function takesNewValues(layer: Layer, { files }: TraceContext): boolean {
+  if (layer.type === "inline") return layer.writtenIn !== undefined;
+  return layer.type === "file" && !layer.isDefault && files.whyHidden(layer.file) === undefined;
 }
 
 /** The value is not written to the `excluded` layers. */
@@ -94,16 +101,17 @@ function traceValue(
     const document = layer.type === "inline" ? layer.writtenIn?.document : undefined;
     return context.originInScenario && document && context.releaseOf(document) === undefined;
   });
-  const own = above.filter(
-    (layer) => !("assignment" in layer) && !layer.isDefault && !inScenario.includes(layer),
-  );
+  const own = above.filter((layer) => takesNewValues(layer, context) && !inScenario.includes(layer));
   const isInUse = ({ type, data }: Layer): boolean => type === "file" || !isEmpty(data);
   // The chart's values.yaml also has readers that the check does not know, such as the users of a published chart.
   const isShared = (layer: Layer): boolean =>
     layer.type === "file" &&
     (layer.isDefault === true
       ? !context.files.isChecked(layer.file) || (own.some(isInUse) && context.readersOf(layer.file) < 2)
-      : !context.files.isChecked(layer.file) && own.some(isInUse));
+      : !context.files.isChecked(layer.file) &&
+        own
+          .filter(isInUse)
+          .some((later) => isBaseOf(layer.file, later.type === "file" ? later.file : undefined)));
   const first = decider ?? (own.some(isInUse) ? undefined : layers.find(({ isDefault }) => isDefault));
   const order = [
     ...(first === undefined || (isShared(first) && own.length > 0) ? [] : [first]),

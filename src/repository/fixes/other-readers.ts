@@ -1,7 +1,7 @@
 /**
  * Finds the files of a scenario's source that also serve environments which the scenario does not simulate.
  *
- * The writer edits no base and no earlier values file of a source that the user names. Three cases are left, which only a search
+ * The writer edits no base of a source that the user names, nor a values file that is named like one. Three cases are left, which only a search
  * of the repository shows:
  * - Production has only a values.yaml, on which values-staging.yaml or an umbrella chart builds.
  * - The kustomization that the scenario names is itself the base of another environment.

@@ -3,8 +3,10 @@ import { posix } from "node:path";
 import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../base/units/text.js";
+import { formatPath } from "../../kube/read/field.js";
 import { generatedMarkOf } from "../../kube/read/generated-text.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
+import { isEncryptedDocument } from "../../kube/read/sops.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { WrittenObjects } from "../../remedies/manifests/edits.js";
@@ -16,6 +18,7 @@ import type { EditedTexts } from "../types.js";
 import { deepValue, identityOf, parsed, stringDepth, withDeepValue } from "./data.js";
 import { nameOf } from "./differences.js";
 import { generatedText } from "./generated-files.js";
+import type { HiddenBy } from "./hidden-files.js";
 import { patchOf } from "./kustomize-patches.js";
 import type { Origin, Place, Spot, Write } from "./origins.js";
 
@@ -28,6 +31,7 @@ export interface Edited {
 
 export class SourceFiles {
   readonly #disk: Disk;
+  readonly #hiddenBy: HiddenBy;
   readonly #options: EditOptions;
   readonly #checked: readonly string[];
   readonly #blocked: readonly Blocked[];
@@ -36,7 +40,7 @@ export class SourceFiles {
 
   /** `checked` has the paths whose readers are all known. `earlier` are edits that are not on the disk yet. */
   constructor(
-    disk: Disk,
+    { disk, hiddenBy }: { readonly disk: Disk; readonly hiddenBy: HiddenBy },
     checked: readonly string[],
     blocked: readonly Blocked[],
     earlier: EditedTexts,
@@ -44,6 +48,7 @@ export class SourceFiles {
   ) {
     this.#options = options;
     this.#disk = disk;
+    this.#hiddenBy = hiddenBy;
     this.#blocked = blocked;
     this.#earlier = new Map([...earlier].map(([path, text]) => [disk.locate(path), text]));
     this.#checked = checked.flatMap((path) => disk.locate(path) ?? []);
@@ -70,6 +75,12 @@ export class SourceFiles {
   isChecked(file: string): boolean {
     const real = this.#disk.locate(file);
     return real !== undefined && this.#checked.some((path) => isInside(real, path));
+  }
+
+  /** Says why a change to the file could not be committed or reviewed, as in "Git ignores". It is undefined for most files. */
+  whyHidden(file: string, document = 0): string | undefined {
+    if (isEncryptedDocument(this.documents(file)[document]?.data)) return "SOPS encrypts";
+    return this.#hiddenBy(this.canonical(file));
   }
 
   /** Returns where the file has the object that a document was read or derived from. A template has none. */
@@ -113,6 +124,12 @@ export class SourceFiles {
     const text = this.text(file) ?? "";
     const generated = this.documents(file)[document]?.generated ?? generatedMarkOf(file, text);
     if (generated !== undefined) return { place, routes: [], obstacle: generatedText(file, generated) };
+    const hidden = this.whyHidden(file, document);
+    if (hidden !== undefined) {
+      const field = write.op === "set" ? formatPath(write.path) : "it";
+      const obstacle = `${hidden} ${file}, so it is not edited. Change ${field} there, or move it to a plain file in Git.`;
+      return { place, routes: [], obstacle };
+    }
     const reader = this.#blockedReader(file);
     if (reader !== undefined) {
       const { kind, name } = nameOf(reader.document.data);

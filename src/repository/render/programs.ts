@@ -1,14 +1,15 @@
 /**
- * Runs helm, kustomize and kubectl. A program never sees the repository: it runs without a shell in a temporary folder
+ * Runs helm, kustomize and kubectl, and asks Git. A program that renders never sees the repository: it runs without a shell in a temporary folder
  * that holds only the files that it is given, and without the user's cluster, plugins and credentials.
  */
-import { execFile } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
-import { availableParallelism, homedir, tmpdir } from "node:os";
+import { availableParallelism, homedir } from "node:os";
 import { delimiter, dirname, isAbsolute, join } from "node:path";
 import { attempt } from "../../kube/read/files.js";
 import { RenderFailure } from "./failure.js";
 import { isInside, remembered } from "./repository-files.js";
+import { TemporaryFolder } from "./temporary-folder.js";
 
 export type Program = "helm" | "kustomize" | "kubectl";
 
@@ -42,7 +43,7 @@ export class Programs {
   readonly #timeLimitSeconds: number;
   readonly #closing = new AbortController();
   readonly #signal: AbortSignal | undefined;
-  readonly #folders = new Set<string>();
+  readonly #folders = new Set<TemporaryFolder>();
   readonly #waiting: (() => void)[] = [];
   #freeCores = availableParallelism();
 
@@ -66,15 +67,17 @@ export class Programs {
   ): Promise<ProgramResult> {
     if (this.#freeCores > 0) this.#freeCores--;
     else await new Promise<void>((start) => this.#waiting.push(start));
-    let folder: string | undefined;
+    let folder: TemporaryFolder | undefined;
     try {
-      const signal = AbortSignal.any([this.#closing.signal, ...(this.#signal ? [this.#signal] : [])]);
-      signal.throwIfAborted();
-      folder = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "seatrial-render-")));
+      const stopped = AbortSignal.any([this.#closing.signal, ...(this.#signal ? [this.#signal] : [])]);
+      stopped.throwIfAborted();
+      folder = new TemporaryFolder("seatrial-render-");
       this.#folders.add(folder);
-      const cwd = join(folder, "work");
+      const signal = AbortSignal.any([stopped, folder.removing]);
+      const cwd = join(folder.path, "work");
       writeStage(stage, cwd);
-      const result = await this.#execute(program, args, cwd, this.#environment(folder, downloads), signal);
+      const environment = this.#environment(folder.path, downloads);
+      const result = await this.#execute(program, args, cwd, environment, signal);
       signal.throwIfAborted();
       const [name] = downloads ? fs.readdirSync(cwd) : [];
       return name === undefined ? result : { ...result, download: fs.readFileSync(join(cwd, name)) };
@@ -140,10 +143,19 @@ export class Programs {
     };
   }
 
-  #remove(folder: string): void {
-    attempt(() => fs.rmSync(folder, { recursive: true, force: true }));
+  #remove(folder: TemporaryFolder): void {
+    folder.remove();
     this.#folders.delete(folder);
   }
+}
+
+/** Asks Git about the checkout at `root`. The answer is "" if Git has none, or is not installed. */
+export function askGit(root: string, args: readonly string[]): string {
+  // In a hook, these variables would make Git ignore the folder.
+  const { GIT_DIR, GIT_WORK_TREE, GIT_INDEX_FILE, ...inherited } = process.env;
+  const env = { ...inherited, PATH: trustedPath(root).join(delimiter) };
+  const flags = ["-C", root, "-c", "core.fsmonitor="];
+  return spawnSync("git", [...flags, ...args], { env, encoding: "utf8" }).stdout ?? "";
 }
 
 /** Leaves out the folders that a pull request can fill. npx adds the repository's node_modules/.bin to the PATH. */

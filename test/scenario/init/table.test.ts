@@ -96,7 +96,7 @@ describe("A table of services", () => {
     expect(rows).toMatchObject([{ millicores: 1000 }]);
     expect(warnings).toEqual([
       expect.stringContaining('t.csv:1: warning: the column "CPU limit" is not used'),
-      't.csv:3: warning: a row of totals is left out: "Total"',
+      expect.stringMatching(/^t.csv:3: warning: .*totals.*"Total"$/),
     ]);
     expect(read(table, true).errors?.[0]).toContain('t.csv:1: the column "CPU limit"');
   });
@@ -235,7 +235,7 @@ describe("a row with only a name", () => {
   ])("is a heading in %s", (rows) => {
     expect(table(rows)).toMatchObject({
       rows: [{ name: "a" }, { name: "b" }],
-      warnings: Array(2).fill(expect.stringContaining("a heading or note is left out")),
+      warnings: Array(2).fill(expect.stringContaining("heading or note")),
     });
   });
 

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -361,6 +362,64 @@ spec: {sources: [{chart: chart, values: [common.yaml, own.yaml], set: {password:
     expect(findings[0]?.fix?.obstacle).toContain("topologySpreadConstraints");
     expect(findings[0]?.fix?.obstacle).toMatchSnapshot();
     expect(texts).toEqual({});
+  });
+});
+
+describe.skipIf(!isOnPath("helm") || !isOnPath("git"))("a fix for a chart with several values files", () => {
+  const SOPS = 'password: "ENC[AES256_GCM,data:AA==,type:str]"\nsops: {mac: x, version: 3.9.0}\n';
+  const FILES = ["prod/values.yaml", "prod/images.yaml", "prod/secrets.yaml"];
+  const FLUX = {
+    "prod/kustomization.yaml": `resources: [release.yaml]
+generatorOptions: {disableNameSuffixHash: true}
+configMapGenerator: [{name: a, files: [values.yaml]}, {name: b, files: [values.yaml=secrets.yaml]}]
+`,
+    "prod/release.yaml": `apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web}
+spec:
+  chart: {spec: {chart: chart, sourceRef: {kind: GitRepository, name: flux-system}}}
+  valuesFrom: [{kind: ConfigMap, name: a}, {kind: ConfigMap, name: b}]
+`,
+  };
+  const ARGO = { "apps/web.yaml": `${argo("")}      valueFiles: [/${FILES.join(", /")}]\n` };
+
+  async function planned(files: Files, paths: string[]) {
+    const { root, plan } = checker({
+      ...chart(NEEDS_REPLICA),
+      ".gitignore": "secrets.yaml\n",
+      "prod/values.yaml": "retries: 2\n",
+      "prod/images.yaml": "tag: a\n",
+      "prod/secrets.yaml": "password: a\n",
+      ...files,
+    });
+    execFileSync("git", ["init", "--quiet"], { cwd: root });
+    return plan(paths[0] === "chart" ? { values: FILES } : {}, paths);
+  }
+
+  it.each<[string, Files, string, string]>([
+    ["the file that decides the value", { "prod/values.yaml": "size: 1\n" }, "chart", "prod/values.yaml"],
+    ["the last file that Git does not ignore", {}, "chart", "prod/images.yaml"],
+    ["the last plain file", { ".gitignore": "", "prod/secrets.yaml": SOPS }, "chart", "prod/images.yaml"],
+    [
+      "the deciding file of Argo CD",
+      { ...ARGO, "prod/values.yaml": "size: 1\n" },
+      "apps",
+      "prod/values.yaml",
+    ],
+    ["the last file of Flux that Git does not ignore", FLUX, "prod", "prod/values.yaml"],
+  ])("edits %s", async (_, files, path, expected) => {
+    const { texts } = await planned(files, [path]);
+    expect(texts).toEqual({ [expected]: expect.stringContaining("size: 2") });
+  });
+
+  it.each<[string, Files]>([
+    ["ignored", { "prod/secrets.yaml": "size: 1\n" }],
+    ["encrypted", { ".gitignore": "", "prod/secrets.yaml": `size: 1\n${SOPS}` }],
+  ])("edits nothing if the deciding file is %s, and names it", async (_, files) => {
+    const { texts, findings } = await planned({ ...files, "prod/values.yaml": "size: 1\n" }, ["chart"]);
+    expect(texts).toEqual({});
+    expect(findings[0]?.fix?.obstacle).toContain("prod/secrets.yaml");
+    expect(findings[0]?.fix?.obstacle).toMatchSnapshot();
   });
 });
 
