@@ -3,8 +3,10 @@
 import { parseQuantity } from "../../base/units/quantity.js";
 import { kubernetesJob } from "../../experiments/execution/job/kubernetes.js";
 import type { ClusterJobOptions } from "../../experiments/execution/job/options.js";
+import { refuseLargeInputs } from "../../experiments/execution/job/packed-inputs.js";
 import { slurmScript } from "../../experiments/execution/job/slurm.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
+import { readTextsOf } from "./job-copies.js";
 import { withoutRendering } from "./job-inputs.js";
 import { openExperiment } from "./open.js";
 
@@ -28,15 +30,18 @@ export async function clusterJob(names: readonly string[], options: ClusterJobOp
   for (const line of [...experiment.warnings, ...optionWarnings(options)]) options.onWarning?.(line);
   const { source } = experiment;
   const isPacked = options.on !== "slurm" && options.filesClaim === undefined;
-  if (source.isRendered && isPacked)
-    return kubernetesJob({ ...experiment, source: await withoutRendering(source) }, options);
+  if (isPacked) {
+    const packed = source.isRendered ? await withoutRendering(source) : source;
+    refuseLargeInputs(packed);
+    return kubernetesJob({ ...experiment, source: packed }, options, await readTextsOf(packed));
+  }
   if (source.isRendered)
     options.onWarning?.(
       "warning: each task renders the charts and overlays, so it needs helm or kustomize on its PATH",
     );
   return options.on === "slurm"
     ? slurmScript(names, experiment, options)
-    : kubernetesJob(experiment, options);
+    : kubernetesJob(experiment, options, new Map());
 }
 
 function nameErrors(names: readonly string[]): string[] {

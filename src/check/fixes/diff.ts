@@ -1,6 +1,6 @@
 /**
  * Shows the edits of `--fix` as a unified diff. The rest of a manifest can hold credentials, so the diff has no context
- * lines, and a changed line in flow style shows only the words of the fields that are simulated.
+ * lines, and a changed line shows only the words of the fields that are simulated.
  */
 import { structuredPatch } from "diff";
 import { decodeText } from "../../base/units/text.js";
@@ -12,8 +12,8 @@ import { WrittenObjects } from "../../remedies/manifests/edits.js";
 import type { EditedFile } from "../../remedies/manifests/in-place.js";
 import { rangeText } from "../../remedies/patch/unified-diff.js";
 
-/** The dash of a list item, the line between two documents, and the start of a literal block. */
-const MARKERS = ["-", "---", "|"];
+/** The dash of a list item, the line between two documents, and the start of a literal block or a comment. */
+const MARKERS = ["-", "---", "|", "#"];
 
 export function diffText(files: readonly EditedFile[]): string {
   return files.flatMap(diffLines).join("\n");
@@ -46,9 +46,7 @@ function simulatedWords(text: string): string[] {
   return objects.flatMap(({ manifest }) => wordsOf(reducedManifest(manifest)));
 }
 
-/** A comment is kept only after allowed words, because a `#` can also be part of a quoted credential. */
+/** A comment is not read, so it has no allowed words of its own. */
 function masked(line: string, allowed: ReadonlySet<string>): string {
-  const [code = ""] = line.split(/(?:^|\s)#/, 1);
-  const isPlain = (code.match(WORD) ?? []).every((word) => allowed.has(word));
-  return isPlain ? line : line.replace(WORD, (word) => (allowed.has(word) ? word : "***"));
+  return line.replace(WORD, (word) => (allowed.has(word) ? word : "***"));
 }

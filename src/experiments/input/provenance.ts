@@ -20,6 +20,7 @@ import type { ExperimentInputs } from "../results/csv.js";
 import type { recorded } from "./files.js";
 import type { OpenedScenario } from "./open-scenario.js";
 import type { ExperimentInputOptions } from "./options.js";
+import { originalHash } from "./original-hashes.js";
 
 export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events" | "nodes" | "until">;
 
@@ -233,7 +234,7 @@ function pathFrom(folder: string, path: string): string {
   return (isAbsolute(inside) ? path : inside || ".").replaceAll("\\", "/");
 }
 
-/** The SHA-256 of the file as `sha256sum` prints it, or null if it is not a regular file. */
+/** The SHA-256 of the file as `sha256sum` prints it, or of the original of a job's copy. It is null if it is not a regular file. */
 function hashOf(path: string, from: FileSource): string | null {
   const text = path === "-" || from.isUnwritten?.(path) ? from.readFile(path) : undefined;
   if (text !== undefined) return hashOfText(text);
@@ -243,7 +244,7 @@ function hashOf(path: string, from: FileSource): string | null {
   if (name === undefined) return null;
   const hash = createHash("sha256");
   for (const chunk of chunksOf(name)) hash.update(chunk);
-  return hash.digest("hex");
+  return originalHash(name, hash.digest("hex"));
 }
 
 function definitionOf(

@@ -1,41 +1,31 @@
 /**
- * Decides what a patch may show. As in a reduced copy, any text of a manifest that is not simulated may be a credential.
- * But a remedy can edit such a text, like a variable with a store's settings. Its changed lines may be shown if they
- * hold nothing but plain settings.
+ * Decides what a patch may show. Its context has only lines of which everything is read (reduce/unread-text.ts), so it has no
+ * comment, and no value that a reduced copy lacks.
  *
- * A comment can hold a field or an argument that was commented out. If it could hold any value, it is no line of context.
- * A line that must change is held back only if its comment looks like a credential, so `replicas: 1 # TODO: raise` is patched.
+ * A line that must change is shown whole, because Git needs it. A remedy can edit a text that is not simulated, like a variable
+ * with a store's settings, if its changed lines hold nothing but plain settings. `replicas: 1 # TODO: raise` is patched too, but
+ * a line whose comment speaks of a credential is not.
  */
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
+import { valueAt } from "../../base/units/plain-data.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { Problems } from "../../kube/read/problems.js";
 import { reducedMetalLbObject } from "../../kube/read/reduce/address-announcers.js";
 import { reducedManifest } from "../../kube/read/reduce/reduce.js";
+import { COMMENT, type WrittenScalar, writtenScalars } from "../../kube/read/reduce/unread-text.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
-import { lineAndColumn, splitDocuments } from "../../kube/read/yaml-parts.js";
-import { readManifestYaml } from "../../kube/read/yaml-reader.js";
-import { scalarSpans } from "../../kube/read/yaml-spans.js";
+import { lineAndColumn } from "../../kube/read/yaml-parts.js";
 
 /** The numbers of the lines that a patch must not show. They start at 1. */
 export interface PrivateLines {
   readonly asContext: ReadonlySet<number>;
   readonly ifChanged: ReadonlySet<number>;
-  /** Those of `asContext` that are shown all the same if a hunk has no other line to end with. */
-  readonly unlessNeeded?: ReadonlySet<number>;
 }
 
 /** Anything between white space, quotes and the punctuation of YAML. */
 export const WORD = /[^\s"'{}[\],:]+/g;
 const CREDENTIAL_NAME = /auth|credential|key|pass|pwd|secret|token/i;
-/** A comment with a credential's name or flag, a variable that is commented out, or a URL with a user. */
+/** A comment about a password, or with a credential's name or flag, a variable that is commented out, or a URL with a user. */
 const PRIVATE_COMMENT =
-  /(?:^|\s)#.*(?:(?:auth|credential|key|pass|pwd|secret|token|value|密码)\w*["']?\s*[:=：]|--[\w-]*(?:pass|pwd|secret|token|key)\w*["', ]+\S|:\/\/\S*@)/i;
-/** Kubernetes also reads a comment that directly follows a quote or a bracket. */
-const COMMENT_START = /(?:^|[\s"'\]},])#/;
-/** An equals sign or a colon of either width, or a flag such as `--password` or `-p`. */
-const VALUE_SIGN = /[=＝:：]|(?<![\p{L}\p{N}-])--?\p{L}/u;
-/** A list item or an indented text, which can be the value of the comment line above it. */
-const CONTINUED_COMMENT = /^\s*#+(?:\s*-\s|\s{2,}\S)/;
+  /passw|pwd|\bpw\b|credential|密码|(?:auth|key|pass|secret|token|value)\w*["']?\s*[:=：]|--[\w-]*(?:pass|secret|token|key)\w*["', ]+\S|:\/\/\S*@/i;
 /** A short word, which can follow a name, as in `synchronous_mode: true` or `--min-replicas-to-write 1`. */
 const PLAIN_SETTING = /^[\s"'|>+-]*(?:[\w.-]+\s*[:= ]\s*)?["']?[\w.-]{0,24}["'\s]*$/;
 /** Its words are the name of a master, its host, its port and the quorum. */
@@ -48,16 +38,18 @@ const PLAIN_PATH = /^(?:path|mountPath) \/[a-z/._-]*$/;
 export function privateLines(file: string, edited: ReadonlySet<unknown>): PrivateLines {
   const text = file.replace(/^\uFEFF/, "");
   const { asContext, ifChanged } = privateComments(text);
-  for (const part of splitDocuments(text)) {
-    const data = readManifestYaml(part.text, "", new Problems())[0]?.data;
-    const reduced = new Map<Mapping, Mapping>();
-    for (const { path, start, end } of scalarSpans(part.text)) {
-      if (!isPrivate(data, path, reduced)) continue;
-      const first = part.firstLine + lineAndColumn(part.text, start).line;
-      for (const [index, line] of part.text.slice(start, end).trimEnd().split("\n").entries()) {
-        asContext.add(first + index);
-        if (!edited.has(valueAt(data, path)) || !hasOnlySettings(line)) ifChanged.add(first + index);
-      }
+  for (const scalar of writtenScalars(text, (object) => [
+    reducedManifest(object),
+    reducedMetalLbObject(object),
+  ])) {
+    if (scalar.isRead || holdsNoValue(scalar)) continue;
+    const { path, value, start, end } = scalar;
+    const first = lineAndColumn(text, start).line;
+    const isPlain =
+      typeof value === "number" ? !namesCredential(path) : PLAIN_PATH.test(`${path.at(-1)} ${value}`);
+    for (const [index, line] of text.slice(start, end).trimEnd().split("\n").entries()) {
+      asContext.add(first + index);
+      if (!isPlain && !(edited.has(value) && hasOnlySettings(line))) ifChanged.add(first + index);
     }
   }
   return { asContext, ifChanged };
@@ -67,9 +59,10 @@ export function privateLines(file: string, edited: ReadonlySet<unknown>): Privat
 export function privateComments(text: string): Record<"asContext" | "ifChanged", Set<number>> {
   const [asContext, ifChanged] = [new Set<number>(), new Set<number>()];
   for (const [index, line] of text.split("\n").entries()) {
-    if (PRIVATE_COMMENT.test(line)) ifChanged.add(index + 1);
-    if (hasCommentWithValue(line) || (asContext.has(index) && CONTINUED_COMMENT.test(line)))
-      asContext.add(index + 1);
+    const [comment] = line.match(COMMENT) ?? [];
+    if (comment === undefined) continue;
+    asContext.add(index + 1);
+    if (PRIVATE_COMMENT.test(comment)) ifChanged.add(index + 1);
   }
   return { asContext, ifChanged };
 }
@@ -98,11 +91,6 @@ export function shownValue(manifest: Mapping, path: YamlPath): unknown {
   return valueAt(reducedMetalLbObject(manifest) ?? reducedManifest(manifest), path) ?? "***";
 }
 
-function hasCommentWithValue(line: string): boolean {
-  const start = line.search(COMMENT_START);
-  return start >= 0 && VALUE_SIGN.test(line.slice(start));
-}
-
 function hasOnlySettings(text: string): boolean {
   return (
     !CREDENTIAL_NAME.test(text) &&
@@ -110,21 +98,12 @@ function hasOnlySettings(text: string): boolean {
   );
 }
 
-/** `reduced` is a cache of the reduced objects. */
-function isPrivate(data: unknown, path: YamlPath, reduced: Map<Mapping, Mapping>): boolean {
-  const [key, value] = [String(path.at(-1)), valueAt(data, path)];
-  // The values of a chart, in an entry of a scenario's `workload.manifests`.
-  if (path.some((step, depth) => step === "set" && path[depth - 2] === "manifests")) return true;
-  if (REFERENCE.test(`${path.at(-2)}.${key}`) || PLAIN_PATH.test(`${key} ${value}`)) return false;
-  if (typeof value !== "string" && value !== undefined && !CREDENTIAL_NAME.test(key)) return false;
-  const depth = path.findIndex((_, at) => {
-    const isObject = at === 0 || path[at - 2] === "objects" || path[at - 2] === "items";
-    return isObject && !/^Scenario$|List$/.test(String(valueAt(data, [...path.slice(0, at), "kind"])));
-  });
-  if (depth < 0) return false;
-  const object = valueAt(data, path.slice(0, depth));
-  if (!isMapping(object) || value === undefined) return true;
-  if (!reduced.has(object)) reduced.set(object, reducedManifest(object));
-  const kept = [reduced.get(object), reducedMetalLbObject(object)];
-  return kept.every((copy) => valueAt(copy, path.slice(depth)) !== value);
+/** A switch is too short for a credential, and a reference only names one. */
+function holdsNoValue({ path, value }: WrittenScalar): boolean {
+  return typeof value === "boolean" || value === null || REFERENCE.test(`${path.at(-2)}.${path.at(-1)}`);
+}
+
+/** The values of a chart, in the `set` of a scenario, can have any name. */
+function namesCredential(path: YamlPath): boolean {
+  return CREDENTIAL_NAME.test(String(path.at(-1))) || path.includes("set");
 }

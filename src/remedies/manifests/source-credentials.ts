@@ -5,8 +5,6 @@
  *
  * For example, `pullPolicy: IfNotPresent` and `replicaCount: 2` are shown. `dsn: postgres://app:s3cret@db` is not, and neither is
  * `password: web`, although a Deployment has that name.
- *
- * Plain `git apply` needs a line of context after each change. A usual setting such as `logLevel: info` may be that line.
  */
 import { textAt } from "../../base/units/plain-data.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
@@ -31,13 +29,6 @@ const STRUCTURE =
 const PATCH_SYNTAX = /^\s*(?:#|path: \/[\w/~.-]+\s*$)/;
 /** The start of a line of YAML inside a string, as in an inline patch. */
 const INNER_KEY = /^[\s-]*([\w$./-]+):(?:\s|$)/;
-/** One field with at most one word, which can be commented out. */
-const SETTING = /^[\s#-]*([\w.-]+):(?:\s+["']?([\w./:-]*|\{\}|\[\])["']?)?\s*$/;
-/** The ends of the names of usual settings, whose values are no credentials. */
-const USUAL_NAME =
-  /(?:level|format|image|registry|repository|tag|version|policy|(?<!user)name|namespace|override|type|mode|strategy|architecture|class|environment|region|zone|domain|host|port|cpu|memory|size|seconds|timeout|interval|operator|effect)$/i;
-const DOCUMENTATION_LINK =
-  /(?:\w+:\s+)?https:\/\/(?:kubernetes\.io|helm\.sh|github\.com)\/[\w/.#-]*(?=[\s)]|$)/g;
 
 /** Returns the words of the objects that are simulated, or that only name an item of a list, such as a variable. */
 export function publicWordsOf(objects: readonly Mapping[]): string[] {
@@ -56,9 +47,6 @@ export function privateSourceLines(publicWords: ReadonlySet<string>): (text: str
     const text = file.replace(/^\uFEFF/, "");
     const { asContext, ifChanged } = privateComments(text);
     const inManifest = privateLines(text, new Set());
-    const unlessNeeded = new Set(
-      text.split("\n").flatMap((line, index) => (isUsualLine(line, isPublic) ? index + 1 : [])),
-    );
     for (const part of splitDocuments(text)) {
       const data = readManifestYaml(part.text, "", new Problems())[0]?.data;
       const kind = textAt(data, "kind");
@@ -79,26 +67,11 @@ export function privateSourceLines(publicWords: ReadonlySet<string>): (text: str
           if (isShown) continue;
           asContext.add(first + index);
           ifChanged.add(first + index);
-          if (lines.length > 1 || kind === "Secret" || hasCredentialName(path))
-            unlessNeeded.delete(first + index);
         }
       }
     }
-    return { asContext, ifChanged, unlessNeeded };
+    return { asContext, ifChanged };
   };
-}
-
-/** Whether it is a usual setting, or a comment that could hold a value only because it has a link. */
-function isUsualLine(line: string, isPublic: (word: string) => boolean): boolean {
-  const [, name, value = ""] = SETTING.exec(line) ?? [];
-  const prose = line.replace(DOCUMENTATION_LINK, "");
-  if (prose !== line && /^\s*#/.test(prose))
-    return !CREDENTIAL_NAME.test(prose) && privateComments(prose).asContext.size === 0;
-  return (
-    name !== undefined &&
-    !CREDENTIAL_NAME.test(name) &&
-    (USUAL_NAME.test(name) || wordsOf(value).every(isPublic))
-  );
 }
 
 /** The URL of a remote base can have a token, and has several words. */

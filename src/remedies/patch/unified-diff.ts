@@ -22,8 +22,6 @@ interface FileLine {
   readonly text: string;
   readonly isPrivateAsContext: boolean;
   readonly isPrivateIfChanged: boolean;
-  /** Set if it may end a hunk although it is private as context. */
-  readonly mayEndHunk?: boolean;
 }
 
 interface MarkedLine extends FileLine {
@@ -48,7 +46,6 @@ export function unifiedDiff(
   for (const [index, { mark, isPrivateIfChanged }] of lines.entries()) {
     if (mark === " ") continue;
     if (isPrivateIfChanged) return undefined;
-    if (lines[index + 1]?.mayEndHunk) isShown[index + 1] = true;
     for (const step of [-1, 1]) {
       for (let at = index + step; Math.abs(at - index) <= CONTEXT_LINES; at += step) {
         const line = lines[at];
@@ -87,12 +84,11 @@ function linesOf(bytes: Uint8Array, privateIn: (text: string) => PrivateLines): 
   // For Git, a byte order mark is part of the first line.
   const hasMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
   const whole = (hasMark ? "\uFEFF" : "") + decodeText(bytes);
-  const { asContext, ifChanged, unlessNeeded } = privateIn(whole);
+  const { asContext, ifChanged } = privateIn(whole);
   return whole.split(/(?<=\n)/).map((text, index) => ({
     text,
     isPrivateAsContext: asContext.has(index + 1),
     isPrivateIfChanged: ifChanged.has(index + 1),
-    mayEndHunk: unlessNeeded?.has(index + 1) === true,
   }));
 }
 

@@ -21,11 +21,12 @@ spec:
   objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]
   replications: 2
 `;
-/** About 400 kB that compress poorly, so that one ConfigMap would be too large for `kubectl apply`. */
-const PADDING = Array.from(
-  { length: 4500 },
-  (_, line) => `# ${createHash("sha512").update(String(line)).digest("base64")} é\n`,
-).join("");
+/** About 300 kB of names that compress poorly, so that one ConfigMap would be too large for `kubectl apply`. */
+const PADDING = `---\napiVersion: v1\nkind: ConfigMap\nmetadata: { name: padding }\ndata:\n${Array.from(
+  { length: 1300 },
+  (_, line) =>
+    `  k${createHash("shake256", { outputLength: 180 }).update(String(line)).digest("base64url")}: ""\n`,
+).join("")}`;
 
 /** Stands in for `node main.js COMMAND … --out FOLDER`. */
 const MOCK_NODE = `[ "$2" = --version ] && exec echo ${VERSION}
@@ -50,7 +51,7 @@ beforeAll(async () => {
     "--cpus=1",
     "--image=example/seatrial",
   );
-  expect(job).toMatchObject({ code: 0, stderr: "" });
+  expect(job).toMatchObject({ code: 0, stderr: expect.stringMatching(/^.* 1 ConfigMap\n$/) });
   manifests = job.stdout;
 });
 afterAll(() => workspace.remove());

@@ -1,4 +1,5 @@
 /** Puts a marker into every free-text field of generated manifests that the simulation does not need. */
+import { gunzipSync } from "node:zlib";
 import { isMapping } from "../../../src/base/units/plain-data.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import {
@@ -14,6 +15,17 @@ export type Manifest = Record<string, unknown>;
 export const MARKER = "m4rk3r";
 /** A password of digits is a number in YAML. */
 export const NUMERIC_MARKER = 7_340_091_827;
+
+/** Returns the markers in a text, also those in base64 and in compressed data, as reports and jobs embed it. */
+export function markersIn(text: string): string[] {
+  const inner = [...text.matchAll(/[\w+/]{12,}/g)].flatMap(([run]) => {
+    const bytes = Buffer.from(run, "base64");
+    return markersIn((run.startsWith("H4sI") ? gunzipSync(bytes) : bytes).toString("latin1"));
+  });
+  return [
+    ...new Set([...(text.match(new RegExp(`${MARKER}[\\w./-]*|${NUMERIC_MARKER}`, "g")) ?? []), ...inner]),
+  ];
+}
 
 const mark = (place: string): string => `${MARKER}-${place}`;
 const asManifest = (value: unknown): Manifest => (isMapping(value) ? value : {});

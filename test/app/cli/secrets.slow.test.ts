@@ -1,22 +1,11 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { writeYaml } from "../../../src/kube/read/yaml.js";
 import { manifestText } from "../../../tools/generators/applications.js";
 import { seeds } from "../../check/harness.js";
 import { Workspace } from "./harness.js";
-import { MARKER, markedInput, NUMERIC_MARKER } from "./marked-manifests.js";
-
-/** Returns the markers in a text, also those in base64 and in compressed data, as the reports embed it. */
-function markersIn(text: string): string[] {
-  const decoded = [...text.matchAll(/[\w+/]{12,}/g)].map(([run]) => {
-    const bytes = Buffer.from(run, "base64");
-    return (run.startsWith("H4sI") ? gunzipSync(bytes) : bytes).toString("latin1");
-  });
-  const pattern = new RegExp(`${MARKER}[\\w./-]*|${NUMERIC_MARKER}`, "g");
-  return [...new Set([text, ...decoded].flatMap((one) => one.match(pattern) ?? []))];
-}
+import { MARKER, markedInput, markersIn, NUMERIC_MARKER } from "./marked-manifests.js";
 
 let space: Workspace;
 let leaks: string[];
@@ -123,6 +112,7 @@ describe("No secret leaves the input", () => {
     await run(`views ${scenario} zone-b-pool-0 --json`);
     await run(`isolation export ${scenario} --out out-isolation`);
     await run(`job ${scenario} --parts 1 --on slurm`);
+    expect(await run(`job ${scenario} --parts 1`)).toContain("binaryData");
     expectNoLeaks();
   });
 

@@ -9,13 +9,13 @@ function changedLines(before: string, after: string): string[] {
 }
 
 describe("the diff of the fixes", () => {
-  it("has the changed lines with their comments, and no others", () => {
+  it("has the changed lines without the words of their comments, and no others", () => {
     const spec = (replicas: number, more = "") =>
       `spec:\n  replicas: ${replicas} # for now\n  paused: false\n${more}`;
     expect(changedLines(spec(1), spec(2, "  strategy: {type: RollingUpdate}\n"))).toEqual([
       "@@ -5,1 +5,1 @@",
-      "-  replicas: 1 # for now",
-      "+  replicas: 2 # for now",
+      "-  replicas: 1 # *** ***",
+      "+  replicas: 2 # *** ***",
       "@@ -6,0 +7,1 @@",
       "+  strategy: {type: RollingUpdate}",
     ]);

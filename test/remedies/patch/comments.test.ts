@@ -1,4 +1,4 @@
-/** A comment that could hold a value is no line of context, and Git still applies the patch. */
+/** A comment is no line of context, and Git still applies the patch. */
 import { execSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { privateLines } from "../../../src/remedies/manifests/credentials.js";
@@ -13,17 +13,11 @@ const diffOf = (before: string, after: string) =>
 describe("a comment", () => {
   it.each([
     ["# user=x", [2]],
-    ["#user: x", [2]],
-    ["# 密码：x", [2]],
-    ["# mysql --password x", [2]],
-    ["# mysql -p x", [2]],
-    ['# ["-px"]', [2]],
+    ["#admin hunter2", [2]],
     ["port: 80 # was: x", [2]],
     ["port: 80 # was: x\r", [2]],
     ["note: |\n  start\n  run # with -p x", [4]],
-    ["# args:\n#   - x\n# - y\n# The end.", [2, 3, 4]],
-    ["# A well-known port - see below -- or above.\n# ---\n# - a list", []],
-    ["port: 80 # the usual one", []],
+    ["port: 80 # the usual one", [2]],
     ["url: https://example.org/#a=b", []],
   ])("in %j keeps the lines %j out of the context", (lines, expected) => {
     expect([...privateIn(`kind: Scenario\n${lines}\n`).asContext]).toEqual(expected);
@@ -32,6 +26,7 @@ describe("a comment", () => {
   it.each([
     ["# TODO: raise", true],
     ["# password: x", false],
+    ["# the password is x", false],
     ["# run with --db-password x", false],
     ["# 数据库密码：x", false],
   ])("%s on a changed line allows a patch: %s", (comment, isPatched) => {
@@ -48,9 +43,9 @@ it.each([
   expect([...privateIn(text).ifChanged]).toEqual(expected);
 });
 
-// Each character is a line. `#` is a comment with a value, and `.` is a plain one.
+// Each character is a line. `#` is a comment, and `.` is empty.
 describe.each(["\n", "\r\n"])("with the line break %j, the printed command applies", (newline) => {
-  const lineOf = (sign: string): string => ({ "#": "# user=hidden", ".": "# plain" })[sign] ?? `${sign}: 1`;
+  const lineOf = (sign: string): string => ({ "#": "# user hidden", ".": "" })[sign] ?? `${sign}: true`;
 
   function patched(before: string, after: string, ending: string) {
     const textOf = (signs: string): string => [...signs].map(lineOf).join(newline) + ending;
@@ -65,7 +60,7 @@ describe.each(["\n", "\r\n"])("with the line break %j, the printed command appli
   }
 
   it.each([
-    ["a hunk between plain comments", "a.b.c", "a.x.c", false],
+    ["a hunk between empty lines", "a.b.c", "a.x.c", false],
     ["a hunk without leading context", "a#bc", "a#xc", false],
     ["a hunk without trailing context", "ab#c", "ax#c", true],
     ["a new line without context", "a##b", "a#x#b", true],

@@ -17,16 +17,14 @@ it.each([
 });
 
 it.each([
-  ["logLevel: info", true],
-  ["image: example/app:1.3", true],
-  ["  # - maxSkew: 1", true],
-  ["## ref: https://kubernetes.io/docs/concepts/", true],
+  ["pullPolicy: IfNotPresent", true],
+  ["retries: 3", true],
+  ["logLevel: info", false],
+  ["host: db.internal", false],
   ["password: web", false],
-  ["# password: s3cret", false],
   ["pin: 4711", false],
-  ["host: app:s3cret@db", false],
-  ["logLevel: info # token=s3cret", false],
-  ["# user: s3cret, see https://kubernetes.io/docs/", false],
+  ["# admin hunter2", false],
+  ["retries: 3 # hunter2", false],
 ])("the line %j after a change ends its hunk: %s", (line, isShown) => {
   const bytesWith = (count: number) => Buffer.from(`replicaCount: ${count}\n${line}\ntag: unrelated\n`);
   const patch = unifiedDiff({ path: "values.yaml", original: bytesWith(1), bytes: bytesWith(2) }, privateIn);

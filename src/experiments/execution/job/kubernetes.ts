@@ -5,6 +5,7 @@ import { writeYaml } from "../../../kube/read/yaml.js";
 import type { Experiment } from "../kind.js";
 import type { ClusterJobOptions } from "./options.js";
 import { packInputs, pieceName, unpackCommand } from "./packed-inputs.js";
+import type { Texts } from "./read-parts.js";
 import { jobName, taskScript } from "./task-script.js";
 
 /** The exit codes for invalid input (2) and for an error in a run (3). Retrying does not help after either. */
@@ -48,11 +49,12 @@ interface Inputs {
   readonly entryFiles: readonly string[];
 }
 
-export function kubernetesJob(experiment: Experiment, options: ClusterJobOptions): string {
+/** `texts` take the place of the input files in the ConfigMaps. */
+export function kubernetesJob(experiment: Experiment, options: ClusterJobOptions, texts: Texts): string {
   const name = jobName(experiment);
   const { claim = `${name}-results`, filesClaim } = options;
   const inputs =
-    filesClaim === undefined ? inConfigMaps(name, experiment) : onClaim(filesClaim, claim, experiment);
+    filesClaim === undefined ? inConfigMaps(name, experiment, texts) : onClaim(filesClaim, claim, experiment);
   const resultsFolder = `${RESULTS_FOLDER}/${name}`;
   const script = [
     // An image may also have the package installed in its working directory.
@@ -83,9 +85,7 @@ export function kubernetesJob(experiment: Experiment, options: ClusterJobOptions
   const head = [
     `# The image must contain Seatrial ${VERSION}; build it with Seatrial's Dockerfile.`,
     ...(filesClaim === undefined
-      ? [
-          "# The ConfigMaps hold the input files unchanged, with any credentials in them; --files-claim avoids that.",
-        ]
+      ? ["# The ConfigMaps hold only what the simulation reads of the input files."]
       : []),
     `# The claim ${claim} needs storage that supports ReadWriteMany, and that user ${USER_ID} can write to.`,
     `# The last task merges the shards into the claim's folder ${name}, and prints the summary:`,
@@ -94,8 +94,8 @@ export function kubernetesJob(experiment: Experiment, options: ClusterJobOptions
   return [head, ...objects.map((object) => writeYaml(object).trimEnd())].join("\n---\n");
 }
 
-function inConfigMaps(job: string, { source }: Experiment): Inputs {
-  const { entryFiles, pieces } = packInputs(source);
+function inConfigMaps(job: string, { source }: Experiment, texts: Texts): Inputs {
+  const { entryFiles, pieces } = packInputs(source, texts);
   const objects = pieces.map((bytes, index) => ({
     apiVersion: "v1",
     kind: "ConfigMap",

@@ -2,12 +2,16 @@
  * Packs the input files of an experiment for ConfigMaps. The files become one compressed archive, which is cut
  * into pieces that `kubectl apply` accepts. Each pod unpacks the archive before it starts.
  */
+import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { dirname, relative, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { quoted } from "../../../base/shell-word.js";
+import { originalBytes } from "../../../base/units/text.js";
 import { BadInput } from "../../input/bad-input.js";
+import { recordOfCopy } from "../../input/original-hashes.js";
 import type { ExperimentSource } from "../kind.js";
+import type { Texts } from "./read-parts.js";
 
 const MIB = 2 ** 20;
 /**
@@ -25,24 +29,35 @@ export interface PackedInputs {
   readonly pieces: readonly Buffer[];
 }
 
-/** Throws {@link BadInput} if the files are too large. */
-export function packInputs({ entryFiles, files, entryText }: ExperimentSource): PackedInputs {
+/** Throws {@link BadInput} if the files are too large to be searched for what is read. */
+export function refuseLargeInputs({ files }: ExperimentSource): void {
+  const paths = new Set(files.map((path) => resolve(path)));
+  refuseAbove(
+    UNPACKED_BYTES_MAX,
+    [...paths].reduce((sum, path) => sum + statSync(path).size, 0),
+    "",
+  );
+}
+
+/** `texts` take the place of files. Throws {@link BadInput} if the archive is too large. */
+export function packInputs({ entryFiles, files, entryText }: ExperimentSource, texts: Texts): PackedInputs {
   const paths = [...new Set(files.map((path) => resolve(path)))].sort();
   let root = dirname(resolve(entryFiles[0] ?? "."));
   while (paths.some((path) => relative(root, path).startsWith(`..${sep}`))) root = dirname(root);
   const fromRoot = (path: string): string => relative(root, path).replaceAll(sep, "/");
-  refuseAbove(
-    UNPACKED_BYTES_MAX,
-    paths.reduce((sum, path) => sum + statSync(path).size, 0),
-    "",
-  );
-  const bytesOf = (path: string): Buffer =>
-    entryText !== undefined && path === resolve(entryFiles[0] ?? ".")
-      ? Buffer.from(entryText)
-      : readFileSync(path);
-  // Latin-1 maps each byte to one character, so binary files survive and text still compresses well.
+  const entriesOf = (path: string): (readonly [path: string, content: string])[] => {
+    const text = texts.get(path);
+    const plain = text === undefined ? readFileSync(path) : Buffer.from(originalBytes(text));
+    const bytes = text !== undefined && path.endsWith(".gz") ? gzipSync(plain) : plain;
+    // Latin-1 maps each byte to one character, so binary files survive and text still compresses well.
+    const entry = [path, bytes.toString("latin1")] as const;
+    const [hash, original] = [hashOf(bytes), hashOf(readFileSync(path))];
+    // A scenario with the objects of its charts is another input than the user's.
+    const isCopy = hash !== original && entryText === undefined;
+    return isCopy ? [entry, recordOfCopy(path, hash, original)] : [entry];
+  };
   const archive = gzipSync(
-    JSON.stringify(paths.map((path) => [fromRoot(path), bytesOf(path).toString("latin1")])),
+    JSON.stringify(paths.flatMap(entriesOf).map(([path, content]) => [fromRoot(path), content])),
   );
   refuseAbove(PACKED_BYTES_MAX, archive.length, " after compression");
   return {
@@ -51,6 +66,10 @@ export function packInputs({ entryFiles, files, entryText }: ExperimentSource): 
       archive.subarray(index * PIECE_BYTES, (index + 1) * PIECE_BYTES),
     ),
   };
+}
+
+function hashOf(bytes: Uint8Array): string {
+  return createHash("sha256").update(bytes).digest("hex");
 }
 
 /** The names sort in the order of the pieces. */

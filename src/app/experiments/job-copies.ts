@@ -1,0 +1,87 @@
+/** Leaves out of a job's files what its experiment does not read. `read-parts.ts` explains the search. */
+import { resolve } from "node:path";
+import { present } from "../../base/assert.js";
+import { maskedTable, maskedYaml } from "../../experiments/execution/job/masked-files.js";
+import { type Reading, type Texts, withReadParts } from "../../experiments/execution/job/read-parts.js";
+import type { ExperimentSource } from "../../experiments/execution/kind.js";
+import { kindOfFile } from "../../experiments/input/file-kind.js";
+import { withUnwritten } from "../../experiments/input/files.js";
+import { compileOpened, type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
+import { openStudyFile } from "../../experiments/input/open-study.js";
+import { policyFiles } from "../../experiments/input/provenance.js";
+import type { FileSource } from "../../kube/read/file-source.js";
+import { PRICES } from "../../kube/read/prices.js";
+import { Problems } from "../../kube/read/problems.js";
+import { reducedModel } from "../../kube/read/reduce/reduce-model.js";
+import { tableText } from "../../kube/read/table-file.js";
+import { isWorkbook } from "../../kube/read/workbooks.js";
+import { readFullYaml } from "../../kube/read/yaml.js";
+import { sourcedInputsOf } from "../../report/print/inputs.js";
+import { questionOf } from "../../scenario/question.js";
+import { parseScenario, type ScenarioFile } from "../../scenario/scenario.js";
+import { parseStudy, variantScenario } from "../../scenario/study.js";
+
+const YAML_NAME = /\.(?:ya?ml|json)(?:\.gz)?$/i;
+const TABLE_NAME = /\.[ct]sv$/i;
+const KIND_FIELD = /^kind: *\w+/m;
+
+/** Returns the texts that take the place of files. A policy's code and a compressed trace have none. */
+export async function readTextsOf({ entryFiles, files, entryText }: ExperimentSource): Promise<Texts> {
+  const given = new Map(entryText === undefined ? [] : entryFiles.map((file) => [resolve(file), entryText]));
+  const from = withUnwritten(given);
+  const masked = files.flatMap((file) => {
+    const text = from.readFile(file) ?? "";
+    // The prices are the only workbook that a scenario can name.
+    const table = isWorkbook(text) ? tableText(text, file, PRICES, new Problems(), undefined) : undefined;
+    if (table !== undefined || TABLE_NAME.test(file))
+      return [[resolve(file), maskedTable(table ?? text)] as const];
+    return YAML_NAME.test(file) || KIND_FIELD.test(text) ? [[resolve(file), maskedYaml(text)] as const] : [];
+  });
+  const readings: Reading[] = [];
+  for (const file of entryFiles) readings.push(...(await readingsOf(file, from)));
+  return withReadParts(new Map(masked), readings);
+}
+
+async function readingsOf(file: string, given: FileSource): Promise<Reading[]> {
+  const readingOf =
+    (read: (from: FileSource) => unknown): Reading =>
+    (texts) => {
+      const from = withUnwritten(texts);
+      return [questionOf(from.readFile(file) ?? ""), read(from)];
+    };
+  const kind = kindOfFile(file, given);
+  if (kind === "EtcdStudy") return [readingOf((from) => readFullYaml(from.readFile(file) ?? "").data)];
+  if (kind !== "Study") {
+    const opened = await openScenario(file, {}, "all", given);
+    return [readingOf((from) => compilationOf(opened, parseScenario(file, from).scenario, from))];
+  }
+  const { study, openedVariant } = await openStudyFile(file, {});
+  return study.variants.map((_, variant) =>
+    readingOf((from) => {
+      const copy = parseStudy(file, from, new Problems());
+      const parsed =
+        copy &&
+        variantScenario(copy, present(copy.variants[variant], "a copy has all variants"), new Problems());
+      return compilationOf(openedVariant(variant), parsed, from);
+    }),
+  );
+}
+
+/** The runs, the challenge and the results depend on nothing else. */
+function compilationOf(
+  original: OpenedScenario,
+  parsed: ScenarioFile | undefined,
+  from: FileSource,
+): unknown {
+  if (parsed === undefined) return undefined;
+  const problems = new Problems();
+  const opened = { ...original, parsed, from };
+  const valid = compileOpened(opened, [], problems);
+  if (valid === undefined) return undefined;
+  return [
+    // A user's policy can read every annotation and command.
+    policyFiles(valid.compiled).length > 0 ? valid : reducedModel(valid),
+    problems.list().map(({ column: _, ...problem }) => problem),
+    sourcedInputsOf(opened, valid.compiled.model),
+  ];
+}
