@@ -82,6 +82,7 @@ import { AttachDetachController } from "./volumes/attach-detach.js";
 import { ClaimDeletions } from "./volumes/claim-deletions.js";
 import { LonghornPodDeletion } from "./volumes/longhorn-pod-deletion.js";
 import { Arrivals } from "./workload-changes/arrivals.js";
+import { ChangeOrder } from "./workload-changes/change-order.js";
 import { Rollouts } from "./workload-changes/rollouts.js";
 
 export class Cluster extends ClusterBase<ClusterStore> {
@@ -238,8 +239,9 @@ export class Cluster extends ClusterBase<ClusterStore> {
 
   // Workload changes, failures and manual actions that the scenario specifies
   readonly arrivals = this.add(new Arrivals(this.core));
-  readonly rollouts = this.add(new Rollouts(this.core));
-  readonly kubectl = this.add(new Kubectl(this.core));
+  readonly #changeOrder = new ChangeOrder();
+  readonly rollouts = this.add(new Rollouts(this.core, this.#changeOrder));
+  readonly kubectl = this.add(new Kubectl(this.core, this.#changeOrder));
   readonly failures = this.add(
     new Failures(
       this.core,

@@ -16,6 +16,7 @@ import type { ConditionFact } from "../observer.js";
 import type { PodRecord } from "../store/records.js";
 import { findRecord, type ScaleTarget, workloadRecords } from "../store/scale-targets.js";
 import type { ApiWrite, ApplyOutcome } from "../store/writes.js";
+import type { ChangeOrder } from "../workload-changes/change-order.js";
 import { ACTED, actedIf, refused, type StepDone, type StepOutcome } from "./step-outcomes.js";
 
 /** The assumed time after which an operator retries a request that got no response. */
@@ -37,12 +38,14 @@ type Done = () => void;
 export class Kubectl {
   readonly #core: ClusterCore;
   readonly #client: ApiClient;
+  readonly #order: ChangeOrder;
   readonly #waiting = new SlotTable<Done>();
   /** The drains under way. Several can work on one node, as separate kubectl processes do. */
   readonly #drains = new Set<{ readonly node: number; readonly done: StepDone }>();
 
-  constructor(core: ClusterCore) {
+  constructor(core: ClusterCore, order: ChangeOrder) {
     this.#core = core;
+    this.#order = order;
     this.#client = core.api.client("people", () => centreWithApi(core), 0, 0);
   }
 
@@ -269,19 +272,28 @@ export class Kubectl {
     this.#submitWithRetry(operation, () => done(actedIf(isNeeded)), beforeAttempt);
   }
 
-  /** Retries the operation until the API responds, or until `beforeAttempt` returns false. */
+  /** Waits for the earlier changes to the object. Then it retries until the API responds, or `beforeAttempt` returns false. */
   #submitWithRetry(
     operation: ApiWrite,
     done: (answer: ApplyOutcome) => void,
     beforeAttempt = (): boolean => true,
   ): void {
-    if (!beforeAttempt()) return;
-    this.#client.submit(operation, (outcome: RequestOutcome, isRejectedByWebhook) => {
-      const isLost = outcome === "unavailable" || outcome === "timeout";
-      // The webhook reports its own condition, `writeRefused`.
-      this.#reportAccess(isLost && !isRejectedByWebhook);
-      if (isLost) this.wait(RETRY_US, () => this.#submitWithRetry(operation, done, beforeAttempt));
-      else done(outcome);
-    });
+    const attempt = (release: Done): void => {
+      if (!beforeAttempt()) {
+        release();
+        return;
+      }
+      this.#client.submit(operation, (outcome: RequestOutcome, isRejectedByWebhook) => {
+        const isLost = outcome === "unavailable" || outcome === "timeout";
+        // The webhook reports its own condition, `writeRefused`.
+        this.#reportAccess(isLost && !isRejectedByWebhook);
+        if (isLost) this.wait(RETRY_US, () => attempt(release));
+        else {
+          release();
+          done(outcome);
+        }
+      });
+    };
+    this.#order.enqueue(operation, attempt);
   }
 }

@@ -1,5 +1,5 @@
 /** Applies the scenario's changes to workloads during the run: scaling and new template revisions. */
-import { assert } from "../../base/assert.js";
+import { assert, present } from "../../base/assert.js";
 import { SECOND } from "../../base/units/time.js";
 import { centreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
@@ -7,6 +7,7 @@ import type { RolloutModel } from "../model/workload.js";
 import { findRecord, workloadRecords } from "../store/scale-targets.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiWrite } from "../store/writes.js";
+import type { ChangeOrder } from "./change-order.js";
 
 /** The delay before a change is sent again after a timeout or an unavailable API. */
 const RETRY_US = SECOND;
@@ -14,6 +15,7 @@ const RETRY_US = SECOND;
 export class Rollouts {
   readonly #core: ClusterCore;
   readonly #client: ApiClient;
+  readonly #order: ChangeOrder;
   /** The API write of each rollout. */
   readonly #operations: readonly ApiWrite[];
   /**
@@ -21,10 +23,13 @@ export class Rollouts {
    * from creating a second revision.
    */
   readonly #targetRevisions: (number | undefined)[] = [];
+  /** For each rollout that has had its turn, the function that lets the workload's next change begin. */
+  readonly #releases: (() => void)[] = [];
 
   /** The initial objects must already be in the store. */
-  constructor(core: ClusterCore) {
+  constructor(core: ClusterCore, order: ChangeOrder) {
     this.#core = core;
+    this.#order = order;
     this.#client = core.api.client("kubectl", () => centreWithApi(core), 0, 0);
     this.#operations = core.model.rollouts.map((rollout) => operationOf(core.store, rollout));
   }
@@ -37,20 +42,32 @@ export class Rollouts {
   }
 
   readonly handlers = {
-    rollout: (index: number) => this.#change(index),
+    /** The event is the first attempt of a rollout, or a retry. */
+    rollout: (index: number) => {
+      const operation = present(this.#operations[index], "the event names a rollout");
+      const send = (release: () => void): void => {
+        this.#releases[index] = release;
+        this.#attempt(index, operation, release);
+      };
+      const release = this.#releases[index];
+      if (release === undefined) this.#order.enqueue(operation, send);
+      else send(release);
+    },
   };
 
-  #change(index: number): void {
+  #attempt(index: number, operation: ApiWrite, release: () => void): void {
     const { sim, store, observer } = this.#core;
-    const operation = this.#operations[index];
-    assert(operation !== undefined, `rollout ${index} exists`);
     if (operation.type === "newRevision" && this.#targetRevisions[index] === undefined) {
       const record = workloadRecords(store, operation.kind)[operation.id];
       if (record !== undefined && !("deployment" in record)) observer.rolloutRequested(index, record);
     }
-    if (this.#isDone(index, operation)) return;
+    if (this.#isDone(index, operation)) {
+      release();
+      return;
+    }
     this.#client.submit(operation, (outcome) => {
       if (outcome === "unavailable" || outcome === "timeout") sim.after(RETRY_US, sim.kinds.rollout, index);
+      else release();
     });
   }
 

@@ -337,7 +337,7 @@ export const workload = z.strictObject({
   ),
   rollouts: optional(
     z.array(rollout),
-    "Changes that are applied during the run, such as rolling updates and scaling.",
+    "Changes that are applied during the run, such as rolling updates and scaling. Those that change one workload at the same time apply in the order of this list, and before the steps of `actors`.",
     [],
   ),
   traffic: optional(z.array(traffic), "The requests that clients send to Services.", []),

@@ -3,6 +3,7 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { isActive } from "../../../src/cluster/controllers/pods.js";
 import type { ArrivalModel } from "../../../src/cluster/model/workload.js";
 import { Arrivals } from "../../../src/cluster/workload-changes/arrivals.js";
+import { ChangeOrder } from "../../../src/cluster/workload-changes/change-order.js";
 import { Rollouts } from "../../../src/cluster/workload-changes/rollouts.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import type { PodPhase } from "../../../src/kube/api/pods.js";
@@ -181,7 +182,7 @@ describe("rollouts", () => {
           { atUs: 80 * SECOND, kind: "Deployment", ...target, change: { kind: "scale", replicas: 5 } },
         ],
       });
-      const rollouts = new Rollouts(harness);
+      const rollouts = new Rollouts(harness, new ChangeOrder());
       harness.start([rollouts.handlers]);
       rollouts.start();
       harness.runFor(19 * SECOND);
