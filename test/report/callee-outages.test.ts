@@ -67,9 +67,19 @@ describe("the outage of a Service that is only called", () => {
       ["measured 50"],
     ],
     [
-      "is a bound if it worked in between",
+      "ends at a recovery, after which another one can begin",
       [failed("api", 50), failed("api", 350, { fromUs: 447 * SECOND })],
-      ["interrupted 350"],
+      ["measured 50", "measured 3"],
+    ],
+    [
+      "is not prolonged by a dip of its caller at the repair",
+      [failed("api", 371), failed(undefined, 501, { fromUs: 580 * SECOND })],
+      ["measured 371", "atMost 21"],
+    ],
+    [
+      "includes a pause that is too short for a recovery",
+      [failed("api", 50), failed("api", 90, { fromUs: 179 * SECOND })],
+      ["measured 90"],
     ],
     ["leaves out requests that fail without a failure", [failed("api", 50, { failure: undefined })], []],
   ])("%s", (_, causes, expected) => {

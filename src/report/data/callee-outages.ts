@@ -7,6 +7,8 @@
  *
  * For example, users reach `web`, which calls `api`, which calls `db`. If requests fail at `api` for 1m and at `db` for 6m, `api`
  * is back after 6m. If they also fail at `web` itself for 8m, `api` is back after at most 8m.
+ *
+ * As for an RTO, requests that fail again after a recovery are another outage, such as a dip when the failure is repaired.
  */
 
 import type { CauseRow } from "../../base/metrics/causes.js";
@@ -14,8 +16,8 @@ import type { Replication } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 
-/** A shorter pause between two periods of failed requests is no recovery. */
-const PAUSE_MIN_US = 10 * SECOND;
+/** A shorter pause between two periods of failed requests is no recovery. It is the default of `recoveryHold`. */
+const PAUSE_MIN_US = 30 * SECOND;
 
 /** For each Service, those that its pods call. */
 export type CallGraph = ReadonlyMap<string, readonly string[]>;
@@ -24,17 +26,16 @@ export interface CalleeDowntime {
   /**
    * - `measured`: requests failed at the callee, or at what it needs, for `seconds`
    * - `atMost`: it was back after `seconds`, and perhaps earlier
-   * - `interrupted`: it worked in between, and failed for the last time after `seconds`
    * - `unknown`: requests did not get to it when the run ended
    * - `ongoing`: it was still down when the run ended
    */
-  readonly kind: "measured" | "atMost" | "interrupted" | "unknown" | "ongoing";
+  readonly kind: "measured" | "atMost" | "unknown" | "ongoing";
   readonly seconds: number;
   /** The periods in which requests failed at the callee or at what it needs. */
   readonly causes: readonly CauseRow[];
 }
 
-/** Returns the outage of `callee` after each failure of the run that has, or may have, affected it. */
+/** Returns the outages of `callee` after each failure of the run that has, or may have, affected it. */
 export function calleeDowntimes(
   callee: string,
   { causes = [], backends = {} }: Pick<Replication, "causes" | "backends">,
@@ -58,7 +59,9 @@ export function calleeDowntimes(
     const [hiding = []] = callers
       .map((caller) => rows.filter((row) => row.of === caller && isBeforeCallee(row)))
       .sort((a, b) => Number(endOf(a) > endOf(b)) - Number(endOf(a) < endOf(b)));
-    return downtimeOf(rows.filter(isAtCallee), hiding);
+    return outagesIn([...rows.filter(isAtCallee), ...hiding]).map((outage) =>
+      downtimeOf(outage.filter(isAtCallee), outage.filter(isBeforeCallee)),
+    );
   });
 }
 
@@ -88,25 +91,27 @@ function withSequels(outage: readonly CauseRow[], all: readonly CauseRow[]): Cau
   return rows;
 }
 
-function downtimeOf(causes: readonly CauseRow[], hiding: readonly CauseRow[]): CalleeDowntime | [] {
+function downtimeOf(causes: readonly CauseRow[], hiding: readonly CauseRow[]): CalleeDowntime {
   const all = [...causes, ...hiding];
-  if (all.length === 0) return [];
   const fromUs = all.reduce((first, row) => Math.min(first, row.fromUs), Infinity);
   const untilUs = all.reduce((last, row) => Math.max(last, row.untilUs), fromUs);
   const seconds = (untilUs - fromUs) / SECOND;
   if (endOf(causes) === Infinity) return { kind: "ongoing", seconds, causes };
   if (endOf(hiding) === Infinity) return { kind: "unknown", seconds, causes };
   if (endOf(hiding) > endOf(causes) + SECOND) return { kind: "atMost", seconds, causes };
-  return { kind: hasPause(all, fromUs) ? "interrupted" : "measured", seconds, causes };
+  return { kind: "measured", seconds, causes };
 }
 
-function hasPause(rows: readonly CauseRow[], startUs: number): boolean {
-  let failingUntilUs = startUs;
-  for (const { fromUs, untilUs } of rows.toSorted((a, b) => a.fromUs - b.fromUs)) {
-    if (fromUs - failingUntilUs >= PAUSE_MIN_US) return true;
-    failingUntilUs = Math.max(failingUntilUs, untilUs);
+/** Divides the rows at each recovery. */
+function outagesIn(rows: readonly CauseRow[]): CauseRow[][] {
+  const outages: CauseRow[][] = [];
+  let failingUntilUs = -Infinity;
+  for (const row of rows.toSorted((a, b) => a.fromUs - b.fromUs)) {
+    if (row.fromUs - failingUntilUs >= PAUSE_MIN_US) outages.push([]);
+    outages.at(-1)?.push(row);
+    failingUntilUs = Math.max(failingUntilUs, row.untilUs);
   }
-  return false;
+  return outages;
 }
 
 function endOf(rows: readonly CauseRow[]): number {

@@ -125,10 +125,6 @@ const DOWNTIME_TEXTS: Readonly<Record<CalleeDowntime["kind"], { text(time: strin
       text: (time) => `up to ${time}`,
       note: "it may have been back earlier, but requests failed before they got to it",
     },
-    interrupted: {
-      text: (time) => `up to ${time}`,
-      note: "it worked in between, and this is when it last failed",
-    },
     unknown: {
       text: () => "not known",
       note: "requests still failed before they got to it when the run ended",
