@@ -1,5 +1,6 @@
 /** Tests that every output takes its part of the one ranked list of facts, using hand-made runs. */
 import { describe, expect, it } from "vitest";
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
 import { scopeText, type TargetName, targetsOfScope } from "../../src/base/failures/target-names.js";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
@@ -9,6 +10,7 @@ import { highlightsOf } from "../../src/report/data/run-highlights.js";
 import { SEVERITIES } from "../../src/report/summary/facts/fact.js";
 import { unstated } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
+import { conditionRow } from "../hand-made.js";
 import { inputOf, LOST_WRITES, runOf } from "./hand-made-runs.js";
 
 const NO_BACKUP = {
@@ -138,4 +140,51 @@ it.each([
     inputOf(runs, [], { assumptions: [{ ...spread, isAboutPlacement: true }] }),
   );
   expect(assumptions).toEqual([spread].slice(0, count));
+});
+
+describe("the verdict on drains", () => {
+  const drain = (until: number | null) => conditionRow("node/a", "drain", 60, until);
+  it.each([
+    ["gives the longest if all finish", [drain(70), drain(91)], [expect.stringContaining("31s")]],
+    ["claims no end if one is stuck", [drain(70), drain(null)], []],
+    ["claims no end if one was given up", [drain(70), conditionRow("node/a", "drainTimeout", 70, 70)], []],
+    ["leaves out one without pods", [drain(60.1)], []],
+  ])("%s", (_, conditions, expected) => {
+    const { facts } = summaryOf(inputOf([runOf(0, [], { conditions })]));
+    const stated = facts.filter(({ kind, isStated }) => kind === "drain" && isStated);
+    expect(stated.flatMap(({ sentences }) => sentences)).toEqual(expected);
+  });
+});
+
+describe("a quorum that is still lost when the run ends", () => {
+  const conditions = [conditionRow("etcd", "noLeader", 61, null, { cause: "quorumLost" })];
+  /** Each run has a failure with that time of repair, or a permanent one. */
+  function textOf(repairMinutes: readonly (number | undefined)[], separateFailures?: string[]): string {
+    const runs = repairMinutes.map((minutes, index) => {
+      const run = runOf(index, [{ name: "web", seconds: 1140, isLasting: true }], { conditions });
+      const repair = minutes === undefined ? {} : { repairDueUs: minutes * MINUTE };
+      const failure = separateFailures?.[index] ?? "outage";
+      return { ...run, failures: run.failures.map((row) => ({ ...row, ...repair, failure })) };
+    });
+    const sources = { runs, verdicts: [], separateFailures, horizonUs: 20 * MINUTE, hasEtcd: true };
+    const recovery = [recoveryTable(sources, "default") ?? []].flat();
+    const { facts } = summaryOf(
+      inputOf(runs, [], { recovery, ...(separateFailures && { separateFailures }) }),
+    );
+    return facts.flatMap(({ kind, sentences }) => (kind === "manualAction" ? sentences : [])).join(" ");
+  }
+
+  it("needs an operator only if no repair is to come", () => {
+    expect(textOf([undefined])).toContain("manual");
+    expect(textOf([31, undefined])).toContain("manual");
+    expect(textOf([31])).toMatch(/30m, beyond/);
+    expect(textOf([31])).not.toContain("manual");
+    expect(textOf([31])).toMatchSnapshot();
+  });
+
+  it("is told apart for failures that take turns", () => {
+    const text = textOf([undefined, 31], ["gone", "long"]);
+    expect(text).toMatch(/manual action: gone\..* beyond .*: long\.$/);
+    expect(text).toMatchSnapshot();
+  });
 });

@@ -265,6 +265,13 @@ export interface ConditionRow {
 
 export type ConditionCause = Pick<ConditionRow, "cause" | "detail">;
 
+/** Whether the row is of a drain that outlasted the run, or that was given up. */
+export function isUnfinishedDrain({ condition, cause, untilUs }: ConditionRow): boolean {
+  return (
+    condition === "drainTimeout" || cause === "uncordoned" || (condition === "drain" && untilUs === null)
+  );
+}
+
 /** Whether etcd or an application could not serve. A cluster that is down as a whole needs no quorum while another remains. */
 export function isQuorumOutage({ of, condition, facts }: ConditionRow): boolean {
   if (facts?.isClusterLost === true) return false;

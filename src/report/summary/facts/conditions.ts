@@ -6,8 +6,13 @@ import {
   isObstacle,
   START_OBSTACLES,
 } from "../../../assessment/judgement/run-conditions.js";
-import type { ConditionName, ConditionRow } from "../../../base/metrics/conditions.js";
+import {
+  type ConditionName,
+  type ConditionRow,
+  isUnfinishedDrain,
+} from "../../../base/metrics/conditions.js";
 import { isWithoutQuorum } from "../../../base/metrics/outage-ends.js";
+import { secondsText } from "../../../base/units/duration-text.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
 import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
@@ -109,6 +114,20 @@ export function controlPlaneFacts({ results: { runs } }: FactSources): Fact[] {
   );
   if (!hasCut || isDisturbed) return [];
   const sentence = `${runs[0]?.clusters === undefined ? "The" : "Every cluster's"} control plane kept working.`;
+  return [{ severity: "result", sentences: [sentence], isEssential: true }];
+}
+
+/** Without failures, it is a result that no drain got stuck. A drain that takes under a second had no pod to evict. */
+export function drainFacts(sources: FactSources): Fact[] {
+  const { input, results } = sources;
+  const longest = longestPeriods(sources, ({ condition }) => condition === "drain")?.worst.value;
+  const isUnfinished = results.runs.some(({ conditions }) =>
+    conditions?.some(
+      (row) => isUnfinishedDrain(row) || (row.condition === "upgrade" && row.untilUs === null),
+    ),
+  );
+  if (input.hasFailures || isUnfinished || longest === undefined || longest < 1) return [];
+  const sentence = `Every drain finished within ${secondsText(Math.ceil(longest))}.`;
   return [{ severity: "result", sentences: [sentence], isEssential: true }];
 }
 

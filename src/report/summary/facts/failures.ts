@@ -1,11 +1,12 @@
 /** What the recovery table says about the failures as a whole. */
 
+import { isWithoutQuorum } from "../../../base/metrics/outage-ends.js";
 import { secondsText } from "../../../base/units/duration-text.js";
-import { inClustersText, listText, nameText } from "../../../base/words.js";
+import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
 import { wasStarting } from "../../../outages/recovery-time.js";
 import type { FailureOutcome } from "../../../outages/types.js";
 import { failureCount } from "../../failure-groups.js";
-import { incidentsOf } from "../../incidents.js";
+import { type Incident, incidentSentence, incidentsOf } from "../../incidents.js";
 import { sharedText } from "../../recovery-text.js";
 import type { Sentence } from "../prose.js";
 import { type Fact, type FactSources, outcomeIn } from "./fact.js";
@@ -53,21 +54,19 @@ export function pendingRunbookFacts(sources: FactSources): Fact[] {
 const NAMED_MAX = 2;
 
 /** The sentences about the requests describe one failure. This names all from which the cluster did not recover. */
-export function manualActionFacts({ recovery, underFailures, services }: FactSources): Fact[] {
+export function manualActionFacts(sources: FactSources): Fact[] {
+  const { recovery, underFailures, services } = sources;
   const failures = recovery?.failures ?? [];
   const [repaired] = failures.filter(({ rto }) => rto?.end === "repair");
   if (underFailures === undefined) {
     if (repaired === undefined) {
       const noQuorum = failures.find((one) => one.noQuorum?.censored)?.noQuorum;
-      const sentences = [
-        `etcd did not get its quorum back${inClustersText(noQuorum?.clusters)}, so the cluster needs manual action.`,
-      ];
       return noQuorum
         ? [
             {
               severity: "problem",
               of: "etcd",
-              sentences,
+              sentences: noQuorumSentences(sources, noQuorum.clusters),
               startsWithName: true,
               reason: "noQuorum",
               isEssential: true,
@@ -87,8 +86,14 @@ export function manualActionFacts({ recovery, underFailures, services }: FactSou
       },
     ];
   }
-  const manual = failures.filter(({ manualAction }) => manualAction === "yes");
-  const open = failures.filter((one) => !manual.includes(one) && one.rto?.end === "none");
+  const unaided = failures.filter(({ manualAction }) => manualAction === "yes");
+  const unrepaired = unaided.filter((outcome) =>
+    underFailures.some(
+      (under) => outcomeIn(under)?.failure === outcome.failure && awaitsRepair(outcome, under),
+    ),
+  );
+  const manual = unaided.filter((outcome) => !unrepaired.includes(outcome));
+  const open = failures.filter((outcome) => !unaided.includes(outcome) && outcome.rto?.end === "none");
   const absent = failures.filter(({ didNotOccur }) => didNotOccur);
   const shared = recovery?.sharedFailures ?? [];
   const some = (part: readonly FailureOutcome[]): string =>
@@ -99,6 +104,11 @@ export function manualActionFacts({ recovery, underFailures, services }: FactSou
     ...(manual.length === 0
       ? []
       : [`${some(manual)} ${failureCount(manual) === 1 ? "needs" : "need"} manual action${names(manual)}.`]),
+    ...(unrepaired.length === 0
+      ? []
+      : [
+          `There is no recovery before the repair, which is beyond the end of the run, under ${some(unrepaired)}${names(unrepaired)}.`,
+        ]),
     ...(open.length === 0 ? [] : [`The run ended before the recovery under ${some(open)}${names(open)}.`]),
     ...(absent.length === 0 ? [] : [`${some(absent)} did not occur or found no target${names(absent)}.`]),
     ...(shared.length === 0 ? [] : [sharedText(shared)]),
@@ -106,6 +116,36 @@ export function manualActionFacts({ recovery, underFailures, services }: FactSou
   return sentences.length === 0
     ? []
     : [{ severity: "problem", sentences, reason: undefined, isEssential: true }];
+}
+
+/** A run that ends before a repair does not show whether etcd needs more than that repair. */
+function noQuorumSentences(
+  { input, results }: FactSources,
+  clusters: readonly string[] | undefined,
+): string[] {
+  const repairs = results.runs.flatMap((run) => {
+    const loss = run.conditions?.find((row) => isWithoutQuorum(row) && row.untilUs === null);
+    return loss
+      ? [
+          incidentsOf({ runs: [run] }).findLast(
+            (incident) => incident.atUs <= loss.fromUs && outlastsRun(incident),
+          ),
+        ]
+      : [];
+  });
+  const [first] = repairs;
+  const lost = `etcd did not get its quorum back${inClustersText(clusters)}`;
+  return first === undefined || repairs.includes(undefined)
+    ? [`${lost}, so the cluster needs manual action.`]
+    : [`${lost} before the run ended.`, capitalised(incidentSentence([first], input.terms))];
+}
+
+function awaitsRepair({ rto, noQuorum }: FailureOutcome, { results }: FactSources): boolean {
+  return (rto?.end === "none" || noQuorum?.censored === true) && incidentsOf(results).some(outlastsRun);
+}
+
+function outlastsRun({ endedUs, repairDueUs }: Incident): boolean {
+  return endedUs === null && repairDueUs !== undefined;
 }
 
 /** The other sentences describe the Service's longest outage, which need not be the one that waited for a repair. */

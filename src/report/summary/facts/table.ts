@@ -3,7 +3,7 @@
 import { REASONS } from "../../../assessment/judgement/reasons.js";
 import { currentKindOf } from "../../../assessment/released-reasons.js";
 import { capacityFacts, placementFacts } from "./capacity.js";
-import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
+import { conditionFacts, controlPlaneFacts, drainFacts, missedTargetFacts } from "./conditions.js";
 import { dataFacts } from "./data.js";
 import { expiryFacts } from "./expiry.js";
 import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
@@ -50,6 +50,7 @@ const FACT_KINDS = {
   furtherMetric: furtherMetricFacts,
   nines: underEachFailure(ninesFacts),
   controlPlane: underEachFailure(controlPlaneFacts),
+  drain: underEachFailure(drainFacts),
   condition: underEachFailure(conditionFacts),
   state: underEachFailure(stateFacts),
   brokenRule: underEachFailure(brokenRuleFacts),
