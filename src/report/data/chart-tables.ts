@@ -1,5 +1,8 @@
 /** The numbers behind each chart, as the rows of a CSV file. The first row is the header. */
+import { present } from "../../base/assert.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
+import { markedText } from "../comparison/marks.js";
+import type { ComparisonCell, ComparisonColumn, ComparisonTable } from "../comparison/types.js";
 import type {
   DifferenceData,
   DistributionGroup,
@@ -101,6 +104,28 @@ export function differenceTable({ rows }: DifferenceData): ChartTable {
       ...estimateCells(before),
       ...estimateCells(after),
       ...differenceCells(difference),
+    ]),
+  ];
+}
+
+/** The table of a comparison, with the figures as they are shown. A column says which candidates are chosen. */
+export function candidateTable({
+  noun,
+  heading = noun[0],
+  parameters = [heading],
+  rows,
+  columns,
+}: ComparisonTable): ChartTable {
+  const textOf = (cell: ComparisonCell, column: ComparisonColumn): string =>
+    [cell, ...(cell.below ?? [])].map((line) => markedText(line, column)).join("; ");
+  return [
+    [...parameters, "chosen", ...columns.map(({ title }) => title)],
+    ...rows.map(({ name, values = [name], isChosen }, index) => [
+      ...values,
+      isChosen,
+      ...columns.map((column) =>
+        textOf(present(column.cells[index], "a column has a cell for each row"), column),
+      ),
     ]),
   ];
 }

@@ -3,8 +3,11 @@ import { lowerCased } from "../summary/spread.js";
 import type { CompareReport } from "./compare.js";
 import type { RunScreenData } from "./run-screen.js";
 
-/** The series are those of the baseline, with the lines of all policies. Each policy contributes its worst run of each failure. */
-export function joinedScreen(policies: CompareReport["policies"]): RunScreenData | undefined {
+/**
+ * The series are those of the baseline, with the lines of all policies. Each policy contributes its worst run of each failure.
+ * The runs of the chosen policy come first, so that the map opens with what the verdict recommends.
+ */
+export function joinedScreen({ policies, comparison }: CompareReport): RunScreenData | undefined {
   const screens = policies.map(({ report }) => report.screen);
   const first = screens[0]?.timeline;
   if (first === undefined) return undefined;
@@ -12,7 +15,9 @@ export function joinedScreen(policies: CompareReport["policies"]): RunScreenData
     ...one,
     groups: screens.flatMap(({ timeline }) => timeline.series.find(({ id }) => id === one.id)?.groups ?? []),
   }));
-  const runs = policies.flatMap(({ name, report }) =>
+  const chosen = comparison.table?.rows.find(({ isChosen }) => isChosen)?.name;
+  const ordered = policies.toSorted((a, b) => Number(b.name === chosen) - Number(a.name === chosen));
+  const runs = ordered.flatMap(({ name, report }) =>
     report.screen.runs
       .filter(({ failure }, index) => index === 0 || failure !== undefined)
       .map((run) => ({ ...run, label: `${name}, ${lowerCased(run.label)}` })),

@@ -187,5 +187,5 @@ export function trialOf(view: View): OpenedFinding | undefined {
 export function shownPlayback(view: View): Playback | undefined {
   if (view.kind !== "experiment") return undefined;
   const { replay, report } = view.result;
-  return (report.kind === "compare" ? joinedScreen(report.policies)?.runs[0] : replay?.run)?.playback;
+  return (report.kind === "compare" ? joinedScreen(report)?.runs[0] : replay?.run)?.playback;
 }

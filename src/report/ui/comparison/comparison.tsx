@@ -12,7 +12,9 @@ import type {
   ComparisonTable,
   ComparisonView,
 } from "../../comparison/types.js";
+import { candidateTable } from "../../data/chart-tables.js";
 import type { VerdictData } from "../../data/report.js";
+import { CsvButton } from "../charts/frame.js";
 import { Card, IsEmbedded } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { type Column, DataTable } from "../common/table.js";
@@ -37,12 +39,20 @@ export function Comparison({
   return (
     <div class="comparison">
       <Verdict {...verdict}>{children}</Verdict>
-      <Card title={capitalised(table?.noun[1] ?? "results")} note={scope && <Prose text={scope} />}>
+      <Card
+        title={capitalised(table?.noun[1] ?? "results")}
+        note={scope && <Prose text={scope} />}
+        actions={table && <CandidateCsv table={table} />}
+      >
         {table && <CandidateTable table={table} />}
         <Reasons notes={reasons.flat()} />
       </Card>
     </div>
   );
+}
+
+export function CandidateCsv({ table }: { readonly table: ComparisonTable }) {
+  return <CsvButton title={table.noun[1]} table={candidateTable(table)} />;
 }
 
 export function CandidateTable({ table }: { readonly table: ComparisonTable }) {

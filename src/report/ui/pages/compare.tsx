@@ -46,7 +46,6 @@ function AllPolicies({
     name,
     verdict,
     recovery,
-    policies,
     leading,
     overview,
     jobCharts,
@@ -56,7 +55,7 @@ function AllPolicies({
     warnings,
     method,
   } = data;
-  const screen = useMemo(() => joinedScreen(policies), [policies]);
+  const screen = useMemo(() => joinedScreen(data), [data]);
   const [run, setRun] = useState(screen?.runs[0]);
   const options = (screen?.runs ?? []).map((value) => ({ value, label: value.label }));
   const replayOf = ({ policy, failure }: RecoveryLines) => {
@@ -85,7 +84,6 @@ function AllPolicies({
   );
   const actions = (
     <>
-      {options.length > 1 && <Select label="Map" value={run} options={options} onChange={setRun} />}
       <DetailsButton />
       <PrintButton />
     </>
@@ -98,6 +96,7 @@ function AllPolicies({
             verdict: opening,
             data: screen,
             run,
+            mapChoice: <Select label="Map of" value={run} options={options} onChange={setRun} />,
             comparison,
             timeline: { showsAllPolicies: true },
           })}

@@ -6,7 +6,7 @@ import { HeatMap } from "../charts/heat-map.js";
 import { Select } from "../common/controls.js";
 import { Card, Page } from "../common/page.js";
 import { type Column, DataTable } from "../common/table.js";
-import { CandidateTable, Comparison } from "../comparison/comparison.js";
+import { CandidateCsv, CandidateTable, Comparison } from "../comparison/comparison.js";
 import { Timeline } from "../timeline/timeline.js";
 import { NotesCard, PrintButton } from "./notes.js";
 
@@ -58,7 +58,7 @@ export function EtcdPage({ data }: { readonly data: EtcdReport }) {
         </Card>
       )}
       {allVariants && (
-        <Card title="All variants">
+        <Card title="All variants" actions={<CandidateCsv table={allVariants} />}>
           <CandidateTable table={allVariants} />
         </Card>
       )}

@@ -33,6 +33,8 @@ export interface RunScreenProps {
   /** Pass both to control the time and the selection. Otherwise the screen keeps them itself. */
   readonly view?: RunView;
   readonly onView?: (view: RunView) => void;
+  /** Says which run the map shows, and chooses another. */
+  readonly mapChoice?: ComponentChildren;
   /** Shown above the result in the side panel. */
   readonly aside?: ComponentChildren;
   /** Takes the place of the result, in a wider side panel. */
@@ -67,7 +69,7 @@ export function RunScreen({ verdict, data, run = data.runs[0], ...props }: RunSc
     <Screen
       isPanelWide={props.comparison !== undefined}
       verdict={verdict}
-      topology={<Topology {...state} />}
+      topology={<Topology {...state} heading={props.mapChoice} />}
       inspector={
         <SidePanel
           selection={selection}

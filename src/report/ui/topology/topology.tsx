@@ -3,6 +3,7 @@ import "./topology.css";
 import "./centre-card.css";
 import "./legend.css";
 import "./compact.css";
+import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { CHANGES_MAX } from "../../../base/playback/recording.js";
 import { durationText } from "../../../base/units/duration-text.js";
@@ -39,6 +40,8 @@ export interface TopologyProps {
   readonly onSelect: (selection: Selection | undefined) => void;
   /** For a picture beside other content: it has narrower centres, and no controls. */
   readonly isCompact?: boolean;
+  /** Shown above the map. */
+  readonly heading?: ComponentChildren;
 }
 
 /** Centres are stacked if each would get less width than this, including its gap. */
@@ -46,7 +49,14 @@ const CENTRE_WIDTH_MIN = 230;
 const COMPACT_CENTRE_WIDTH_MIN = 150;
 const PENDING_GROUPS_SHOWN = 3;
 
-export function Topology({ playback, seconds, selection, onSelect, isCompact = false }: TopologyProps) {
+export function Topology({
+  playback,
+  seconds,
+  selection,
+  onSelect,
+  isCompact = false,
+  heading,
+}: TopologyProps) {
   const [root, { width }] = useSize();
   const [chosen, setColouring] = useState<Colouring>();
   const [showsPods, setShowsPods] = useState(true);
@@ -82,6 +92,7 @@ export function Topology({ playback, seconds, selection, onSelect, isCompact = f
       data-compact={isCompact}
       onKeyDown={({ key }) => key === "Escape" && onSelect(undefined)}
     >
+      {heading && <div class="topology-heading">{heading}</div>}
       {truncatedSeconds !== null && seconds >= truncatedSeconds ? (
         <p class="topology-empty muted">
           The playback ends at {durationText(truncatedSeconds * SECOND)}, because it is limited to{" "}
