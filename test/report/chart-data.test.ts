@@ -7,6 +7,7 @@ import { axisOf, estimatesAxis } from "../../src/report/data/chart-axis.js";
 import { differenceText, meanText, spreadNote } from "../../src/report/data/chart-text.js";
 import { estimateOf } from "../../src/report/data/estimate.js";
 import { whatIfDifference } from "../../src/report/data/what-if.js";
+import { conditionRow, failureRow, spansEndingAt, WEB } from "../hand-made.js";
 import { runOf } from "./hand-made-runs.js";
 
 function estimate(metric: "rto" | "availability" | "utilisationAtEnd", values: readonly number[]) {
@@ -124,6 +125,43 @@ describe("a what-if", () => {
     expect(rows.slice(0, 2)).toContainEqual(
       expect.objectContaining({ before: expect.objectContaining({ mean: 60 }), outcome: "worse" }),
     );
+  });
+
+  it.each([
+    ["ready", "better"],
+    ["notNeeded", "unclear"],
+  ] as const)("rates an earlier full capacity that ends with the stage %s as %s", (stage, outcome) => {
+    const full = (value: number, last: typeof stage) => {
+      const capacity = {
+        lostPods: 2,
+        missingPods: 0,
+        fullUs: value * 1e6,
+        spans: spansEndingAt([last, value]),
+      };
+      const run = {
+        failures: [failureRow({ capacity })],
+        metrics: [measurement("fullCapacity", WEB, value)],
+      };
+      return { name: "side", runs: [0, 1].map((replication) => ({ ...run, replication })) };
+    };
+    const { rows } = whatIfDifference(full(360, "ready"), full(20, stage));
+    expect(rows).toMatchObject([{ before: { mean: 360 }, after: { mean: 20 }, outcome }]);
+    expect(rows[0]?.difference === null).toBe(stage === "notNeeded");
+  });
+
+  it.each([
+    [[null, null], [90, 90], "better"],
+    [[90, 90], [null, null], "worse"],
+    [[null, null], [null, 90], "unclear"],
+    [[90, 90], [70, 70], undefined],
+  ])("rates drains that end at %j, and then at %j, as %s", (before, after, outcome) => {
+    const drained = (ends: readonly (number | null)[]) => ({
+      name: "side",
+      runs: ends.map((end, index) =>
+        runOf(index, [], { conditions: [conditionRow("node/a", "drain", 60, end)] }),
+      ),
+    });
+    expect(whatIfDifference(drained(before), drained(after)).rows[0]?.outcome).toBe(outcome);
   });
 
   it("shows a recovery that never happened as a lower bound, and not as a mean", () => {

@@ -1,7 +1,8 @@
-/** Lists what the user can change in a scenario, with the current values. */
+/** Lists what the user can change in a scenario, with the values at its start. */
 
 import { SECOND } from "../../base/units/time.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
+import type { ActorStep } from "../../cluster/model/manual-actions.js";
 import type { Model } from "../../cluster/model/model.js";
 import { policyNames } from "../../experiments/input/policy-choice.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -9,19 +10,31 @@ import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
 import { ROLLOUT_KINDS } from "../../scenario/compile/workload.js";
-import { API_SERVER_DEFAULTS } from "../../scenario/defaults.js";
+import { API_SERVER_DEFAULTS, SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { FailureInput } from "../../scenario/schema/failures.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { RepairField, TimerName } from "./changes.js";
 
 export interface Changeable {
+  readonly replications: number;
+  readonly horizonSeconds: number;
   readonly clusters: readonly ChangeableCluster[];
   /** The policies that the scenario lists. */
   readonly ownPolicies: readonly string[];
   /** The built-in policies that it does not list. */
   readonly otherPolicies: readonly string[];
   readonly restorable: readonly RestorableFailure[];
+  /** The actors that change a timer or a policy during the run. */
+  readonly reconfigurers: readonly { readonly name: string; readonly steps: readonly Reconfigured[] }[];
+}
+
+/** What a step `reconfigure` sets. */
+export interface Reconfigured {
+  /** An index into `Changeable.clusters`. */
+  readonly cluster: number;
+  readonly graceSeconds: number | undefined;
+  readonly policy: string | undefined;
 }
 
 export interface ChangeableCluster {
@@ -31,6 +44,8 @@ export interface ChangeableCluster {
   /** The nodes that the user can copy to add new nodes. There is one for each node pool of each centre. */
   readonly templateNodes: readonly string[];
   readonly timerSeconds: Readonly<Record<TimerName, number>>;
+  /** The scheduler's policy. Only a run has one. */
+  readonly policy?: string;
 }
 
 export interface ScalableWorkload {
@@ -40,6 +55,8 @@ export interface ScalableWorkload {
   /** Its name in results, such as `deployment/shop/web`. */
   readonly subject: string;
   readonly replicas: number;
+  /** The entries of `workload.rollouts` that set its replicas. */
+  readonly scalings: readonly { readonly atSeconds: number; readonly replicas: number }[];
 }
 
 /** A failure that occurs once, so that its time to repair can be changed without changing what came before. */
@@ -57,10 +74,15 @@ export function changeableOf(parsed: ScenarioFile, model: Model): Changeable {
   const ownPolicies = policyNames(parsed);
   const builtIn = POLICY_REGISTRY.filter(({ origin }) => origin === "research").map(({ name }) => name);
   return {
+    replications: spec.replications ?? SCENARIO_DEFAULTS.replications,
+    horizonSeconds: model.horizonUs / SECOND,
     clusters: clustersOf(model).map((cluster, index) => changeableCluster(spec, cluster.model, index)),
     ownPolicies,
     otherPolicies: [DEFAULT_POLICY, ...builtIn].filter((name) => !ownPolicies.includes(name)),
     restorable: restorableOf(spec.failures ?? [], model),
+    reconfigurers: model.actors
+      .map(({ name, steps }) => ({ name, steps: steps.flatMap(reconfiguredBy) }))
+      .filter(({ steps }) => steps.length > 0),
   };
 }
 
@@ -75,7 +97,7 @@ function changeableCluster(spec: ScenarioSpec, model: Model, index: number): Cha
   }
   return {
     name: own?.name,
-    workloads: model.objects.flatMap(scalableOf),
+    workloads: model.objects.flatMap((object) => scalableOf(object, model)),
     templateNodes: [...templates.values()],
     timerSeconds: {
       nodeMonitorGracePeriod: model.controlPlane.controllerManager.nodeMonitorGracePeriodUs / SECOND,
@@ -87,13 +109,26 @@ function changeableCluster(spec: ScenarioSpec, model: Model, index: number): Cha
   };
 }
 
-function scalableOf(object: KubernetesObject): ScalableWorkload[] {
+function reconfiguredBy(step: ActorStep): Reconfigured[] {
+  if (step.kind !== "reconfigure") return [];
+  const { cluster = 0, nodeMonitorGracePeriodUs: graceUs, policy } = step;
+  return [
+    { cluster, graceSeconds: graceUs === undefined ? undefined : graceUs / SECOND, policy: policy?.name },
+  ];
+}
+
+function scalableOf(object: KubernetesObject, { rollouts }: Model): ScalableWorkload[] {
   const { kind, metadata } = object;
   if (!isScalable(object) || !Object.values<string>(ROLLOUT_KINDS).includes(kind)) return [];
   // The ReplicaSet of a Deployment would be scaled back by its owner.
   if (metadata.ownerReferences.some(({ kind: owner }) => owner === "Deployment")) return [];
   const name = `${metadata.namespace}/${metadata.name}`;
-  return [{ kind, name, subject: subjectOf(object), replicas: object.replicas }];
+  const scalings = rollouts
+    .filter((rollout) => rollout.kind === kind && `${rollout.namespace}/${rollout.name}` === name)
+    .flatMap(({ atUs, change }) =>
+      change.kind === "scale" ? { atSeconds: atUs / SECOND, replicas: change.replicas } : [],
+    );
+  return [{ kind, name, subject: subjectOf(object), replicas: object.replicas, scalings }];
 }
 
 /**

@@ -128,17 +128,24 @@ export function editOf(path: string, before: string, after: string): Change | un
   return { kind: "edit", path, line: head + 1, removed: old.length - head - tail, added };
 }
 
+/** With it, a description says if a repair comes too late for the run. */
+export interface RunEnd {
+  readonly endSeconds: number;
+}
+
 /** Describes the changes in order. Several visits in a row to the step for the values count as one change. */
-export function changeTexts(changes: readonly Change[]): string[] {
+export function changeTexts(changes: readonly Change[], run?: RunEnd): string[] {
   const isValues = (change: Change | undefined): boolean =>
     change?.kind === "patch" && change.source === "values";
+  // A failure that was restored no longer lasts as long as its own change says.
+  const hasRestore = changes.some(({ kind }) => kind === "restore");
   return changes
     .filter((change, index) => !(isValues(change) && isValues(changes[index - 1])))
-    .map(changeText);
+    .map((change) => changeText(change, hasRestore ? undefined : run));
 }
 
 /** Describes the change in a few words. */
-export function changeText(change: Change): string {
+export function changeText(change: Change, run?: RunEnd): string {
   const seconds = timeOf(change);
   const at = seconds === null ? "" : ` at ${secondsText(seconds)}`;
   const where = change.cluster === undefined ? "" : ` in cluster ${change.cluster}`;
@@ -151,7 +158,9 @@ export function changeText(change: Change): string {
         kinds: [scope === "between" ? "link" : "node"],
       });
       const span = forSeconds === null ? "permanently" : `for ${secondsText(forSeconds)}`;
-      return `${summary}${at}, ${span}${skipsLaterFailures ? "; later failures are skipped" : ""}`;
+      const outlastsRun = run && forSeconds !== null && change.atSeconds + forSeconds > run.endSeconds;
+      const beyond = outlastsRun ? ", beyond the end of the run" : "";
+      return `${summary}${at}, ${span}${beyond}${skipsLaterFailures ? "; the later failures were removed" : ""}`;
     }
     case "restore":
       return `${change.target} was restored${at}`;

@@ -47,25 +47,33 @@ export function furtherRankings(
   );
 }
 
-/** Has one row for each ranking. The first `fixed` rows keep their place, and the changed ones follow. */
+/**
+ * Has one row for each ranking. The first `fixed` rows keep their place, and the changed ones follow. `obstacleTo` says
+ * why a metric does not measure the same on both sides, if that is so.
+ */
 export function differenceOf(
   [before, after]: readonly [string, string],
   summary: readonly MetricSummary[],
   rankings: readonly Ranking[],
   fixed: number,
+  obstacleTo: (name: MetricRef) => string | undefined = () => undefined,
 ): DifferenceData {
   const rows = rankings.map(({ metric, of, label, unit, rows: ranked }): DifferenceRow => {
     const estimate = (policy: string): Estimate =>
       estimateOf(summary.find((row) => row.policy === policy && row.metric === metric && row.of === of));
     const sides = { before: estimate(before), after: estimate(after) };
     const difference = ranked.find(({ name }) => name === after)?.difference ?? null;
-    return {
+    const row = {
       label: metricTitle({ metric, of, label }),
       unit,
       ...sides,
       difference,
       ...outcomeFor(metric, sides, difference),
     };
+    const obstacle = row.outcome === "same" ? undefined : obstacleTo({ metric, of });
+    return obstacle === undefined
+      ? row
+      : { ...row, difference: null, outcome: "unclear", outcomeText: obstacle };
   });
   const order = ({ outcome }: DifferenceRow): number =>
     ({ better: 0, worse: 0, changed: 1, unclear: 2, same: 3 })[outcome];

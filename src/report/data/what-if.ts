@@ -2,18 +2,21 @@
 
 import type { MetricSummary } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
+import { isUnfinishedDrain } from "../../base/metrics/conditions.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
+import type { Replication } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import { type MeasuredRun, summarise } from "../../experiments/statistics/summary.js";
-import type { DifferenceData } from "./chart-types.js";
+import { summarise } from "../../experiments/statistics/summary.js";
+import type { DifferenceData, DifferenceRow } from "./chart-types.js";
 import { differenceOf, furtherRankings, keyOf } from "./difference.js";
+import { exactEstimate } from "./estimate.js";
 import { titleUnder } from "./run-failures.js";
 
 /** One side of a what-if. Both sides must have had the same random seed. */
 export interface Side {
   readonly name: string;
-  readonly runs: readonly Pick<MeasuredRun, "replication" | "metrics">[];
+  readonly runs: readonly Pick<Replication, "replication" | "metrics" | "failures" | "conditions">[];
   readonly separateFailures?: readonly string[];
 }
 
@@ -33,7 +36,30 @@ export function whatIfDifference(
   );
   const { data } = present(parts[0], "there is at least one group of runs");
   const rows = parts.flatMap((part) => part.rows).sort((a, b) => b.change - a.change);
-  return { ...data, before: before.name, after: after.name, rows: rows.map(({ row }) => row) };
+  return {
+    ...data,
+    before: before.name,
+    after: after.name,
+    rows: [...drainRows(before, after), ...rows.map(({ row }) => row)],
+  };
+}
+
+/** No metric shows a blocked drain, because it fails no request. */
+function drainRows(...sides: readonly [Side, Side]): DifferenceRow[] {
+  const fractionOf = ({ runs }: Side): number =>
+    runs.filter(({ conditions }) => conditions?.some(isUnfinishedDrain)).length / runs.length;
+  const [before, after] = [fractionOf(sides[0]), fractionOf(sides[1])];
+  if (before === after) return [];
+  const row = {
+    label: "Runs with an unfinished drain",
+    unit: "share",
+    before: exactEstimate(before),
+    after: exactEstimate(after),
+    difference: null,
+  };
+  if (before === 1 && after === 0) return [{ ...row, outcome: "better", outcomeText: "now finishes" }];
+  if (before === 0 && after === 1) return [{ ...row, outcome: "worse", outcomeText: "no longer finishes" }];
+  return [{ ...row, outcome: "unclear", outcomeText: "differs in some runs" }];
 }
 
 function differenceUnder(
@@ -48,18 +74,28 @@ function differenceUnder(
   const candidates = summary.filter(
     (row) => isHarm(row) || declared.some((one) => keyOf(one) === keyOf(row)),
   );
+  const obstacleTo = (name: MetricRef): string | undefined =>
+    name.metric === "fullCapacity" && runs.some((run) => wasScaledDown(run, name.of))
+      ? "not comparable, because it was scaled down"
+      : undefined;
   // A success rate would repeat the row of the failed requests.
-  const changes = relativeChanges(candidates.filter(({ metric }) => metric !== "availability")).slice(
-    0,
-    CHANGED_MAX,
-  );
+  const changes = relativeChanges(
+    candidates.filter((row) => row.metric !== "availability" && obstacleTo(row) === undefined),
+  ).slice(0, CHANGED_MAX);
   const rankings = furtherRankings(SIDES, summary, [], [...changes, ...declared]);
-  const data = differenceOf(SIDES, summary, rankings, changes.length);
+  const data = differenceOf(SIDES, summary, rankings, changes.length, obstacleTo);
   const rows = data.rows.map((row, index) => ({
     row: { ...row, label: titleUnder(row.label, failure) },
     change: changes[index]?.change ?? (row.outcome === "same" ? -1 : 0),
   }));
   return { data, rows };
+}
+
+/** Whether the workload stopped wanting the pods that it had lost. Its full capacity is then a smaller one, and not a recovery. */
+function wasScaledDown({ failures }: Side["runs"][number], of: string): boolean {
+  return failures.some(
+    ({ workload, capacity }) => workload === of && capacity?.spans.some(({ stage }) => stage === "notNeeded"),
+  );
 }
 
 /** Whether the users of a Service notice the metric. */

@@ -13,6 +13,7 @@ import {
 import { Button, Select } from "../../../report/ui/common/controls.js";
 import type { Changeable } from "../changeable.js";
 import { secondsText } from "../changes.js";
+import { withCurrentValues } from "../current-values.js";
 import { type ChangeProps, changeIn, ReplicasForm } from "./fields.js";
 
 interface ActionsProps extends ChangeProps {
@@ -30,7 +31,7 @@ const DURATIONS = [
 export function Actions(props: ActionsProps) {
   const { playback, selection, changeable, atSeconds, onChange } = props;
   const [forSeconds, setForSeconds] = useState<number | null>(600);
-  const [skipsLater, setSkipsLater] = useState(true);
+  const [skipsLater, setSkipsLater] = useState(false);
   const { scope, target } = scopeOf(playback, selection);
   const kinds = FAILURE_KIND_NAMES.filter((name) => {
     const { button, scopes, traits } = FAILURE_KINDS[name];
@@ -42,7 +43,7 @@ export function Actions(props: ActionsProps) {
   if (atSeconds === undefined)
     return <p class="muted">Select a time before the end of the run to make this fail.</p>;
   const hasLater = playback.failures.some(({ from }) => from > atSeconds);
-  const { clusters } = changeable;
+  const { clusters } = withCurrentValues(changeable, playback, atSeconds);
   // A workload that stands for those of several clusters has no number of replicas to set.
   const cluster = clusters.find(({ name }) => clusters.length === 1 || name === selection.cluster);
   const fail = changeIn(selection.cluster, onChange);
@@ -76,7 +77,7 @@ export function Actions(props: ActionsProps) {
         {hasLater && (
           <label class="field">
             <input type="checkbox" checked={skipsLater} onChange={() => setSkipsLater(!skipsLater)} />
-            skip later failures
+            remove the later failures
           </label>
         )}
       </div>

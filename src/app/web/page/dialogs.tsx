@@ -9,7 +9,7 @@ import { editableOf } from "./editable.js";
 import { type FilePosition, FilesDialog } from "./files-dialog.js";
 import type { Reading } from "./input-files.js";
 import { LayoutsDialog } from "./layouts-dialog.js";
-import type { View } from "./session.js";
+import { shownPlayback, type View } from "./session.js";
 import { SettingsDialog } from "./settings-dialog.js";
 import { TableDialog } from "./table-dialog.js";
 
@@ -54,6 +54,7 @@ export function Dialogs({ dialog, page, gallery, onFiles, onChosen, onCompare, o
         <SettingsDialog
           choice={page.shown.view.choice}
           changeable={page.shown.view.result.changeable}
+          playback={shownPlayback(page.shown.view)}
           atSeconds={page.navigation.changeSeconds()}
           onChange={page.navigation.change}
           onChoice={page.navigation.choose}

@@ -47,7 +47,7 @@ export function InteractiveScreen({ page, isFolded = false, ...screen }: Interac
   );
   const atSeconds = changeSecondsOf(seconds, playback.endSeconds);
   const changeList = !isFolded && changes.length > 0 && (
-    <ChangeList changes={changes} whatIf={replay?.whatIf} />
+    <ChangeList changes={changes} whatIf={replay?.whatIf} run={playback} />
   );
   // The user wants to see this run continue differently, whichever the address names.
   const onChange = (change: Change): void =>

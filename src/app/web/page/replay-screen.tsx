@@ -100,9 +100,11 @@ export function verdictOnPage(
   const { assumptions } = trialOf(view)?.check.checked.report.verdict ?? verdict;
   // The summary names the failure that did the most harm, which need not be one that the user added.
   const added = changes.flatMap((change) => (change.kind === "fail" ? targetText(change) : []));
+  const isReplacement = changes.some((change) => change.kind === "fail" && change.skipsLaterFailures);
+  const opening = `With your failure of ${listText(added, 2)}${isReplacement ? ", and without the later failures" : ""}`;
   return {
     ...verdict,
-    ...(added.length > 0 && { headline: `With your failure of ${listText(added, 2)}: ${verdict.headline}` }),
+    ...(added.length > 0 && { headline: `${opening}: ${verdict.headline}` }),
     assumptions,
     // A report refers to the command line here.
     ...(verdict.scope !== undefined &&

@@ -1,10 +1,12 @@
 /** The settings: what to run, and the changes that are not made at an element of the topology. */
 import { type ComponentChildren, Fragment } from "preact";
 import { useState } from "preact/hooks";
+import type { Playback } from "../../../report/playback/playback.js";
 import { Button, Select } from "../../../report/ui/common/controls.js";
 import type { Changeable, ChangeableCluster } from "../changeable.js";
 import { secondsText, TIMERS, type TimerName } from "../changes.js";
 import { choiceErrors } from "../choice-errors.js";
+import { withCurrentValues } from "../current-values.js";
 import { ALL_POLICIES, type RunChoice } from "../messages.js";
 import { Dialog } from "./dialog.js";
 import { type ChangeProps, changeAt, changeIn, NumberForm, ReplicasForm } from "./fields.js";
@@ -13,6 +15,8 @@ interface SettingsProps extends ChangeProps {
   readonly choice: RunChoice;
   /** It is undefined for studies and layouts, whose files have to be edited instead. */
   readonly changeable: Changeable | undefined;
+  /** The run whose values are shown. */
+  readonly playback: Playback | undefined;
   readonly onChoice: (choice: RunChoice) => void;
   readonly onClose: () => void;
 }
@@ -20,8 +24,9 @@ interface SettingsProps extends ChangeProps {
 type SectionProps = ChangeProps & { readonly changeable: Changeable; readonly cluster: ChangeableCluster };
 
 export function SettingsDialog(props: SettingsProps) {
-  const { changeable, atSeconds, onChange } = props;
-  const clusters = changeable?.clusters ?? [];
+  const { changeable, playback, atSeconds, onChange } = props;
+  const current = changeable && playback ? withCurrentValues(changeable, playback, atSeconds) : changeable;
+  const clusters = current?.clusters ?? [];
   const [index, setIndex] = useState(0);
   const cluster = clusters[index];
   const section = changeable &&
@@ -88,12 +93,17 @@ function Runs({ choice, changeable, onChoice }: SettingsProps) {
     const others = draft.policies.filter((name) => name !== policy);
     setDraft({ ...draft, policies: others.length < draft.policies.length ? others : [...others, policy] });
   };
-  const field = (label: string, key: "runs" | "horizon", placeholder: string) => (
+  // An empty field stands for the file's value, which is known only if the results were made with it.
+  const used = changeable && {
+    runs: String(changeable.replications),
+    horizon: secondsText(changeable.horizonSeconds),
+  };
+  const field = (label: string, key: "runs" | "horizon", hint: string) => (
     <label class="field">
       {label}
       <input
         value={draft[key]}
-        placeholder={placeholder}
+        placeholder={used && choice[key] === "" ? used[key] : hint}
         onInput={({ currentTarget }) => {
           const edited = { ...draft, [key]: currentTarget.value.trim() };
           currentTarget.setCustomValidity(choiceErrors(edited)[key] ?? "");
@@ -165,12 +175,13 @@ function Timer({ timer, cluster, ...props }: SectionProps & { readonly timer: Ti
 }
 
 function Replicas({ cluster: { workloads }, ...props }: SectionProps) {
-  const [workload, setWorkload] = useState(workloads[0]);
+  const [subject, setSubject] = useState(workloads[0]?.subject);
+  const workload = workloads.find((candidate) => candidate.subject === subject);
   if (workload === undefined) return null;
-  const options = workloads.map((value) => ({ value, label: `${value.kind} ${value.name}` }));
+  const options = workloads.map((value) => ({ value: value.subject, label: `${value.kind} ${value.name}` }));
   return (
     <div class="row">
-      <Select label="Workload" value={workload} options={options} onChange={setWorkload} />
+      <Select label="Workload" value={subject} options={options} onChange={setSubject} />
       <ReplicasForm workload={workload} {...props} />
     </div>
   );
@@ -187,9 +198,9 @@ function Nodes({ cluster: { templateNodes }, ...props }: SectionProps) {
   );
 }
 
-function SchedulerPolicy({ changeable, atSeconds, onChange }: SectionProps) {
+function SchedulerPolicy({ changeable, cluster, atSeconds, onChange }: SectionProps) {
   const names = [...changeable.ownPolicies, ...changeable.otherPolicies];
-  const [policy, setPolicy] = useState(names[0] ?? "");
+  const [policy, setPolicy] = useState(cluster.policy ?? names[0] ?? "");
   return (
     <div class="row">
       <Select label="kube-scheduler policy" value={policy} options={optionsOf(names)} onChange={setPolicy} />

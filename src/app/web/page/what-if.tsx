@@ -6,17 +6,19 @@ import type { DifferenceData, DifferenceRow } from "../../../report/data/chart-t
 import { OUTCOME_HEALTH } from "../../../report/ui/charts/marks.js";
 import { HealthIcon } from "../../../report/ui/common/badge.js";
 import { Prose } from "../../../report/ui/common/prose.js";
-import { type Change, changeTexts, secondsText } from "../changes.js";
+import { type Change, changeTexts, type RunEnd, secondsText } from "../changes.js";
 import type { WhatIf } from "../messages.js";
 
 export function ChangeList({
   changes,
   whatIf,
+  run,
 }: {
   readonly changes: readonly Change[];
   readonly whatIf?: WhatIf | undefined;
+  readonly run?: RunEnd;
 }) {
-  const texts = changeTexts(changes);
+  const texts = changeTexts(changes, run);
   return (
     <p class="what-if-changes">
       <b>{texts.length === 1 ? "Your change:" : "Your changes:"}</b>{" "}
