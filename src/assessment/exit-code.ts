@@ -3,14 +3,16 @@
  *
  * A pipeline reads the exit code instead of the label, so the code is 1 for a FAIL and 0 for a PASS. A WARN is 0 as well,
  * unless `--fail-on-risk` makes a risk count as a miss. That option does not count a WARN for a doubt, whose worse reading
- * is a guess. The functions below have the exceptions. Errors come first: the command line exits with 3 if a run ended in
+ * is a guess. The code is also 1 if no objective could be tested. The functions below have the exceptions. Errors come first: the command line exits with 3 if a run ended in
  * an error, and with 2 if a result could not be written.
  *
  * For example, a scenario meets its objective in its own runs, and misses it on a placement that an upgrade can leave. Its
  * label is WARN, with the reason `atRisk`. `seatrial run` exits with 0, and with `--fail-on-risk` it exits with 1.
  */
 
+import type { Verdict } from "../experiments/runner/objectives.js";
 import type { Judgement } from "./judgement/judge.js";
+import { hasTestedNothing } from "./judgement/judge-scenario.js";
 import { fails } from "./label.js";
 import type { PlanChallenge } from "./plan/refutation.js";
 import { isRefuted } from "./plan/refutation.js";
@@ -19,7 +21,9 @@ export interface ExperimentEnd {
   /** It is undefined if nothing was judged, as in a shard that only stores its runs. */
   readonly judgement: Judgement | undefined;
   /** The verdict on each objective. */
-  readonly verdicts: readonly { readonly met: boolean }[];
+  readonly verdicts: readonly Pick<Verdict, "met" | "runs" | "unharmed" | "failure">[];
+  /** Set under `--failure` and `--shard`, whose runs need not be those that test an objective. */
+  readonly isPartial?: boolean;
   /** Set for a comparison of layouts. */
   readonly layouts?: LayoutsEnd | undefined;
 }
@@ -35,12 +39,13 @@ interface LayoutsEnd {
 
 /** Whether `run`, `compare` or `merge` exits with 1. */
 export function experimentFails(
-  { judgement, verdicts, layouts }: ExperimentEnd,
+  { judgement, verdicts, layouts, isPartial = false }: ExperimentEnd,
   failOnRisk: boolean,
 ): boolean {
   // An objective without a finished run is not missed, but neither is it met.
   if (verdicts.some(({ met }) => !met)) return true;
   if (judgement === undefined) return false;
+  if (!isPartial && hasTestedNothing(judgement, verdicts)) return true;
 
   // A drill has measured the real cluster, so its miss counts even in a comparison that only advises.
   const isMissed = layouts?.isAdvisory

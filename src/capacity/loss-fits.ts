@@ -8,7 +8,7 @@
  * The answer depends only on the files. A shard stores it for `seatrial merge`.
  */
 
-import { failuresWith, overlapping, turnsOf } from "../assessment/challenge/failure-runs.js";
+import { overlapping, turnsOf } from "../assessment/challenge/failure-runs.js";
 import type { LossFits } from "../assessment/survivors.js";
 import { present } from "../base/assert.js";
 import { hasTrait } from "../base/failures/failure-kinds.js";
@@ -17,6 +17,7 @@ import { sortTexts } from "../base/units/lists.js";
 import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
 import { varies } from "../cluster/load/rules/demand.js";
 import type { FailureModel } from "../cluster/model/failures.js";
+import { failuresWith } from "../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { modelForPolicy } from "../cluster/under-policy.js";
 import type { FollowUpOptions } from "../experiments/execution/kind.js";

@@ -189,6 +189,8 @@ export class LossSimulator implements LossTrials<LossFindings> {
       policy,
       "--replication",
       `${replication}`,
+      // The failures that `run` adds for such an objective would change the numbers of the runs.
+      ...(opened.parsed.scenario.spec.objectives?.some(({ under }) => under) ? ["--no-challenge"] : []),
     ]);
   }
 

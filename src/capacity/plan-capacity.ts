@@ -112,7 +112,8 @@ async function planIn(
   else if (options.unsafeFixes)
     warn("--unsafe-fixes: warning: it has no effect, because a plan for one pool changes no manifests");
   const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, folder, warn) : given;
-  const opened = pooled ? await withTimeToStart(pooled) : given;
+  // A plan for all pools chooses its own losses.
+  const opened = { ...(pooled ? await withTimeToStart(pooled) : given), keepsFailures: isMultiPool };
   const withVersion = (plan: SinglePoolPlan | MultiPoolPlan): CapacityPlan => ({
     ...plan,
     omission: omissionOfPlan(options) ?? plan.omission,

@@ -19,6 +19,7 @@ import { PLAN_FILES } from "./plan-folder.js";
 import type { PlanHooks } from "./plan-options.js";
 import { type Excused, plannedRequirements } from "./plan-requirements.js";
 import { plannedDrains } from "./planned-drains.js";
+import { withPlannedObjectives } from "./planned-objectives.js";
 import type { RunnableText } from "./risks.js";
 import { withoutSetAside } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
@@ -151,14 +152,15 @@ async function plannedFile(
 ): Promise<PlannedFile> {
   const { metadata } = opened.parsed.scenario;
   const { model } = (await compileAndValidate(opened)).compiled;
+  const { traces, eachFailure } = opened.options;
+  const isNarrow = opened.keepsFailures === true && eachFailure !== true;
   const scenario = {
-    ...opened.parsed.scenario,
+    ...(isNarrow ? withPlannedObjectives(opened.parsed.scenario, model) : opened.parsed.scenario),
     // With the old name, its run would replace the results of today's nodes.
     metadata: {
       name: `${metadata.name.replace(/-planned$/, "")}${name === PLAN_FILES.planned ? "" : "-fixed"}-planned`,
     },
   };
-  const { traces, eachFailure } = opened.options;
   const flags = [...(traces ? ["--traces", traces] : []), ...(eachFailure ? ["--each-failure"] : [])];
   return {
     text: scenarioText(withScenario(opened, scenario), folder, model.terms),

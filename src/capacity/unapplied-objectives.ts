@@ -7,14 +7,19 @@
  * runs, so a single node meets that bound. The objective has been measured, but not tested.
  */
 
-import { type ClassifiedFailure, selects } from "../base/failures/failure-selectors.js";
+import {
+  type ClassifiedFailure,
+  isName,
+  type NamedFailures,
+  selects,
+} from "../base/failures/failure-selectors.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { selectorsOf } from "../scenario/objectives.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import { classifiedFailuresOf, isByName, type NameSelector, selectorsInPlan } from "./variant.js";
+import { classifiedFailuresOf, selectorsInPlan } from "./variant.js";
 
 export interface UnappliedObjectives {
   /** The metrics of the objectives that are meant to hold under a failure, if the plan has no loss. */
@@ -33,7 +38,7 @@ export async function unappliedObjectivesOf(
   const { spec } = opened.parsed.scenario;
   const hasLosses = survive.length > 0 || opened.options.eachFailure === true;
   const metrics = hasLosses ? [] : metricsUnderFailures(spec);
-  const named = (spec.objectives ?? []).flatMap((objective) => selectorsOf(objective) ?? []).filter(isByName);
+  const named = (spec.objectives ?? []).flatMap((objective) => selectorsOf(objective) ?? []).filter(isName);
   if (metrics.length + named.length === 0) return undefined;
 
   const fileFailures = await classifiedFailuresOf(opened);
@@ -55,7 +60,7 @@ function metricsUnderFailures({ objectives = [], failures = [] }: ScenarioSpec):
 }
 
 /** A name is returned as the user wrote it, unless it is a pattern that also matches a failure which the plan does try. */
-function namesWithoutLoss(selector: NameSelector, failures: readonly ClassifiedFailure[]): string[] {
+function namesWithoutLoss(selector: NamedFailures, failures: readonly ClassifiedFailure[]): string[] {
   const matching = failures.filter((failure) => selects(selector, failure));
   const untried = matching.filter((failure) => selectorsInPlan(failure).length === 0);
   return untried.length === matching.length ? [selector.name] : untried.map(({ name }) => name);

@@ -5,7 +5,12 @@
 
 import { stateFields } from "../assessment/states/state-fields.js";
 import { peakStateOf } from "../assessment/states/table.js";
-import { type ClassifiedFailure, type FailureSelector, selects } from "../base/failures/failure-selectors.js";
+import {
+  type ClassifiedFailure,
+  isName,
+  type PlaceSelector,
+  selects,
+} from "../base/failures/failure-selectors.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { formatDuration, type Micros } from "../base/units/time.js";
@@ -23,8 +28,6 @@ import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { ObjectiveInput, PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 
-export type NameSelector = Extract<FailureSelector, { name: string }>;
-type PlaceSelector = Exclude<FailureSelector, NameSelector>;
 type WrittenCentre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
 
 /**
@@ -173,21 +176,17 @@ export function failuresOf(
 /** The file's failures are replaced, so an objective that names one of them gets the same loss by its place instead. */
 export async function withoutFailureNames(opened: OpenedScenario): Promise<ObjectiveInput[]> {
   const { objectives = [] } = opened.parsed.scenario.spec;
-  if (!objectives.some((objective) => selectorsOf(objective)?.some(isByName))) return objectives;
+  if (!objectives.some((objective) => selectorsOf(objective)?.some(isName))) return objectives;
   const failures = await classifiedFailuresOf(opened);
   return objectives.flatMap((objective) => {
     const under = selectorsOf(objective)?.flatMap((selector) =>
-      isByName(selector)
+      isName(selector)
         ? failures.filter((failure) => selects(selector, failure)).flatMap(selectorsInPlan)
         : selector,
     );
     if (under === undefined) return objective;
     return under.length === 0 ? [] : { ...objective, under: [...new Set(under)] };
   });
-}
-
-export function isByName(selector: FailureSelector): selector is NameSelector {
-  return typeof selector === "object" && "name" in selector;
 }
 
 export async function classifiedFailuresOf(opened: OpenedScenario): Promise<ClassifiedFailure[]> {

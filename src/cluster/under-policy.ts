@@ -9,6 +9,7 @@ import { subjectOf } from "../kube/rules/workload-kinds.js";
 import type { AutoscalingModel } from "./autoscaling/rules/model.js";
 import { Enforcement } from "./isolation/rules/enforce.js";
 import { arrivingWorkload } from "./isolation/rules/workloads.js";
+import { failuresWith } from "./model/failures.js";
 import type { Model, PolicyModel } from "./model/model.js";
 
 /** Returns the model of one run. Of the failures with `separateRuns`, it has only the one whose turn it is. */
@@ -19,8 +20,14 @@ export function modelForRun(all: Model, policy: PolicyModel, replication: number
   if (current === undefined) return withOwnActors(model);
   const target = current.targetByRound?.get(policy.name)?.[Math.floor(replication / turns.length)];
   const aimed = target === undefined ? current : { ...current, targets: [target] };
-  const failures = model.failures.flatMap((one) => (one === current ? aimed : one.separateRuns ? [] : one));
-  return withOwnActors({ ...model, failures });
+  const length = !current.isAdded && writtenLength(model);
+  return withOwnActors({ ...model, failures: failuresWith(aimed, model), ...length });
+}
+
+/** The file's own runs end at its horizon. They do not count as settled then, but their results state that end. */
+function writtenLength({ earlyEnd }: Model): Pick<Model, "horizonUs" | "earlyEnd"> | undefined {
+  if (earlyEnd?.writtenUs === undefined) return undefined;
+  return { horizonUs: earlyEnd.writtenUs, earlyEnd: { ...earlyEnd, fromUs: Infinity } };
 }
 
 /** Turns on the metrics by which policies are ranked under a failure. */

@@ -1,3 +1,5 @@
+import { type FailureSelector, isName } from "../base/failures/failure-selectors.js";
+import type { Micros } from "../base/units/time.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import {
   compileAndValidate,
@@ -5,24 +7,60 @@ import {
   type ValidatedScenario,
 } from "../experiments/input/open-scenario.js";
 import type { NodePoolCount } from "../scenario/compile/topology.js";
+import type { Objective } from "../scenario/objectives.js";
 
-/** Like {@link compileAndValidate}, but it also applies `--each-failure` and `--failure`, whose Kubernetes name it returns. */
+/**
+ * Like {@link compileAndValidate}, but it also decides which failures are tried: those of `--each-failure`, the one of
+ * `--failure`, whose Kubernetes name it returns, or else the file's and those that its objectives name. `objectives` replace
+ * the scenario's, as those of a study do.
+ */
 export async function compileWithFailures(
   opened: OpenedScenario,
   nodePoolCounts: readonly NodePoolCount[] = [],
+  objectives?: readonly Objective[],
 ): Promise<ValidatedScenario & { readonly failure?: string }> {
   const { options } = opened;
   if (options.publishedRates === true && options.eachFailure !== true)
     throw new BadInput(["--published-rates: expected --each-failure as well"]);
-  const valid = await compileAndValidate(opened, nodePoolCounts);
+  const valid = { ...(await compileAndValidate(opened, nodePoolCounts)), ...(objectives && { objectives }) };
   const { eachFailure = false, failure } = options;
-  if (!eachFailure && failure === undefined) return valid;
+  const recompile = (horizon: Micros) =>
+    compileAndValidate({ ...opened, options: { ...options, horizon } }, nodePoolCounts);
   // These modules load the simulator, which the main thread otherwise does not need.
-  const { withEachFailure } = await import("./each-failure.js");
-  const withStandard = (omitsMachines: boolean) =>
-    withEachFailure(valid, omitsMachines ? { ...opened, omitsMachines } : opened, (horizon) =>
-      compileAndValidate({ ...opened, options: { ...options, horizon } }, nodePoolCounts),
+  const withStandard = async (omitsMachines: boolean) =>
+    (await import("./each-failure.js")).withEachFailure(
+      valid,
+      omitsMachines ? { ...opened, omitsMachines } : opened,
+      recompile,
     );
-  if (failure === undefined) return withStandard(false);
-  return (await import("./one-failure.js")).withOneFailure(valid, failure, eachFailure, withStandard);
+  const withMissing = async () => {
+    const selectors = mayAddFailures(opened, valid) ? standardSelectorsOf(valid) : [];
+    if (selectors.length === 0) return valid;
+    return (await import("./missing-failures.js")).withMissingFailures(valid, opened, selectors, recompile);
+  };
+  if (failure === undefined) return eachFailure ? withStandard(false) : withMissing();
+  const { withOneFailure } = await import("./one-failure.js");
+  return withOneFailure(valid, failure, eachFailure, { withStandard, withMissing });
+}
+
+/** An ideal control plane notices no failure. */
+function mayAddFailures(
+  { options, keepsFailures }: OpenedScenario,
+  { compiled }: ValidatedScenario,
+): boolean {
+  return (
+    options.challenge !== false && keepsFailures !== true && compiled.model.controlPlane.mode !== "ideal"
+  );
+}
+
+/** Returns the classes and places for which the scenario requires something. */
+export function standardSelectorsOf({
+  compiled: { model },
+  objectives,
+}: Pick<ValidatedScenario, "compiled" | "objectives">): FailureSelector[] {
+  const selectors = [
+    ...objectives.flatMap(({ under = [] }) => under),
+    ...(model.requirements?.recoverFrom ?? []),
+  ];
+  return selectors.filter((selector) => !isName(selector));
 }

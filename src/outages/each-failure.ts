@@ -163,7 +163,7 @@ function listedDamages({ failures }: Model): FailureModel[] {
 }
 
 /** Drains the nodes that the standard failures lose. A drain does not have the rates of a loss. */
-function drainsLike(standard: readonly FailureModel[]): FailureModel[] {
+export function drainsLike(standard: readonly FailureModel[]): FailureModel[] {
   return standard.flatMap(({ expected: _rates, repairUs: _repair, ...loss }): FailureModel | [] => {
     if (loss.targets[0]?.kind !== "node") return [];
     const parts = present(partsOfName(loss.name), "a standard failure has a standard name");
@@ -180,7 +180,7 @@ export function injectionUs({ failures, warmUpUs, horizonUs }: Model): Micros {
 }
 
 /** A file with random failures has a long horizon in order to meet them, which is not needed here. */
-function fittingHorizonUs(model: Model, atUs: Micros): Micros {
+export function fittingHorizonUs(model: Model, atUs: Micros): Micros {
   const { failures, horizonUs } = model;
   const hasRandom = failures.some(({ occurrence }) => occurrence.kind === "random");
   return Math.max(atUs + settlingUs(model), hasRandom ? Math.min(horizonUs, atUs + HOUR) : horizonUs);
@@ -314,7 +314,7 @@ function isLossOf(
 
 type TargetedFailure = Pick<FailureModel, "kind" | "targets">;
 
-function keyOf({ kind, targets }: TargetedFailure): string {
+export function keyOf({ kind, targets }: TargetedFailure): string {
   return `${kind} ${sortTexts(targets.map((target) => JSON.stringify(target)))}`;
 }
 

@@ -9,27 +9,38 @@ import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { allExercises, chooseExercise, type Exercise, failuresText, knownFailure } from "./exercises.js";
 
-/**
- * `withStandard` compiles the scenario as `--each-failure` does. With `prefersStandard`, its names come first. The result's
- * `failure` is the Kubernetes name of what was typed.
- */
+interface Compilers {
+  /** Compiles the scenario as `--each-failure` does. */
+  withStandard(omitsMachines: boolean): Promise<ValidatedScenario>;
+  /** Compiles it with the failures that its objectives name. */
+  withMissing(): Promise<ValidatedScenario>;
+}
+
+/** With `prefersStandard`, the names of `--each-failure` come first. The result's `failure` is the Kubernetes name of what was typed. */
 export async function withOneFailure(
   valid: ValidatedScenario,
   typed: string,
   prefersStandard: boolean,
-  withStandard: (omitsMachines: boolean) => Promise<ValidatedScenario>,
+  { withStandard, withMissing }: Compilers,
 ): Promise<ValidatedScenario & { readonly failure: string }> {
   const { model } = valid.compiled;
   const { listed, all } = allExercises(model);
   const exercise = knownFailure(typed, all, model);
   const own = listed.find((one) => one.name === exercise);
-  if (own !== undefined && !prefersStandard) return { ...withOwn(valid, own), failure: own.name };
+  if (!prefersStandard) {
+    const completed = await withMissing();
+    const added = completed.compiled.model.failures.filter(({ isAdded }) => isAdded);
+    if (own !== undefined) return { ...withOwn(valid, own, added.length > 0), failure: own.name };
+    const name = knownFailure(exercise, [...all, ...added], model);
+    const row = added.filter((failure) => failure.name === name);
+    if (row.length > 0) return { ...withOnly(completed, row, { name, isStandard: false }), failure: name };
+  }
   // Only a simulation gives the names of machines that stand for several, such as "a node of web lost (2)".
   const standard = await withStandard(all.some((one) => one.name === exercise));
   const { failures } = standard.compiled.model;
   const name = knownFailure(exercise, [...all, ...failures], model);
   const row = failures.find((one) => one.name === name);
-  if (row === undefined && own !== undefined) return { ...withOwn(valid, own), failure: own.name };
+  if (row === undefined && own !== undefined) return { ...withOwn(valid, own, true), failure: own.name };
   const machines = failures.filter((one) => !all.some(({ name }) => name === one.name));
   const notes = machines.length > 0 ? [`In --each-failure: ${failuresText(machines, model)}`] : [];
   const failure =
@@ -43,14 +54,18 @@ export async function withOneFailure(
 }
 
 /** The actors stay. So do the failures that are in every run, as the conditions of one that has runs of its own. */
-function withOwn(valid: ValidatedScenario, exercise: Exercise): ValidatedScenario {
+function withOwn(
+  valid: ValidatedScenario,
+  exercise: Exercise,
+  leavesOutStandard: boolean,
+): ValidatedScenario {
   const { failures } = valid.compiled.model;
   const names = [exercise, ...(exercise.later ?? [])].flatMap(({ failure }) => failure?.name ?? []);
   const hasOwnRuns = failures.some(({ name, separateRuns }) => separateRuns && names.includes(name));
   const kept = failures.filter(
     ({ name, separateRuns }) => names.includes(name) || (hasOwnRuns && !separateRuns),
   );
-  return kept.length === failures.length
+  return kept.length === failures.length && !leavesOutStandard
     ? valid
     : withOnly(valid, kept, { name: exercise.name, isStandard: false });
 }

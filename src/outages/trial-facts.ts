@@ -18,7 +18,7 @@ import type { ActorModel } from "../cluster/model/manual-actions.js";
 import type { Model } from "../cluster/model/model.js";
 import { type RequirementsModel, requiredCapacity } from "../cluster/model/requirements.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
-import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { emptyTurnOf, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { DURATION_ANNOTATION } from "../kube/api/well-known.js";
 import { isWorkload, managedBy, subjectOf } from "../kube/rules/workload-kinds.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
@@ -43,6 +43,8 @@ export interface TrialFacts {
   readonly hasEtcd: boolean;
   readonly recovery?: RequiredRecovery;
   readonly separateFailures?: readonly string[] | undefined;
+  /** The turn whose runs have only the failures that take no turns, if there is one. */
+  readonly emptyTurn?: string | undefined;
   /** The longest node monitor grace period. */
   readonly graceUs?: Micros;
   /** The applications that serve by a quorum or through a primary. */
@@ -127,6 +129,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     hasEtcd: model.controlPlane.etcd.members.length > 0,
     ...(model.requirements && { recovery: requiredRecovery(model, model.requirements) }),
     separateFailures: separateFailuresOf(model),
+    ...emptyTurnOf(model),
     graceUs: Math.max(...gracePeriodsOf(model)),
     applications: storeRulesOf(model).map(({ name }) => name),
     caches: cachesOf(model),
@@ -208,7 +211,8 @@ function failureFactsOf(model: Model): FailureFacts[] {
     const { name, model: own, offsets } = clusterOfNode(model, node);
     return [name, model.topology.nodes[node]?.pool, repairOf(own, node - offsets.node)?.afterUs];
   };
-  return model.failures.map((failure) => {
+  const failures = model.failures.filter(({ isEmptyTurn }) => !isEmptyTurn);
+  return failures.map((failure) => {
     const key = JSON.stringify(
       failure.targets.map((one) => (one.kind === "node" ? kindOfNode(one.node) : one)),
     );
@@ -267,6 +271,7 @@ function untimedServicesOf({ load, traffic }: Model): NonNullable<TrialFacts["un
 /** Returns the facts of runs that have only one of the failures which take turns. */
 export function factsUnder(facts: TrialFacts, failure: string, turns: readonly string[]): TrialFacts {
   const others = new Set(turns.filter((name) => name !== failure));
-  const failures = facts.failures?.filter(({ name }) => !others.has(name));
+  const isAlone = facts.failures?.some(({ name, classified }) => name === failure && classified?.isAdded);
+  const failures = facts.failures?.filter(({ name }) => (isAlone ? name === failure : !others.has(name)));
   return { ...facts, separateFailures: [], ...(failures && { failures }) };
 }

@@ -278,8 +278,10 @@ export interface RecoveryTable {
   readonly policy: string;
   /** The worst comes first. */
   readonly failures: readonly FailureOutcome[];
-  /** The failures without `separateRuns`, which are part of every row. It is set only if the others take turns. */
+  /** The failures without `separateRuns`, which are part of every row but those of added failures. It is set only if the others take turns. */
   readonly sharedFailures?: readonly string[];
+  /** The standard failures that were added because an objective names them. It is set only if there are any. */
+  readonly addedFailures?: readonly string[];
   /** Set if `--each-failure` has tried only a selection of the nodes or racks. */
   readonly selection?: readonly MachinesTried[];
   /** It is undefined unless a failure has rates and a Service has traffic. */

@@ -81,8 +81,9 @@ export function stepsText(failures: readonly FailureOutcome[]): string {
   return `The RTO of ${services} includes the outage that the step ${steps} causes.`;
 }
 
-export function sharedText(failures: readonly string[]): string {
-  return `Every run also has the ${failures.length === 1 ? "failure" : "failures"} ${listText(failures)}.`;
+export function sharedText({ sharedFailures: failures = [], addedFailures }: RecoveryTable): string {
+  const runs = addedFailures ? "Every run of a listed failure" : "Every run";
+  return `${runs} also has the ${failures.length === 1 ? "failure" : "failures"} ${listText(failures)}.`;
 }
 
 /** It is the peak, whether or not the outage ended. */

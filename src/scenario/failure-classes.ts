@@ -19,7 +19,11 @@ import type { ObjectiveInput, ScenarioSpec } from "./schema/scenario.js";
 export function classifyFailure(failure: FailureModel, topology: Topology): ClassifiedFailure {
   const { name, kind, targets } = failure;
   const hasFixedDuration = statedDuration(failure) !== undefined;
-  const identity = { name, ...(!hasFixedDuration && { key: failureKey(kind, targets) }) };
+  const identity = {
+    name,
+    ...(!hasFixedDuration && { key: failureKey(kind, targets) }),
+    ...(failure.isAdded && { isAdded: failure.isAdded }),
+  };
   if (kind === "isolate") return { ...identity, classes: ["anyIsolation"] };
   if (kind === "drain") return { ...identity, classes: ["anyDrain"] };
   if (kind === "linkDown") return { ...identity, classes: isOneLink(targets) ? ["anyLink"] : [] };

@@ -50,7 +50,8 @@ export async function openedIn(workspace: Workspace, scenario: string): Promise<
 
 async function wantedIn({ files }: ChangeSet, asked: Asked): Promise<DiagnosedNeed> {
   const { model } = (await files.compile()).compiled;
-  return { run: {}, ...partly<object>(asked), model, failures: model.failures } as DiagnosedNeed;
+  const failures = model.failures.filter(({ isAdded }) => !isAdded);
+  return { run: {}, ...partly<object>(asked), model, failures } as DiagnosedNeed;
 }
 
 function recording([first, ...others]: Alternative, proposed: Map<number, Change>): Alternative {

@@ -22,6 +22,8 @@ import { type ProgressDisplay, withProgress } from "./progress.js";
 import { quietPeriod } from "./quiet-period.js";
 import type { Terminal } from "./terminal.js";
 
+type RunSelection = Pick<ExecutionOptions, "shard"> & { readonly failure?: string };
+
 /** Opens and runs the experiment, prints its results and returns the exit code. */
 export function runAndShow(
   open: () => Experiment<ExperimentDetails> | Promise<Experiment<ExperimentDetails>>,
@@ -75,7 +77,7 @@ async function runOpened(
 /** Prints the results and the errors, opens the report if asked to, and returns the exit code. */
 export async function show(
   execution: Execution<ExperimentDetails>,
-  options: OutputOptions,
+  options: OutputOptions & RunSelection,
   terminal: Terminal,
 ): Promise<number> {
   const { details, runs, warnings, writeErrors, failed, folder, files } = execution;
@@ -93,15 +95,21 @@ export async function show(
   await openReport(options, files.includes(REPORT_FILE) ? join(folder, REPORT_FILE) : undefined, terminal);
   if (failed.length > 0) return EXIT.internal;
   if (writeErrors.length > 0) return EXIT.badInput;
-  return experimentFails(endOf(execution), options.failOnRisk === true) ? EXIT.missed : EXIT.success;
+  return experimentFails(endOf(execution, options), options.failOnRisk === true) ? EXIT.missed : EXIT.success;
 }
 
-function endOf({ details, verdicts }: Execution<ExperimentDetails>): ExperimentEnd {
+function endOf(
+  { details, verdicts }: Execution<ExperimentDetails>,
+  { shard, failure }: RunSelection,
+): ExperimentEnd {
   const layouts =
     details?.kind === "Layouts"
       ? { isAdvisory: details.isAdvisory === true, bestPasses: details.answer.choice?.passes !== false }
       : undefined;
-  return { judgement: details?.answer.judgement, verdicts, layouts };
+  // `merge` knows of `--failure` only from the shards.
+  const hasOneFailure = details?.kind === "Scenario" && details.model.onlyFailure !== undefined;
+  const isPartial = shard !== undefined || failure !== undefined || hasOneFailure;
+  return { judgement: details?.answer.judgement, verdicts, layouts, isPartial };
 }
 
 /** The rows of runs that take longer than this are printed as they end. */

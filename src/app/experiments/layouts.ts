@@ -10,7 +10,11 @@ import { reportedFindings } from "../../assessment/challenge/reported-risks.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
 import { possibleWitnesses } from "../../assessment/challenge/witness-names.js";
 import { choose, chooseFrom } from "../../assessment/choice/choose.js";
-import { assessLayout, contendingLayouts } from "../../assessment/choice/layouts/assess-layouts.js";
+import {
+  assessLayout,
+  contendingLayouts,
+  inOwnRuns,
+} from "../../assessment/choice/layouts/assess-layouts.js";
 import {
   type DescribedLayout,
   type EvaluatedLayout,
@@ -27,9 +31,11 @@ import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
 import { displayNamesIn } from "../../base/display-names.js";
+import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
 import type { Problem } from "../../base/problem.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { VERSION } from "../../base/version.js";
+import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { Experiment, ExperimentKind, FollowUpOptions } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -161,7 +167,11 @@ export async function openLayoutsExperiment(
     } = await compileWithFailures({ ...layout, isComparedWithClusters }, options.nodes);
     warnings.push(...own);
     // Each failure gets its own runs here, so their number need not be a multiple of anything.
-    const scenario = { ...compiled, replications: compiled.wantedReplications ?? compiled.replications };
+    const scenario = {
+      ...compiled,
+      model: { ...compiled.model, failures: failuresOfLayout(layout.file, compiled.model) },
+      replications: compiled.wantedReplications ?? compiled.replications,
+    };
     const { name, seed, kubernetesVersion, warmUpUs, horizonUs } = scenario.model;
     const policies = scenario.policies.slice(0, 1).map((policy) => policy.name);
     scenarios.push(scenario);
@@ -190,7 +200,7 @@ export async function openLayoutsExperiment(
       placeholders: placeholderSentences(scenario.assumptions)[0],
     });
   }
-  checkLayouts(files, scenarios);
+  checkNames(scenarios);
   const variants = scenarios.flatMap(({ model }, layout): LayoutVariant[] => [
     { layout },
     ...model.failures.map(({ name, occurrence }, index) => ({
@@ -269,18 +279,21 @@ function combinesFailures({ failures }: Model): boolean {
   return failures.length > 1 && failures.some(({ separateRuns }) => !separateRuns);
 }
 
-function checkLayouts(files: readonly string[], scenarios: readonly ScenarioModel[]): void {
+function checkNames(scenarios: readonly ScenarioModel[]): void {
   const names = scenarios.map(({ model }) => model.name);
   const duplicate = names.find((name, index) => names.indexOf(name) !== index);
   if (duplicate !== undefined) {
     throw new BadInput([`expected a unique metadata.name for each scenario, got ${duplicate} twice`]);
   }
-  const indexWithoutFailures = scenarios.findIndex(({ model }) => model.failures.length === 0);
-  if (indexWithoutFailures >= 0) {
+}
+
+/** An objective without `under` is tested only by the failures that the file lists. */
+function failuresOfLayout(file: string, { failures }: Model): FailureModel[] {
+  if (failures.length === 0 || failures.some(({ name }) => name === NORMAL_OPERATION))
     throw new BadInput([
-      `${files[indexWithoutFailures]}: expected failures in spec.failures, because layouts are compared under each failure`,
+      `${file}: expected failures in spec.failures, because layouts are compared under each failure`,
     ]);
-  }
+  return failures.filter(({ isEmptyTurn }) => !isEmptyTurn);
 }
 
 function layoutsPlan(
@@ -297,7 +310,7 @@ function layoutsPlan(
       const { scenario, failure } = lookUp(variant);
       const { model } = scenario;
       if (failure === undefined) return { kind: "commitLatency", model };
-      const failures = model.failures.slice(failure.index, failure.index + 1);
+      const failures = [inOwnRuns(present(model.failures[failure.index], "a variant has its failure"))];
       return {
         kind: "clusterSummary",
         ...scenario,

@@ -8,6 +8,7 @@ import { KeptSamples } from "../../assessment/challenge/kept-samples.js";
 import { omissionOfScenario } from "../../assessment/challenge/left-out.js";
 import { needsAssessment } from "../../assessment/challenge/scope.js";
 import { possibleWitnesses } from "../../assessment/challenge/witness-names.js";
+import { isWitness } from "../../assessment/challenge/witness-scenario.js";
 import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
 import {
   assessPolicies,
@@ -79,10 +80,12 @@ export async function openScenarioExperiment(
   const { variant, replication, until, primary, survive } = options;
   if (options.drained !== undefined && survive === undefined)
     throw new BadInput(["--drained: expected together with --survive, whose plans it changes"]);
-  const given =
+  const written =
     variant === undefined
       ? await openScenario(file, options, defaultPolicies, from)
       : await openVariant(file, variant, options);
+  const omission = omissionOfScenario(written.parsed.scenario, options);
+  const given = isWitness(written.parsed.scenario) ? { ...written, keepsFailures: true } : written;
   const replications =
     options.replications ?? given.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
   expectRuns?.(given.policies.length * (replication === undefined ? replications : 1));
@@ -102,7 +105,6 @@ export async function openScenarioExperiment(
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
   if (options.margins === true) checkFollowUp("--margins", file, scenario, options, { objectives });
   if (survive !== undefined) checkSurvive(file, scenario, options);
-  const omission = omissionOfScenario(opened.parsed.scenario, options);
   const { onlyFailure } = compiled.model;
   const areStandard = onlyFailure?.isStandard ?? options.eachFailure === true;
   const isAssessed =
@@ -149,7 +151,7 @@ export async function openScenarioExperiment(
       warnings: warnings.map((warning) =>
         formatProblem(isRendered ? fromScenario(warning, opened) : warning),
       ),
-      repeat: repeatOptions(opened),
+      repeat: repeatOptions(opened, compiled.model),
       nodes,
       settingLines,
       sourcedInputs: sourcedInputsOf(opened, compiled.model),
@@ -338,8 +340,10 @@ function withSelection(
   if (replication === undefined && eventsOf !== undefined && eventsOf > last)
     throw new BadInput([`--events: expected a replication from 0 to ${last}, got ${eventsOf}`]);
   // The nodes to fail were chosen only for the planned runs.
-  const areStandard = scenario.model.onlyFailure?.isStandard ?? eachFailure === true;
-  if (areStandard && replication !== undefined && replication > last)
+  const { onlyFailure, failures } = scenario.model;
+  const areStandard = onlyFailure?.isStandard ?? eachFailure === true;
+  const hasChosenNodes = areStandard || failures.some(({ targetByRound }) => targetByRound);
+  if (hasChosenNodes && replication !== undefined && replication > last)
     throw new BadInput([`--replication: expected a replication from 0 to ${last}, got ${replication}`]);
   return {
     ...scenario,

@@ -1,28 +1,40 @@
-/** Applies `--each-failure` to a study. Each variant gets the standard failures of its own topology. */
+/**
+ * Gives each variant of a study the standard failures of its own topology: all of them with `--each-failure`, and otherwise
+ * those that the study's objectives name.
+ */
 
 import { present } from "../../base/assert.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import { withAppliedObjectives } from "../../experiments/input/open-study.js";
+import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { objectiveContext } from "../../experiments/runner/objective-context.js";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { distinctProblems, Problems } from "../../kube/read/problems.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { resolveObjectives } from "../../scenario/compile/objective-failures.js";
 import type { Objective } from "../../scenario/objectives.js";
 
-/** What the flag changes in a variant. The rest is compiled again when it is needed, because a model can be large. */
+/** What they change in a variant. The rest is compiled again when it is needed, because a model can be large. */
 interface Changes extends Pick<ScenarioModel, "replications" | "wantedReplications" | "assumptions"> {
   readonly model: Pick<Model, "failures" | "horizonUs" | "earlyEnd">;
 }
 
-/** `only` limits the work to some variants, and gives them this number of runs of each failure. */
+/**
+ * Returns the study itself if it gets none. `only` limits the work to some variants, and gives them this number of runs of
+ * each failure.
+ */
 export async function withStandardFailures(
   opened: OpenedStudy,
+  { eachFailure: isEachFailure = false, publishedRates = false }: ScenarioOptions,
   only?: { readonly variants: readonly number[]; readonly rounds: number },
 ): Promise<OpenedStudy> {
   const { study, plan } = opened;
-  if (plan.mser5 !== undefined)
+  const replacesFailures = isEachFailure || publishedRates;
+  const mayNameFailures = plan.hasRequirements ?? plan.objectives?.some(({ under }) => under) ?? false;
+  if (!replacesFailures && !mayNameFailures) return opened;
+  if (replacesFailures && plan.mser5 !== undefined)
     throw new BadInput([
       `--each-failure: expected a duration as spec.warmUp of ${study.file}, got mser5; the failures are chosen for the end of the warm-up, before any run`,
     ]);
@@ -32,13 +44,16 @@ export async function withStandardFailures(
   const eachFailure = [];
   for (const variant of only?.variants ?? study.variants.keys()) {
     const scenario = opened.openedVariant(variant);
-    const options = { ...scenario.options, ...(only && { replications: only.rounds }) };
+    // `--each-failure` counts the runs of each failure, and a file those of all its failures.
+    const listedTurns = Math.max(1, plan.separateFailures?.[variant]?.length ?? 1);
+    const wanted = replacesFailures ? only?.rounds : only ? only.rounds * listedTurns : plan.replications;
+    const options = { ...scenario.options, ...(wanted !== undefined && { replications: wanted }) };
+    const applied = plan.objectives ? ownObjectives(opened, variant) : replacesFailures ? undefined : [];
     // The study has already reported the warnings about its files.
-    const valid = await compileWithFailures({ ...scenario, options, hidesWarning: () => true });
+    const valid = await compileWithFailures({ ...scenario, options, hidesWarning: () => true }, [], applied);
     const { model, replications, assumptions = [] } = valid.compiled;
     const { failures, horizonUs, earlyEnd } = model;
-    const objectives = plan.objectives ? ownObjectives(opened, variant) : valid.objectives;
-    const rounds = present(valid.compiled.wantedReplications, "the standard failures run in rounds");
+    const rounds = replications / Math.max(1, separateFailuresOf(model).length);
     changes.set(variant, {
       replications,
       wantedReplications: rounds,
@@ -47,10 +62,13 @@ export async function withStandardFailures(
     });
     warnings.push(...valid.warnings);
     contexts[variant] = objectiveContext(model);
-    eachFailure[variant] = { rounds, objectives };
+    eachFailure[variant] = { rounds, objectives: valid.objectives };
   }
+  const hasAdded = [...changes.values()].some(({ model }) => model.failures.some(({ isAdded }) => isAdded));
+  if (!replacesFailures && !hasAdded && only === undefined) return opened;
   return {
     ...opened,
+    hasFailures: true,
     warnings: distinctProblems(warnings),
     plan: {
       ...plan,

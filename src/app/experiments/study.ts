@@ -37,6 +37,7 @@ import type { Experiment, ExperimentKind } from "../../experiments/execution/kin
 import { checkRunCount } from "../../experiments/execution/size-limits.js";
 import {
   isJudged,
+  keepsOutcomes,
   replicationsOf,
   replicationsWanted,
   type StudyPlan,
@@ -221,7 +222,7 @@ export async function openStudyExperiment(
 ): Promise<Experiment<StudyDetails, Setup, StudyRun>> {
   const { eachFailure, publishedRates } = options;
   const written = await openStudyFile(file, options);
-  const opened = eachFailure || publishedRates ? await withStandardFailures(written) : written;
+  const opened = await withStandardFailures(written, options);
   const { study, plan, files, compiledVariant, warnings } = opened;
   checkRunCount(
     file,
@@ -248,7 +249,7 @@ export async function openStudyExperiment(
     kind: "Study",
     ...plan,
     ...variantRequirements(opened),
-    ...caveatsOf(opened),
+    ...caveatsOf(opened, eachFailure === true),
     ...displayNamesIn(opened.compiledVariant(0).model),
     inputs,
   };
@@ -261,9 +262,9 @@ export async function openStudyExperiment(
   };
   const runPlan = studyRunPlan(opened);
   const extended: ExtendStudy = async (variants, rounds) => {
-    if (!eachFailure) return { head, plan: runPlan };
+    if (opened === written) return { head, plan: runPlan };
     // New seeds place the pods differently, so other machines are equivalent.
-    const longer = await withStandardFailures(written, { variants, rounds });
+    const longer = await withStandardFailures(written, options, { variants, rounds });
     return {
       head: { ...head, ...longer.plan, ...variantRequirements(longer, variants) },
       plan: studyRunPlan(longer),
@@ -315,10 +316,13 @@ function verdictSoFar(head: StudyHead, setup: Setup, outcomes: readonly RunOutco
 }
 
 /** Folders are left out of the file names, so that the results do not depend on where the study was run. */
-function caveatsOf({ study, plan, compiledVariant, warnings }: OpenedStudy): Pick<StudyHead, "caveats"> {
+function caveatsOf(
+  { study, plan, compiledVariant, warnings }: OpenedStudy,
+  isEachFailure: boolean,
+): Pick<StudyHead, "caveats"> {
   const assumptions = unconditional(compiledVariant(0).assumptions);
   const ignoresObjectives =
-    !(plan.objectives ?? plan.eachFailure) && (study.base.scenario.spec.objectives ?? []).length > 0;
+    !plan.objectives && !isEachFailure && (study.base.scenario.spec.objectives ?? []).length > 0;
   if (assumptions.length + warnings.length === 0 && !ignoresObjectives) return {};
   const unmodelled = unmodelledAmong(warnings).map(unmodelledRecord);
   return {
@@ -347,7 +351,7 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
     const warmed = { ...scenario.model, warmUpUs: warmUpUs(variant) };
     const own = [plan.primary, ...plan.also].some(isSkew) ? measuringSkew(warmed) : warmed;
     const model = opened.hasFailures && ranksPoliciesByUse(plan) ? measuringBeforeFailure(own) : own;
-    if (isJudged(plan) || model.failures.some(({ damage }) => damage))
+    if (keepsOutcomes(plan) || model.failures.some(({ damage }) => damage))
       trialFacts.set(variant, trialFactsOf(model));
     if (!isJudged(plan)) return { ...scenario, model };
     return { ...scenario, model, options: { ...scenario.options, controlRun: true } };
@@ -402,7 +406,7 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
         digest,
         warnings,
         warmUpUs: warmUpUs(variant),
-        ...(facts && isJudged(plan) && { outcomeJson: outcomeJsonOf(run, facts) }),
+        ...(facts && keepsOutcomes(plan) && { outcomeJson: outcomeJsonOf(run, facts) }),
       };
     },
   };

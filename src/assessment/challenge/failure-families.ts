@@ -15,11 +15,12 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
+import { failuresWith } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { PodLayout } from "../../placement/sampling/placer.js";
 import type { FailureInput } from "../../scenario/schema/failures.js";
 import { type FailedPlace, isPlain, placesOf, placesTakenBy } from "./failed-places.js";
-import { failuresWith, overlapping } from "./failure-runs.js";
+import { overlapping } from "./failure-runs.js";
 import { machineFamilies, machineKindOf } from "./machine-families.js";
 import type { Division } from "./places.js";
 

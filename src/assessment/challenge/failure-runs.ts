@@ -8,7 +8,7 @@
 
 import { cross, min } from "d3-array";
 import { MINUTE, type Micros } from "../../base/units/time.js";
-import type { FailureModel } from "../../cluster/model/failures.js";
+import { type FailureModel, failuresWith } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 
 /** An estimate of the time that pods need to return after a repair. A failure within it can add to the harm. */
@@ -23,14 +23,6 @@ export function turnsOf({ failures }: Model): FailureModel[] {
 /** A scenario without failures still has one kind of run, whose only outages are those of steps. */
 export function turnCountOf(model: Model): number {
   return Math.max(1, turnsOf(model).length);
-}
-
-/** Returns all failures of a turn's runs. `turn` replaces the model's failure of that name, so it can have other targets. */
-export function failuresWith(turn: FailureModel, { failures }: Model): FailureModel[] {
-  return failures.flatMap((failure) => {
-    if (failure.name === turn.name) return turn;
-    return failure.separateRuns ? [] : failure;
-  });
 }
 
 /** Returns when the first failure of a turn's runs begins, or undefined if one of them has random times. */

@@ -11,12 +11,12 @@ import { assert, present } from "../../base/assert.js";
 import { placeText } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
+import { failuresWith } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
 import { LABEL_RACK, type Topology } from "../../topology/topology.js";
 import { isPlain } from "./failed-places.js";
 import type { FailureFamily } from "./failure-families.js";
-import { failuresWith } from "./failure-runs.js";
 
 const MACHINE_KINDS = ["rack", "node"] as const;
 
@@ -28,12 +28,15 @@ export function machineFamilies(
   model: Model,
   areStandard: boolean,
 ): FailureFamily[] {
+  // With `--failure`, a machine stands for no others.
+  const standsForAll = ({ isAdded }: FailureModel): boolean =>
+    areStandard || (isAdded === true && model.onlyFailure === undefined);
   const effectOf = ({ name: _name, targets: _targets, expected: _rates, ...effect }: FailureModel): string =>
-    areStandard ? effect.kind : JSON.stringify(effect);
+    areStandard || effect.isAdded ? effect.kind : JSON.stringify(effect);
   return MACHINE_KINDS.flatMap((kind) => {
     const turnsOfKind = turns.filter((turn) => machineKindOf(turn, model) === kind);
     return Array.from(groupedBy(turnsOfKind, effectOf).values(), (failures) =>
-      machineFamily(kind, failures, model.topology, areStandard),
+      machineFamily(kind, failures, model.topology, failures.some(standsForAll)),
     );
   });
 }

@@ -9,11 +9,12 @@ import { present } from "../../base/assert.js";
 import { partsOfName, standardName } from "../../base/failures/occurrence-names.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
+import { failuresWith } from "../../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { failuresToTry } from "../../outages/each-failure.js";
 import { type LossKind, survivalOf } from "../../outages/loss-kinds.js";
 import { BEFORE_FAILURE_US, settlingUs } from "../../outages/settling.js";
-import { failuresWith, turnCountOf, turnsOf } from "./failure-runs.js";
+import { turnCountOf, turnsOf } from "./failure-runs.js";
 
 export interface MovedFailures {
   readonly compiled: ScenarioModel;

@@ -10,6 +10,7 @@ import type { ClusterState } from "../../base/metrics/cluster-state.js";
 import { isStep } from "../../base/step-kinds.js";
 import type { Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
+import { failuresWith } from "../../cluster/model/failures.js";
 import type { ActorStep } from "../../cluster/model/manual-actions.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { trialFactsOf } from "../../outages/trial-facts.js";
@@ -60,7 +61,7 @@ export function statesToTry(spec: ScenarioSpec, version: Version): ClusterState[
 function operationTimesUs({ compiled: { model }, objectives }: Version): Micros[] {
   // An objective with `under` is only about failures.
   const isBounded = model.requirements !== undefined || objectives.some(({ under }) => under === undefined);
-  const hasRandomTimes = turnsOf(model).some((turn) => firstFailureUs(turn, model) === undefined);
+  const hasRandomTimes = model.failures.some(({ occurrence }) => occurrence.kind === "random");
   if (!isBounded || hasRandomTimes) return [];
   const takesPods = ({ kind }: ActorStep): boolean =>
     isStep(kind, "routine") && isStep(kind, "interrupts") && kind !== "scale";
@@ -88,10 +89,11 @@ export function lacksFixedTimes(version: Version): boolean {
 export function coverageOf({ compiled: { model }, objectives }: Version): (turn: FailureModel) => boolean {
   const requirements = requirementsOf(objectives, trialFactsOf(model));
   const hasSeveralTurns = turnsOf(model).length > 1;
-  const inEveryRun = model.failures.filter(({ separateRuns }) => !separateRuns);
   return (turn) => {
-    if (!hasSeveralTurns || !turn.separateRuns) return true;
-    const classes = [turn, ...inEveryRun].map((failure) => classifyFailure(failure, model.topology));
+    if (!hasSeveralTurns || !turn.separateRuns || turn.isEmptyTurn) return true;
+    const classes = [turn, ...failuresWith(turn, model)].map((failure) =>
+      classifyFailure(failure, model.topology),
+    );
     return coversAny(classes, requirements);
   };
 }

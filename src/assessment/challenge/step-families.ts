@@ -6,6 +6,7 @@
  * with the step. For example, a drain of centre a at `3m` is tried on a placement that has both pods of `web` there.
  */
 
+import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import { placeText } from "../../base/topology-terms.js";
 import type { Micros } from "../../base/units/time.js";
@@ -31,7 +32,8 @@ export function stepFamilies({ compiled: { model }, objectives }: Version): Step
   if (objectives.every(({ under }) => under !== undefined)) return [];
   // A step is in every run, so the runs of the first turn stand for all.
   const [firstTurn] = turnsOf(model);
-  const failureUs = firstTurn ? firstFailureUs(firstTurn, model) : Infinity;
+  const hasFailure = firstTurn !== undefined && firstTurn.name !== NORMAL_OPERATION;
+  const failureUs = hasFailure ? firstFailureUs(firstTurn, model) : Infinity;
   if (failureUs === undefined) return [];
   return model.actors.flatMap((actor) => {
     const startUs = fixedStartUs(actor);

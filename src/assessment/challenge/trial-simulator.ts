@@ -6,6 +6,7 @@ import type { CompactRun, PodRow } from "../../base/metrics/replication.js";
 import { boundedBy } from "../../base/objective-subjects.js";
 import type { Micros } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
+import { failuresWith } from "../../cluster/model/failures.js";
 import type { RunOptions, ScenarioModel } from "../../cluster/model/model.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
@@ -15,7 +16,6 @@ import { isOnLatency } from "../../scenario/objectives.js";
 import type { VersionResults } from "../version-results.js";
 import { versionResults } from "../version-results.js";
 import { resultOfTrial } from "./errors.js";
-import { failuresWith } from "./failure-runs.js";
 import type { TrialOptions } from "./trials.js";
 
 /**

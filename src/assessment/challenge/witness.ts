@@ -8,6 +8,7 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
+import { writtenHorizonUs } from "../../cluster/model/run-length.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { SampledPlacement } from "../../placement/sampling/samples.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -80,7 +81,8 @@ export function failureFields(
   wanted: readonly Pick<SubjectMiss, "objective">[],
   atUs: Micros,
 ): ScenarioFields {
-  if (scope === undefined) return { replications: 1, horizon: formatDuration(results.model.horizonUs) };
+  if (scope === undefined)
+    return { replications: 1, horizon: formatDuration(writtenHorizonUs(results.model)) };
   const repair = turn.repairUs?.kind === "constant" && { for: formatDuration(turn.repairUs.value) };
   return {
     replications: 1,

@@ -7,6 +7,7 @@ import { listText } from "../../base/words.js";
 import { centresSkippingNext, deployedCentresOf } from "../../cluster/entry-points/detours.js";
 import { nearestFirst } from "../../cluster/entry-points/rules/nearest.js";
 import type { Model } from "../../cluster/model/model.js";
+import { writtenHorizonUs } from "../../cluster/model/run-length.js";
 import { settlingUs } from "../../outages/settling.js";
 import { centresNamedBy } from "../../scenario/compile/locations.js";
 import type { EntryPointInput } from "../../scenario/schema/entry-points.js";
@@ -40,8 +41,9 @@ function longerRun(ttlUs: Micros, { objectives = [] }: ScenarioSpec, model: Mode
     const atUs = firstFailureUs(failure, model);
     return atUs === undefined ? [] : atUs + settlingUs(model, failure);
   });
-  const horizonUs = Math.min(model.horizonUs + ttlUs, Math.max(...settledUs));
-  return horizonUs > model.horizonUs ? { horizon: formatDuration(horizonUs) } : {};
+  const writtenUs = writtenHorizonUs(model);
+  const horizonUs = Math.min(writtenUs + ttlUs, Math.max(...settledUs));
+  return horizonUs > writtenUs ? { horizon: formatDuration(horizonUs) } : {};
 }
 
 /** The record for each centre that lacks the next entry point names the nearest one that has it. */

@@ -11,6 +11,7 @@ import { withoutStepRows } from "../../base/metrics/replication.js";
 import { formatDuration } from "../../base/units/time.js";
 import { type FailureModel, statedDuration } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
+import { withWrittenHorizon } from "../../cluster/model/run-length.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileWith, type Version, withFields } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
@@ -79,12 +80,15 @@ export class ScenarioReading {
       parsed: withDerivedScenario(parsed, withFields(parsed.scenario, fields)),
       options: fields.topology ? { ...given, nodes: [] } : given,
     };
-    const horizonUs = fields.horizon === undefined ? compiled.model.horizonUs : durationUs(fields.horizon);
+    const { horizonUs, earlyEnd } =
+      fields.horizon === undefined
+        ? compiled.model
+        : withWrittenHorizon(compiled.model, durationUs(fields.horizon));
     const model = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled.model;
     if (model === undefined || deniedCallCount(model) > deniedCallCount(compiled.model)) return undefined;
 
     // The reading keeps the failures and the early end of the assessed version. The trials know a failure by its identity.
-    const { failures, onlyFailure, earlyEnd } = compiled.model;
+    const { failures, onlyFailure } = compiled.model;
     const version = {
       objectives,
       compiled: { ...compiled, model: { ...model, failures, onlyFailure, earlyEnd } },
@@ -175,8 +179,9 @@ export class ScenarioReading {
   ): Omit<Risk["witness"], "file"> {
     const { compiled, objectives } = this.version;
     const { model } = compiled;
-    // A standard failure is one of `--each-failure`. The witness states it as its only failure, if a scope can express it.
-    const isStandard = model.onlyFailure?.isStandard ?? this.files.options.eachFailure === true;
+    // The file does not list a standard failure. The witness states it as its only failure, if a scope can express it.
+    const isStandard =
+      failure.isAdded ?? model.onlyFailure?.isStandard ?? this.files.options.eachFailure === true;
     const scope = isStandard ? standardScope(failure, model) : undefined;
     if (scope === undefined) {
       const needsFailureFlag = isStandard || model.onlyFailure !== undefined;

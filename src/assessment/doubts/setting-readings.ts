@@ -7,6 +7,7 @@ import { lastRepairUs } from "../../cluster/failures/failure-times.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { workloadsBehind } from "../../cluster/model/request-rates.js";
+import { writtenHorizonUs } from "../../cluster/model/run-length.js";
 import { settlingUs } from "../../outages/settling.js";
 import { WRITE_BYTES_MIN } from "../../outages/simplification-facts.js";
 import { durationUs, fullReference } from "../../scenario/scalars.js";
@@ -141,7 +142,7 @@ export function unfencedReturnReadings({
   );
   const late = { ...model, linksAfterPowerUs: durationUs(LATE_LINKS) };
   const horizonUs = Math.max(
-    model.horizonUs,
+    writtenHorizonUs(model),
     ...failures.map((failure) => lastRepairUs(failure) + settlingUs(late, failure)),
   );
   const places = listText([...new Set(unfencedReturns.map(({ place }) => place))], 2);

@@ -46,13 +46,14 @@ export function likenessOf(
 }
 
 /**
- * Returns the name under which a failure is compared between two versions. `--each-failure` chooses and names nodes and racks
+ * Returns the name under which a failure is compared between two versions. The standard failures choose and name nodes and racks
  * by the pods that they hold, which a change can alter, so only the worst of them is comparable.
  */
 export function comparedAs(
   failure: string,
   { model, isEachFailure }: Pick<VersionResults, "model" | "isEachFailure">,
 ): string {
-  const kind = model.failures.find(({ name }) => name === failure)?.targets[0]?.kind;
-  return isEachFailure && (kind === "node" || kind === "rack") ? `any ${kind} lost` : failure;
+  const { targets = [], isAdded = false } = model.failures.find(({ name }) => name === failure) ?? {};
+  const kind = targets[0]?.kind;
+  return (isEachFailure || isAdded) && (kind === "node" || kind === "rack") ? `any ${kind} lost` : failure;
 }

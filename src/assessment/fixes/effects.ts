@@ -7,7 +7,7 @@
  */
 
 import { present } from "../../base/assert.js";
-import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
+import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import { type Criterion, chooseByCriteria } from "../../experiments/statistics/choice.js";
@@ -94,7 +94,7 @@ function comparisonsOf(
 
 function objectivesUnder(failure: ClassifiedFailure, verdicts: readonly Verdict[] = []): Objective[] {
   const objectives = new Set(verdicts.map(({ objective }) => objective));
-  return [...objectives].filter(({ under }) => under?.some((selector) => selects(selector, failure)) ?? true);
+  return [...objectives].filter((objective) => appliesTo(objective, failure));
 }
 
 /** Describes the objectives without the failures that they name, in a form that does not depend on their order. */

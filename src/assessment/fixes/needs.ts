@@ -16,6 +16,7 @@ import { type CauseRow, failedIn } from "../../base/metrics/causes.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
+import { failuresWith } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
@@ -63,9 +64,8 @@ export function needsOf(results: VersionResults, harm: HarmToFix): DiagnosedNeed
   const run = worstRun(results, harm, outcome);
   if (run === undefined) return [];
   const failureName = failureOfRun(run.replication, separateFailuresOf(model));
-  const failures = model.failures.filter(
-    ({ name, separateRuns }) => !separateRuns || failureName === undefined || name === failureName,
-  );
+  const turn = model.failures.find(({ name }) => name === failureName);
+  const failures = turn === undefined ? model.failures : failuresWith(turn, model);
   return needsInRun(results, run, harm, outcome).map((need) => ({ ...need, model, run, failures }));
 }
 

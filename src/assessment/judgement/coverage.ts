@@ -7,7 +7,7 @@
  * shows that, and the label is still PASS. The loss of a part of a covered place is the exception (lost-parts.ts).
  */
 
-import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
+import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.js";
@@ -36,8 +36,9 @@ export function coversAny(
   { objectives, recovery }: Requirements,
 ): boolean {
   if (objectives.length === 0 && recovery === undefined) return true;
-  const applies = ({ under }: Objective): boolean =>
-    under === undefined || under.some((selector) => failures.some((failure) => selects(selector, failure)));
+  // An added failure is named by something, so it need not be told apart here.
+  const applies = (objective: Objective): boolean =>
+    objective.under === undefined || failures.some((failure) => appliesTo(objective, failure));
   return (
     objectives.some(applies) ||
     hasRequirement({ failure: failures[0]?.name ?? "", occurred: failures }, recovery)

@@ -102,6 +102,20 @@ export function judgeVerdicts(verdicts: readonly ObjectiveMeasurement[]): Judgem
   return judgeOutcomes([], verdicts, { objectives: verdicts.map(({ objective }) => objective) });
 }
 
+/** Whether there are objectives, and the runs say nothing about any of them. */
+export function hasTestedNothing(
+  { reasons }: Judgement,
+  verdicts: readonly Pick<ObjectiveMeasurement, "runs" | "unharmed" | "failure">[],
+): boolean {
+  // The absence of harm is a result only if its failure has met a working Service.
+  const wasNoTest = (failure: string | undefined): boolean =>
+    reasons.some((reason) => NO_TEST.includes(reason.kind) && (failure ?? reason.failure) === reason.failure);
+  return (
+    verdicts.length > 0 &&
+    !verdicts.some(({ runs, unharmed, failure }) => runs > 0 || (unharmed && !wasNoTest(failure)))
+  );
+}
+
 /** A challenge that was interrupted must not look like one that found nothing. */
 export function interruptionReasons(omission: Reason<"unchallenged"> | undefined): Reason[] {
   return omission?.cause === "stopped" ? [omission] : [];

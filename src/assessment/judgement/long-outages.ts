@@ -10,7 +10,7 @@
  * minutes, which is a WARN. If `pay` has no users, and one request of `web` in 200 calls it, the label is PASS with a note.
  */
 
-import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
+import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { recoveryIn } from "../../base/metrics/outage-ends.js";
@@ -141,8 +141,8 @@ function objectivesFor(
   objectives: readonly Objective[],
 ): Objective[] {
   const classified = occurred.find(({ name }) => name === failure);
-  return objectives.filter(
-    ({ under }) => under?.some((selector) => classified && selects(selector, classified)) ?? true,
+  return objectives.filter((objective) =>
+    classified ? appliesTo(objective, classified) : objective.under === undefined,
   );
 }
 

@@ -9,7 +9,7 @@
  * nodes makes the zone unhealthy, so that Kubernetes evicts nothing and `web` is down until the repair. That is a WARN.
  */
 
-import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
+import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { MetricValue, PartOfFailure } from "../../base/metrics/replication.js";
 import { boundedBy } from "../../base/objective-subjects.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -121,9 +121,7 @@ function inheritedBound(
     (objective) => objective.metric === metric && (isCache ? objective.of === of : boundedBy(objective)(of)),
   );
   const boundsUnder = (failure: ClassifiedFailure): number[] =>
-    onSubject
-      .filter(({ under }) => under?.some((selector) => selects(selector, failure)) ?? true)
-      .flatMap(({ atMost }) => atMost ?? []);
+    onSubject.filter((objective) => appliesTo(objective, failure)).flatMap(({ atMost }) => atMost ?? []);
   if (boundsUnder(part).length > 0) return undefined;
   const nearest = places.find(({ loss }) => boundsUnder(loss).length > 0);
   return nearest && { place: nearest.name, bounded: metric, atMost: Math.min(...boundsUnder(nearest.loss)) };

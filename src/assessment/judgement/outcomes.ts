@@ -11,6 +11,7 @@
  */
 
 import { assert } from "../../base/assert.js";
+import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
@@ -77,10 +78,26 @@ export function outcomesOf(
   const ofPolicy = { ...sources, runs, verdicts };
   const takeTurns = (sources.separateFailures?.length ?? 0) > 1;
   const hasFailure = failures.length > 0 && (takeTurns || injectedIn(runs).length > 0);
-  const outcomes = hasFailure
-    ? outcomesOfFailures(ofPolicy, policy, failures)
-    : [outcomeWithoutFailure(ofPolicy, policy, failures[0])];
-  return withVerdicts(outcomes, verdicts);
+  const outcomes = [
+    ...outcomeOfNormalOperation(ofPolicy, policy),
+    ...(hasFailure ? outcomesOfFailures(ofPolicy, policy, failures) : []),
+  ];
+  return withVerdicts(
+    outcomes.length > 0 ? outcomes : [outcomeWithoutFailure(ofPolicy, policy, failures[0])],
+    verdicts,
+  );
+}
+
+/** Judges the runs without a failure that take turns with added failures, as if they were the only ones. */
+function outcomeOfNormalOperation(sources: RecoverySources, policy: string): PolicyOutcome[] {
+  const runs = sources.runs.filter(
+    ({ replication }) => failureOfRun(replication, sources.separateFailures ?? []) === NORMAL_OPERATION,
+  );
+  if (runs.length === 0) return [];
+  const alone = { ...sources, runs, failures: [], separateFailures: [] };
+  const [ofSteps] = recoveryTable(alone, policy)?.failures ?? [];
+  const outcome = outcomeWithoutFailure(alone, policy, ofSteps, NORMAL_OPERATION);
+  return [{ ...outcome, failure: NORMAL_OPERATION, hasOwnRuns: true }];
 }
 
 /** Joins the outcomes of single runs into those that {@link outcomesOf} finds in all of these runs, without verdicts. */
@@ -167,11 +184,12 @@ function outcomeWithoutFailure(
   sources: RecoverySources,
   policy: string,
   ofSteps: MeasuredFailure | undefined,
+  turn?: string,
 ): PolicyOutcome {
   const { runs, placements, verdicts } = sources;
   const reasons = ranked([
     ...(ofSteps?.rows.flatMap(rowReasons) ?? []),
-    ...challengedReasons(reasonsInRuns(runs, undefined, sources), placements, policy, undefined, verdicts),
+    ...challengedReasons(reasonsInRuns(runs, undefined, sources), placements, policy, turn, verdicts),
     ...lossesWithoutFailure(dataLosses(runs), sources),
   ]);
   return {

@@ -7,7 +7,7 @@
 
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { injectedIn, runsByFailure } from "../../experiments/statistics/failure-runs.js";
+import { failureTurnsOf, injectedIn, runsByFailure } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import {
@@ -47,14 +47,21 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
   const failures = judgeFailures(sources, policy, runs, yearly?.services[0]?.of);
   if (failures.length === 0) return null;
 
-  const sharedFailures =
-    separateFailures.length < 2 ? [] : injectedIn(runs).filter((name) => !separateFailures.includes(name));
+  const addedFailures = (sources.failures ?? []).flatMap(({ name, classified }) =>
+    classified?.isAdded ? name : [],
+  );
+  // If only one turn has the file's failures, its name says what they are.
+  const hasListedTurns = separateFailures.filter((name) => !addedFailures.includes(name)).length > 1;
+  const sharedFailures = hasListedTurns
+    ? injectedIn(runs).filter((name) => !separateFailures.includes(name))
+    : [];
   // An interrupted experiment has not tried the whole selection.
-  const hasAllFailures = failures.length >= separateFailures.length;
+  const hasAllFailures = failures.length >= failureTurnsOf(separateFailures).length;
   return {
     policy,
     failures: failures.map((outcome) => withRisks(outcome, sources, policy)).sort(worseCoveredFirst),
     ...(sharedFailures.length > 0 && { sharedFailures }),
+    ...(addedFailures.length > 0 && { addedFailures }),
     ...(selection && hasAllFailures && { selection }),
     ...(yearly && { yearly: withOmittedClusterLoss(yearly, failures) }),
   };
@@ -89,14 +96,19 @@ function judgeFailures(
     const verdicts = [...(verdictsByFailure.get(failure) ?? []), ...(verdictsByFailure.get(undefined) ?? [])];
     const lateReasons = policyVerdicts.length > 0 ? lateFailures(runs, sources) : [];
     const inRuns = failuresIn(failure, runs, factsByFailure, separateFailures);
+    const failureFacts = factsByFailure.get(failure);
     const outcome = judgeFailure({
       failure,
       runs,
-      didOccur: separateFailures.length < 2 || injectedIn(runs).includes(failure),
+      didOccur:
+        separateFailures.length < 2 || failure === sources.emptyTurn || injectedIn(runs).includes(failure),
       facts: sources,
-      failureFacts: factsByFailure.get(failure),
+      failureFacts,
       verdicts: verdicts.filter(isTested),
-      bounds: [...generalBounds, ...verdicts.filter(({ objective }) => objective.under)],
+      bounds: [
+        ...(failureFacts?.classified?.isAdded ? [] : generalBounds),
+        ...verdicts.filter(({ objective }) => objective.under),
+      ],
       isCovered: isCovered(inRuns, requirements),
       sharedReasons: [...quorumReasons(runs), ...lateReasons],
       search: searchOf(sources, policy, failure),

@@ -30,9 +30,10 @@ export function searchOf(
 ): SearchedRuns | undefined {
   const search = placements?.searches?.find((candidate) => candidate.policy === policy);
   if (placements === undefined || search === undefined) return undefined;
-  // A failure that does not take turns is part of every run.
+  // A failure that does not take turns is part of every run, except those of an added one.
+  const isAlone = failures.some(({ name, classified }) => name === failure && classified?.isAdded);
   const isInRuns = (name: string): boolean =>
-    name === failure || separateFailures.length < 2 || !separateFailures.includes(name);
+    name === failure || separateFailures.length < 2 || !(isAlone || separateFailures.includes(name));
   if (failures.some(({ name, isRandom }) => isRandom && isInRuns(name))) return undefined;
   const misses = placements.risks.filter((risk) => risk.policy === policy).flatMap((risk) => risk.misses);
   return { ...search, foundMisses: misses.filter((miss) => isInRuns(miss.failure)) };

@@ -27,7 +27,10 @@ export function absentFailures(runs: readonly OutageRun[], facts: TrialFacts): R
   // A failure that takes turns is not due in the runs of the others.
   const turns = new Set(separateFailures.length > 1 ? separateFailures : []);
   const isSample = isSampleOfHarm(runs);
-  const due = failures.filter(({ name, isRandom }) => !turns.has(name) && !(isRandom && isSample));
+  const isOfAdded = failures.some(({ name, classified }) => classified?.isAdded && attempted.includes(name));
+  const due = isOfAdded
+    ? []
+    : failures.filter(({ name, isRandom }) => !turns.has(name) && !(isRandom && isSample));
   const injected = new Set(injectedIn(runs));
   return [...new Set([...attempted, ...due.map(({ name }) => name)])]
     .filter((name) => !injected.has(name))

@@ -47,8 +47,11 @@ export function groupsOf(
   // A run on a chosen placement can be the worst, but is no random sample.
   const counted = boundsWorstRun ? runs : runs.filter(({ facts }) => !facts?.hasChosenPlacement);
   const covered = under && coveredRuns(under, context);
+  const isAdded = (failure: string): boolean =>
+    context.failures.some(({ name, isAdded }) => isAdded && name === failure);
   const byFailure = runsByFailure(counted, context.separateFailures).filter(
-    (group) => covered?.some(({ failure = group.failure }) => failure === group.failure) ?? true,
+    (group) =>
+      covered?.some(({ failure = group.failure }) => failure === group.failure) ?? !isAdded(group.failure),
   );
   if (!boundsWorstRun) return byFailure;
   return byFailure.flatMap((group) => group.runs.map((run) => ({ ...group, runs: [run] })));

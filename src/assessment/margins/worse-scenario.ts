@@ -91,11 +91,14 @@ function lengthFor(before: Model, after: Model): Pick<Model, "horizonUs" | "earl
     0,
     settlingUs(withoutRunbooks(after)) - settlingUs(withoutRunbooks(before)),
   );
+  const lengthened = (endUs: Micros): Micros =>
+    actionDelayUs + Math.max(endUs + addedSettlingUs, lastFailureUs + settlingUs(after));
   return {
-    horizonUs: actionDelayUs + Math.max(horizonUs + addedSettlingUs, lastFailureUs + settlingUs(after)),
+    horizonUs: lengthened(horizonUs),
     earlyEnd: earlyEnd && {
       fromUs: earlyEnd.fromUs + actionDelayUs + addedWithoutRunbooksUs,
       quietUs: earlyEnd.quietUs + addedWithoutRunbooksUs,
+      ...(earlyEnd.writtenUs !== undefined && { writtenUs: lengthened(earlyEnd.writtenUs) }),
     },
   };
 }

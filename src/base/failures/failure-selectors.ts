@@ -19,9 +19,12 @@ export type FailureClass = (typeof FAILURE_CLASSES)[number];
 export type FailureSelector =
   FailureClass | CentreOrSiteSelector | { readonly cluster: string } | NamedFailures;
 
+/** It selects standard failures, whatever the file lists. */
+export type PlaceSelector = Exclude<FailureSelector, NamedFailures>;
+
 type CentreOrSiteSelector = { readonly centre: string } | { readonly site: string };
 
-interface NamedFailures {
+export interface NamedFailures {
   readonly name: string;
   /** The keys of these failures. They find them again after a command has replaced the file's failures by its own. */
   readonly keys?: readonly string[];
@@ -39,8 +42,24 @@ export interface ClassifiedFailure {
   readonly site?: string;
   /** Set if the failure is the loss of this cluster, whose centres keep their power. */
   readonly cluster?: string;
+  /** Set if it was added because an objective names it. */
+  readonly isAdded?: true;
   /** Set if the failure takes a site of one centre. For a class that it does not test alone, it has the places that would. */
   readonly leavesUntested?: Readonly<Partial<Record<FailureClass, readonly CentreOrSiteSelector[]>>>;
+}
+
+/** An objective without `under` applies to every failure, except one that was added for another objective. */
+export function appliesTo(
+  { under }: { readonly under?: readonly FailureSelector[] | undefined },
+  failure: ClassifiedFailure,
+): boolean {
+  return under === undefined
+    ? failure.isAdded !== true
+    : under.some((selector) => selects(selector, failure));
+}
+
+export function isName(selector: FailureSelector): selector is NamedFailures {
+  return typeof selector === "object" && "name" in selector;
 }
 
 export function selects(selector: FailureSelector, failure: ClassifiedFailure): boolean {

@@ -36,3 +36,6 @@ export function partsOfName(name: string): Required<StandardName> | undefined {
     /^(.+) (lost|isolated|down|drained)((?: \(.+\))?(?: #\d+)?)$/.exec(name) ?? [];
   return subject === undefined ? undefined : { subject, state: state as StandardName["state"], suffix };
 }
+
+/** The turn of the runs without a failure, if the file lists none and some are added for its objectives. */
+export const NORMAL_OPERATION = "normal operation";

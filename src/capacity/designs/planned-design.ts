@@ -12,6 +12,7 @@ import { settlingUs } from "../../outages/settling.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { PLAN_FILES } from "../plan-folder.js";
+import { withPlannedObjectives } from "../planned-objectives.js";
 import type { RunnableText } from "../risks.js";
 import { failuresOf, lossUs, withScenario } from "../variant.js";
 import type { DesignBasis } from "./basis.js";
@@ -61,7 +62,11 @@ export async function plannedDesign(
     ...(options.traces ? ["--traces", options.traces] : []),
   ];
   return {
-    text: scenarioText(withScenario(opened, scenario), folder, model.terms),
+    text: scenarioText(
+      withScenario(opened, eachFailure ? scenario : withPlannedObjectives(scenario, model)),
+      folder,
+      model.terms,
+    ),
     failures: model.failures.map((one) => classifyFailure(one, model.topology)),
     options: {
       eachFailure,

@@ -36,6 +36,13 @@ export interface FailureModel extends FailureParameters {
   /** Set if `--each-failure` added it, and the file has no such failure. */
   readonly isUnlisted?: true;
   /**
+   * Set if it was added because an objective names it. Its runs have no other failure, and test only the objectives
+   * that name it.
+   */
+  readonly isAdded?: true;
+  /** Set on an entry that never occurs. It gives a turn to the runs that have only the failures without `separateRuns`. */
+  readonly isEmptyTurn?: true;
+  /**
    * If the target depends on where the pods were placed: the one that replaces `targets` in each round of turns, by
    * the name of the policy.
    */
@@ -45,6 +52,17 @@ export interface FailureModel extends FailureParameters {
 /** Returns the `for` of a failure at fixed times. A time to repair that belongs to a failure rate is only a statistic. */
 export function statedDuration({ repairUs, expected, occurrence }: FailureModel): Variate | undefined {
   return expected === undefined && occurrence.kind === "at" ? repairUs : undefined;
+}
+
+/** Returns all failures of a turn's runs. `turn` replaces the model's failure of that name, so it can have other targets. */
+export function failuresWith(
+  turn: FailureModel,
+  { failures }: { readonly failures: readonly FailureModel[] },
+): FailureModel[] {
+  return failures.flatMap((failure) => {
+    if (failure.name === turn.name) return turn;
+    return failure.separateRuns || turn.isAdded ? [] : failure;
+  });
 }
 
 /** Returns what the failures do to the data of the store with this name. */

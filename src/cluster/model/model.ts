@@ -154,6 +154,8 @@ export interface Model {
 export interface SettlingTimes {
   readonly fromUs: Micros;
   readonly quietUs: Micros;
+  /** If only the added failures run until they have settled: the file's horizon, at which its own runs end. */
+  readonly writtenUs?: Micros;
 }
 
 export interface StartedObjects {

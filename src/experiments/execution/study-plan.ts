@@ -41,18 +41,25 @@ export interface StudyPlan {
   readonly objectives?: readonly Objective[];
   /** Set if some variant has `spec.requirements`. */
   readonly hasRequirements?: true;
+  /** Set if some variant has a required isolation rule. */
+  readonly hasRequiredRules?: true;
   /** One for each variant. It is set only if an objective names failures or a store is a cache. */
   readonly contexts?: readonly ObjectiveContext[];
   /** For each variant, the failures that take turns. It is set only if some variant has several. */
   readonly separateFailures?: readonly (readonly string[])[];
   /**
-   * With `--each-failure`, for each variant: the number of runs of each failure, of which `replications` is then the
-   * largest, and the objectives. These are the study's, or else those of the variant's scenario.
+   * If the variants have standard failures, for each: the number of runs of each failure, of which `replications` is then the
+   * largest, and the objectives. These are the study's, or else, with `--each-failure`, those of the variant's scenario.
    */
   readonly eachFailure?: readonly { readonly rounds: number; readonly objectives: readonly Objective[] }[];
 }
 
-/** Whether the runs keep their outcomes. Any other study only ranks its variants. */
+/** The metrics alone do not show whether a violation has broken an isolation rule. */
+export function keepsOutcomes(plan: StudyPlan): boolean {
+  return isJudged(plan) || plan.hasRequiredRules === true;
+}
+
+/** Any other study only ranks its variants. */
 export function isJudged({ objectives, eachFailure, hasRequirements }: StudyPlan): boolean {
   return (objectives ?? eachFailure ?? hasRequirements) !== undefined;
 }
@@ -70,7 +77,7 @@ export function replicationsOf(
   variant: number,
 ): number {
   const rounds = eachFailure?.[variant]?.rounds;
-  return rounds === undefined ? replications : rounds * (separateFailures?.[variant]?.length ?? 1);
+  return rounds === undefined ? replications : rounds * Math.max(1, separateFailures?.[variant]?.length ?? 1);
 }
 
 /**

@@ -7,7 +7,7 @@ import type { CompactResult } from "../runner/experiment.js";
 import type { RunPlan } from "../runner/runner.js";
 import { planRuns } from "../runner/runs.js";
 import { separateFailuresOf } from "../statistics/failure-runs.js";
-import { type MeasuredRun, type SummaryRow, summarise } from "../statistics/summary.js";
+import { type MeasuredRun, summarise } from "../statistics/summary.js";
 
 /** With fewer runs, a variance that is low by chance would often stop the comparison too early. */
 const REPLICATIONS_MIN = 10;
@@ -25,21 +25,22 @@ export function untilSettled<Run extends MeasuredRun>(
 ): RunPlan<"cluster", Run> {
   const policies = scenario.policies.map(({ name }) => name);
   if (policies.length < 2) throw new BadInput(["--until: expected at least two policies to compare, got 1"]);
-  if (separateFailuresOf(scenario.model).length > 1)
+  if (scenario.model.failures.filter(({ separateRuns, isAdded }) => separateRuns && !isAdded).length > 1)
     throw new BadInput(["--until: expected failures without separateRuns; raise --replications instead"]);
+  const turns = turnCountOf(scenario);
   return {
     ...plan,
     shardByVariant: true,
     runs(variant, findRun) {
-      let count = Math.max(scenario.replications, REPLICATIONS_MIN);
+      let count = Math.max(scenario.replications / turns, REPLICATIONS_MIN);
       for (; ; count = Math.min(2 * count, REPLICATIONS_MAX)) {
-        const runs = planRuns(policies.length, count);
+        const runs = planRuns(policies.length, count * turns);
         const results = runs.flatMap((run) => {
           const ended = findRun({ variant, ...run });
           return ended?.status === "done" ? [ended.read()] : [];
         });
         if (results.length < runs.length || count >= REPLICATIONS_MAX) return runs;
-        if (isSettled(scenario, summarise(policies, results).rows, precision)) return runs;
+        if (isSettled(scenario, results, precision)) return runs;
       }
     },
   };
@@ -50,17 +51,22 @@ export function unsettledWarnings(
   result: CompactResult,
   precision: number,
 ): string[] {
-  if (!result.complete || isSettled(scenario, result.summary, precision)) return [];
+  if (!result.complete || isSettled(scenario, result.replications, precision)) return [];
   return [
     `--until adds replications only up to ${REPLICATIONS_MAX}, and the ranking is not settled; raise --replications for more`,
   ];
 }
 
-function isSettled(
-  { model, policies, declaredMetrics = [] }: ScenarioModel,
-  summary: readonly SummaryRow[],
-  precision: number,
-): boolean {
+function turnCountOf({ model }: ScenarioModel): number {
+  return Math.max(1, separateFailuresOf(model).length);
+}
+
+/** The first turn decides. It has the file's own runs, and any others have the failures that were added for its objectives. */
+function isSettled(scenario: ScenarioModel, runs: readonly MeasuredRun[], precision: number): boolean {
+  const { model, policies, declaredMetrics = [] } = scenario;
   const names = policies.map(({ name }) => name);
+  const turns = turnCountOf(scenario);
+  const ofFirstTurn = runs.filter(({ replication }) => replication % turns === 0);
+  const summary = summarise(names, ofFirstTurn).rows;
   return isRankingSettled(names, summary, declaredMetrics, placeholdersOf(model), precision);
 }

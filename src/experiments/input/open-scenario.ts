@@ -7,7 +7,7 @@ import { commandLine } from "../../base/command-line.js";
 import type { Problem } from "../../base/problem.js";
 import { closestKnown, knownName, withShownNames } from "../../base/typed-names.js";
 import { formatDuration } from "../../base/units/time.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import {
@@ -53,6 +53,8 @@ export interface OpenedScenario<Options extends ScenarioOptions = ScenarioOption
   readonly isComparedWithClusters?: boolean;
   /** With `eachFailure`: leaves out the losses of nodes and racks, which take a simulation to list. */
   readonly omitsMachines?: boolean;
+  /** Set if the failures are chosen on purpose, as in a witness or a plan, so that none is added for an objective. */
+  readonly keepsFailures?: boolean;
   readonly hidesWarning?: (problem: Problem) => boolean;
   readonly editManifests?: CompileOverrides["editManifests"];
 }
@@ -234,13 +236,23 @@ export interface RepeatOptions extends Pick<OpenedScenario, "file" | "policies" 
       | "eachFailure"
       | "failure"
       | "publishedRates"
+      | "challenge"
       | "replications"]?: ScenarioOptions[Key] | undefined;
   };
+  /** Set if failures were added for the objectives. */
+  readonly hasAddedFailures?: true;
   /** The policy and the seed that `seatrial run` uses without options, if no option replaced them. */
   readonly defaults?: { readonly policy: string | undefined; readonly hasSeed: boolean };
 }
 
-export function repeatOptions({ file, parsed, policies, options, variantOf }: OpenedScenario): RepeatOptions {
+export function repeatOptions(
+  { file, parsed, policies, options, variantOf }: OpenedScenario,
+  model?: Model,
+): RepeatOptions {
+  const { objectives = [], requirements } = parsed.scenario.spec;
+  // The failures that are added for these would change the numbers of the runs.
+  const namesFailures = objectives.some(({ under }) => under) || requirements?.recoverFrom !== undefined;
+  const isNarrowed = options.challenge === false && namesFailures && !options.eachFailure;
   const { horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications } =
     options;
   return {
@@ -249,7 +261,9 @@ export function repeatOptions({ file, parsed, policies, options, variantOf }: Op
     options: {
       ...{ horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications },
       ...(options.failure !== undefined && { failure: options.failure }),
+      ...(isNarrowed && { challenge: false }),
     },
+    ...(model?.failures.some(({ isAdded }) => isAdded) && { hasAddedFailures: true }),
     ...(variantOf
       ? { variantOf }
       : { defaults: { policy: policyNames(parsed)[0], hasSeed: options.seed === undefined } }),
@@ -269,7 +283,7 @@ export function repeatCommand(
 
 /** Returns the shortest command that replays one run, or all runs if `replication` is absent. */
 export function replayCommand(
-  { file, policies, options, variantOf, defaults }: RepeatOptions,
+  { file, policies, options, variantOf, defaults, hasAddedFailures }: RepeatOptions,
   run: NamedRun,
   nodes: readonly NodePoolCount[] = [],
 ): string {
@@ -277,7 +291,7 @@ export function replayCommand(
   const { horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications } =
     options;
   // Which nodes are equivalent, and so the numbering of the runs, depends on the placements of all runs.
-  const mayBeMerged = eachFailure === true || options.failure !== undefined;
+  const mayBeMerged = eachFailure === true || options.failure !== undefined || hasAddedFailures === true;
   const needsAll = mayBeMerged && policies.length > 1;
   const needsCount = mayBeMerged || run.replication === undefined;
   // A variant runs under all policies of its study by default.
@@ -290,6 +304,7 @@ export function replayCommand(
     ...(eachFailure === true ? ["--each-failure"] : []),
     ...(options.failure === undefined ? [] : ["--failure", options.failure]),
     ...(publishedRates === true ? ["--published-rates"] : []),
+    ...(options.challenge === false ? ["--no-challenge"] : []),
     ...(needsCount && replications !== undefined ? ["--replications", String(replications)] : []),
     ...(defaults?.hasSeed === true ? [] : ["--seed", run.seed]),
     ...(run.replication === undefined ? [] : ["--replication", String(run.replication)]),

@@ -8,7 +8,8 @@ import { present } from "../../base/assert.js";
 import type { Problem } from "../../base/problem.js";
 import { closestOf } from "../../base/spelling.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
+import { clustersOf } from "../../cluster/model/clusters.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { FileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
@@ -63,6 +64,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     contexts = [],
     hasFailures = false,
     hasActors = false,
+    hasRequiredRules = false,
   } = await checkStudy(scenarioFile(written, from), options, from);
   stopOnErrors(problems);
   if (study === undefined || first === undefined) {
@@ -101,7 +103,10 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
   };
   return {
     study,
-    plan: planOf(study, first, contexts, options, question),
+    plan: {
+      ...planOf(study, first, contexts, options, question),
+      ...(hasRequiredRules && { hasRequiredRules }),
+    },
     openedVariant,
     compiledVariant,
     exportedPolicy: (variant, name) => {
@@ -134,6 +139,7 @@ export async function checkStudy(
       readonly first?: ScenarioModel;
       readonly hasFailures?: boolean;
       readonly hasActors?: boolean;
+      readonly hasRequiredRules?: boolean;
     }
 > {
   const read = await readStudy(file, from);
@@ -143,6 +149,7 @@ export async function checkStudy(
   const once = new UniqueProblems(problems);
   let first: ScenarioModel | undefined;
   let hasActors = false;
+  let hasRequiredRules = false;
   let hasFailures = options.eachFailure === true;
   const contexts: ObjectiveContext[] = [];
   const namesFailures = study.written.spec.objectives?.some(({ under }) => under !== undefined) === true;
@@ -156,13 +163,20 @@ export async function checkStudy(
       parsed && compileVariant(study, settings, { parsed, policies, options: own, from }, found);
     if (variant === 0) first = compiled;
     hasActors ||= (compiled?.model.actors.length ?? 0) > 0;
+    hasRequiredRules ||= compiled !== undefined && requiresIsolation(compiled.model);
     hasFailures ||= (compiled?.model.failures.length ?? 0) > 0;
     contexts.push(compiled ? objectiveContext(compiled.model, namesFailures ? undefined : []) : NO_CONTEXT);
     if (parsed && compiled && policyFiles(compiled).length > 0)
       await checkPolicyFiles(compiled, parsed, found, loaded);
     for (const problem of found.list()) once.add(relocateToStudy(study, settings.settings, problem));
   }
-  return first === undefined ? read : { ...read, first, contexts, hasFailures, hasActors };
+  return first === undefined ? read : { ...read, first, contexts, hasFailures, hasActors, hasRequiredRules };
+}
+
+function requiresIsolation(model: Model): boolean {
+  return clustersOf(model).some(({ model: { isolation } }) =>
+    isolation?.rules.some(({ level }) => level === "required"),
+  );
 }
 
 /** Opens one variant as a scenario of its own. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Assumption } from "../../base/assumption.js";
 import type { UnmodelledRecord } from "../../base/released-problems.js";
 import type { ExperimentHead, VariantVerdict } from "../execution/kind.js";
-import { isJudged, labelsOf, type StudyPlan } from "../execution/study-plan.js";
+import { keepsOutcomes, labelsOf, type StudyPlan } from "../execution/study-plan.js";
 import { policyFileIfThrownIn } from "../runner/experiment.js";
 import type { EndedRun, FailedRun } from "../runner/runs.js";
 import { parseErrorText } from "../runner/worker-messages.js";
@@ -79,7 +79,7 @@ export function writeStudyResults(
 ): string[] {
   const names = namesOf(head);
   const tables = [
-    ...runTables(names, ended, rows, isJudged(head)),
+    ...runTables(names, ended, rows, keepsOutcomes(head)),
     ...summaryTables(names, summary),
     ...objectiveTables(verdicts),
     ...Object.values(analyses).flat(),

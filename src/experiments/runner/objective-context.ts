@@ -8,7 +8,7 @@ import type { Replication } from "../../base/metrics/replication.js";
 import { cachesOf } from "../../cluster/model/data.js";
 import type { Model } from "../../cluster/model/model.js";
 import { classifyInScenario } from "../../scenario/failure-classes.js";
-import { injectedIn, separateFailuresOf } from "../statistics/failure-runs.js";
+import { emptyTurnOf, injectedIn, separateFailuresOf } from "../statistics/failure-runs.js";
 
 /** What objectives need to know about a scenario, as plain data. */
 export interface ObjectiveContext {
@@ -16,6 +16,8 @@ export interface ObjectiveContext {
   readonly separateFailures: readonly string[];
   /** The failures that occurred. */
   readonly failures: readonly ClassifiedFailure[];
+  /** The turn whose runs have only the failures that take no turns, if there is one. */
+  readonly emptyTurn?: string;
   /** The data stores that may lose writes. */
   readonly caches: readonly string[];
 }
@@ -28,8 +30,11 @@ export function objectiveContext(
   runs?: readonly Pick<Replication, "failures" | "unfelt">[],
 ): ObjectiveContext {
   const injected = runs && new Set(injectedIn(runs));
-  const occurred = model.failures.filter(({ name }) => injected?.has(name) ?? true);
+  const occurred = model.failures.filter(
+    ({ name, isEmptyTurn }) => !isEmptyTurn && (injected?.has(name) ?? true),
+  );
   return {
+    ...emptyTurnOf(model),
     separateFailures: separateFailuresOf(model),
     failures: occurred.map((failure) => classifyInScenario(failure, model)),
     caches: cachesOf(model),
@@ -63,15 +68,18 @@ interface CoveredRuns {
  */
 export function coveredRuns(
   under: readonly FailureSelector[],
-  { separateFailures, failures }: ObjectiveContext,
+  { separateFailures, failures, emptyTurn }: ObjectiveContext,
 ): CoveredRuns[] {
   const isCovered = (failure: ClassifiedFailure): boolean =>
     under.some((selector) => selects(selector, failure));
   const turns = failures.filter(({ name }) => separateFailures.includes(name));
   const shared = failures.filter(({ name }) => !separateFailures.includes(name));
-  return (separateFailures.length > 1 ? turns : [turns[0]]).flatMap((turn): CoveredRuns[] => {
-    const failure = separateFailures.length > 1 ? turn?.name : undefined;
+  const takeTurns = separateFailures.length > 1;
+  const allTurns = emptyTurn === undefined ? turns : [undefined, ...turns];
+  return (takeTurns ? allTurns : [turns[0]]).flatMap((turn): CoveredRuns[] => {
+    const failure = takeTurns ? (turn?.name ?? emptyTurn) : undefined;
     if (turn !== undefined && isCovered(turn)) return [{ failure, others: [] }];
+    if (turn?.isAdded) return [];
     const others = [...(turn ? [turn] : []), ...shared].flatMap((one) => (isCovered(one) ? [] : one.name));
     return shared.some(isCovered) ? [{ failure, others }] : [];
   });

@@ -159,9 +159,28 @@ function verdictsOfRows(
   if (rows.length > 0 && bounded.length === 0)
     return [notTested(objective, policy, "it matches only caches")];
   if (objective.under !== undefined) return verdictsUnder(objective, policy, bounded, finishedRuns, context);
-  return rows.length > 0
-    ? bounded.flatMap((row) => verdictsOf(objective, row, finishedRuns, context.separateFailures))
-    : [missing(objective, policy)];
+  const { failures, separateFailures } = context;
+  const added = new Set<string | undefined>(failures.flatMap(({ name, isAdded }) => (isAdded ? name : [])));
+  // The runs are then those of one added failure, as in a trial.
+  if (added.size > 0 && separateFailures.length < 2) return [];
+  if (rows.length === 0) return [missing(objective, policy)];
+  return bounded.flatMap((row) => {
+    const verdicts = verdictsOf(objective, row, finishedRuns, separateFailures);
+    const inOwnRuns = verdicts.filter(({ failure }) => !added.has(failure));
+    return inOwnRuns.length > 0 ? inOwnRuns : withoutOwnValue(objective, policy, row.of, context);
+  });
+}
+
+/** Only the added failures have given the subject a value. The file's own have tested the objective, if it has any. */
+function withoutOwnValue(
+  objective: Objective,
+  policy: string,
+  of: string,
+  context: ObjectiveContext,
+): Verdict {
+  return context.failures.some(({ isAdded }) => !isAdded)
+    ? unaffected(objective, policy, of, NEVER_AFFECTED)
+    : { ...notTested({ ...objective, of }, policy, "the file has no failure"), objective };
 }
 
 /** A cache may lose data, unless the objective names it. */

@@ -3,7 +3,7 @@
  * them. These functions divide the runs, and the statistics over them, by failure.
  */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
+import { failureNameOf, NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
 import { type InjectedFailure, isOfStep, type Replication } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
@@ -18,6 +18,17 @@ export interface FailureRuns<Run> {
 /** Returns the names of the failures that take turns. */
 export function separateFailuresOf({ failures }: Pick<Model, "failures">): string[] {
   return failures.filter(({ separateRuns }) => separateRuns).map(({ name }) => name);
+}
+
+/** Returns the name of the turn that injects no failure itself, as a field that is absent if there is none. */
+export function emptyTurnOf({ failures }: Pick<Model, "failures">): { readonly emptyTurn?: string } {
+  const turn = failures.find(({ isEmptyTurn }) => isEmptyTurn);
+  return turn === undefined ? {} : { emptyTurn: turn.name };
+}
+
+/** Leaves out the turn in which nothing fails. */
+export function failureTurnsOf(separateFailures: readonly string[]): string[] {
+  return separateFailures.filter((name) => name !== NORMAL_OPERATION);
 }
 
 /** Returns the failure whose turn it is in a run, or undefined if the failures do not take turns. */
@@ -35,7 +46,7 @@ export function runsByFailure<Run extends Pick<Replication, "replication" | "fai
 ): FailureRuns<Run>[] {
   if (separateFailures.length > 1) {
     const groups = groupedBy(runs, ({ replication }) => failureOfRun(replication, separateFailures));
-    return separateFailures.flatMap((failure) => {
+    return failureTurnsOf(separateFailures).flatMap((failure) => {
       const own = groups.get(failure);
       return own === undefined ? [] : [{ failure, runs: own }];
     });

@@ -27,6 +27,7 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { infiniteText } from "../../base/metrics/run-values.js";
+import { qualifiedName } from "../../base/metrics/subject.js";
 import { unmodelledIn } from "../../base/released-problems.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
@@ -504,4 +505,9 @@ export function leadSoFar(summary: Summary): Headline {
   if (recommended.length === 0) return verdict;
   const lead = `${listText(recommended)} ${recommended.length === 1 ? "leads" : "lead"}.`;
   return { ...verdict, headline: verdict.status === "fail" ? `${lead} ${verdict.detail}`.trim() : lead };
+}
+
+/** `rules` are subjects. */
+export function breaksText(rules: readonly string[]): string {
+  return `breaks the required isolation ${rules.length === 1 ? "rule" : "rules"} ${listText(rules.map(qualifiedName), 3)}`;
 }

@@ -36,7 +36,7 @@ import {
   timeParts,
 } from "../layouts.js";
 import { availabilityText, horizonText, METRIC_NAMES, selectionSentences } from "../recovery-text.js";
-import { chooseText, nearestSentence, TESTED, undecidedSentence } from "./choice-text.js";
+import { breaksText, chooseText, nearestSentence, TESTED, undecidedSentence } from "./choice-text.js";
 
 const CLAUSES: Readonly<Record<LayoutShortfall, string>> = {
   notRun: "nothing was tested",
@@ -177,6 +177,7 @@ function avoidSentences({ chosen: [best], steps }: LayoutRanking): string[] {
       const { name } = layout;
       if (merit === "objectives" && isOpen(layout))
         return `The runs are too short to decide the objectives of ${name}.`;
+      if (merit === "isolation") return `Avoid ${name}, which ${breaksText(layout.rules.broken)}.`;
       if (merit === "placement") return `Avoid ${name}, which leaves pods Pending without any failure.`;
       const worst = decidingCell(layout, best, merit);
       if (worst === undefined) return [];

@@ -11,6 +11,7 @@ import { boundText } from "../../base/metrics/metric-text.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
+import { failureTurnsOf } from "../../experiments/statistics/failure-runs.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { Health } from "../data/report.js";
 import { calleesText, measuredText, objectiveCells, objectiveSentence } from "./objective-text.js";
@@ -138,7 +139,7 @@ function resultOf(
     group,
     missed,
     hasPolicies,
-    failureCount: separateFailures.length,
+    failureCount: failureTurnsOf(separateFailures).length,
     unit,
     terms,
     needsRepair,

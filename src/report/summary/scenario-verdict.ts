@@ -2,7 +2,7 @@
 
 import { isOfPlannedClusters } from "../../assessment/choice/policies/policy-table.js";
 import type { Judgement } from "../../assessment/judgement/judge.js";
-import { requirementsIn } from "../../assessment/judgement/judge-scenario.js";
+import { hasTestedNothing, requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
 import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
@@ -163,7 +163,10 @@ export function scenarioVerdict(
         : [...outcome.slice(0, 1), ...why]),
     );
   }
-  const met = { text: metSentence(judgement, objectives, failures, noun) };
+  const isUntested = hasTestedNothing(judgement, only.input.objectives);
+  const met = {
+    text: isUntested ? "No objective could be tested." : metSentence(judgement, objectives, failures, noun),
+  };
   const others = reason ? [] : [...unmodelled.slice(0, 1).map((text) => ({ text })), ...stated.slice(0, 1)];
   if (status === "warn") return ordered(met, ...why, ...others);
   if (failures.length === 0) return ordered(objectives.length === 1 ? (stated[0] ?? met) : met);

@@ -17,6 +17,7 @@ import { calleeOutagesSentence } from "../uncovered-text.js";
 import {
   adviceVerb,
   alternativesText,
+  breaksText,
   chooseText,
   clairvoyantSentence,
   meanText,
@@ -83,7 +84,7 @@ export function studyAnswer(
   const cautions = passes && choice.steps.length > 0 ? cautionSentences(choice) : [];
   const unfair = lenientPolicies.map(unfairSentence);
   const [first = "", ...rest] = ruling.length === 0 || (passes && unfair.length > 0) ? sentences : ruling;
-  const own = [...unfair, first, ...cautions, ...rest];
+  const own = [...unfair, first, ...cautions, ...brokenRuleSentences(choice, judgements), ...rest];
   const shown = withoutTie(tuning, choice);
   const lead = shown === undefined ? own : withTuning(own, shown, choice, ruling.slice(1));
   const all = sentences.length === 0 ? ["No run finished."] : [...lead, ...notes];
@@ -171,6 +172,16 @@ function meetingSentences(judgements: ReadonlyMap<string, Judgement>): string[] 
   ];
 }
 
+/** Names the rules that even the best variant breaks, unless its judgement does. */
+function brokenRuleSentences(
+  { chosen: [best = ""], brokenRules }: VariantChoice,
+  judgements: ReadonlyMap<string, Judgement>,
+): string[] {
+  const rules = brokenRules?.get(best);
+  const isNamed = judgements.get(best)?.reasons[0]?.kind === "isolation";
+  return rules === undefined || isNamed ? [] : [`${best} ${breaksText(rules)}.`];
+}
+
 function cautionSentences({ chosen, lessSafe = [], slower, risk, clairvoyant }: VariantChoice): string[] {
   const own = lessSafe.find(({ name }) => name === chosen[0]);
   return [
@@ -222,7 +233,10 @@ function variantSentences(
       `With ${chosen[0]}, the ${phraseOf(ranking)} is ${meanOf(chosen[0])}.`,
     ];
   const requirement = faults.get(leader?.name ?? "") ?? "placement";
-  const [met, fault] = REQUIREMENTS[requirement];
+  const [met, fault] =
+    requirement === "isolation"
+      ? ["keep the isolation rules", breaksText(choice.brokenRules?.get(leader?.name ?? "") ?? [])]
+      : REQUIREMENTS[requirement];
   const hasUntested = chosen.some((name) => judgements.get(name)?.result === "untested");
   const merit = requirement === "objectives" && hasUntested ? met + TESTED : met;
   const isBaselineTied =

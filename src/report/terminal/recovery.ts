@@ -117,7 +117,8 @@ export function recoverySection(
     failures.length > 1 ? "" : incident || `This is${whenText(first)}.`,
     stepsText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
-    recovery.sharedFailures ? sharedText(recovery.sharedFailures) : "",
+    recovery.sharedFailures ? sharedText(recovery) : "",
+    failures.length > 1 ? addedText(recovery) : "",
     triedStatesText(placements?.states),
     ...selectionSentences(recovery),
     ...yearlySentences(recovery).slice(0, showAll ? undefined : 1),
@@ -329,3 +330,9 @@ function fittedTable(
 }
 
 const LEFT_OUT_MAX = 2;
+
+function addedText({ failures, addedFailures = [] }: RecoveryTable): string {
+  const count = failureCount(failures.filter(({ failure }) => addedFailures.includes(failure)));
+  const added = count === 1 ? "1 failure was" : `${count} failures were`;
+  return count === 0 ? "" : `${added} added, which the file names but does not list.`;
+}

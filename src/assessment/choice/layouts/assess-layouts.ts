@@ -49,6 +49,6 @@ export function assessLayout(
   return challengeAlone({ ...subject, purpose: "comparison" }, "full", options);
 }
 
-function inOwnRuns<Failure>(failure: Failure): Failure & { separateRuns: true } {
+export function inOwnRuns<Failure>(failure: Failure): Failure & { separateRuns: true } {
   return { ...failure, separateRuns: true };
 }

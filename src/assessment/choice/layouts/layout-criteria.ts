@@ -27,6 +27,7 @@ import type { RatedLayout } from "./rated-layout.js";
 
 /** What a criterion is about. The report names it as the ground of the choice. */
 export type LayoutMerit =
+  | "isolation"
   | "placement"
   | "objectives"
   | "tested"

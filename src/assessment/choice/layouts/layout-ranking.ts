@@ -14,6 +14,7 @@
  */
 
 import { type Choice, chooseByCriteria } from "../../../experiments/statistics/choice.js";
+import { keepingRules } from "../kept-rules.js";
 import {
   equallyTested,
   fastestRecovery,
@@ -51,7 +52,11 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
   const hasCommonFailures = shared.length + rated.length > 0;
   const comparable = hasCommonFailures ? layouts.filter(({ isFinished }) => isFinished) : [];
 
-  const requirements = [fewestPendingPods(comparable), ...fewestMisses(shared)];
+  const requirements = [
+    keepingRules(comparable, ({ rules }) => rules),
+    fewestPendingPods(comparable),
+    ...fewestMisses(shared),
+  ];
   // The order of the preferences depends on what the layouts that pass the requirements have shown.
   const eligible = chooseByCriteria(comparable, requirements, [equallyTested()]);
   const hasObjectives = eligible.chosen.every(({ cells }) => cells.some(hasVerdicts));

@@ -2,6 +2,8 @@
 
 import type { FailureOutcome, ServiceYear } from "../../../outages/types.js";
 import { yearlyAvailability } from "../../../outages/yearly.js";
+import { brokenRulesIn, ruleRows } from "../../judgement/isolation.js";
+import { type RuleRecord, ruleRecordOf } from "../kept-rules.js";
 import { cellOf, hasShortfall, hasVerdicts, OUTAGES, outcomeOf } from "./layout-outcomes.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
@@ -14,6 +16,8 @@ export interface RatedLayout extends LayoutView {
   readonly recovered: number;
   /** Whether its file leaves out objectives or failures by which another layout is judged. */
   readonly isLessTested: boolean;
+  /** The required isolation rules that it breaks and keeps, as far as that can be compared. */
+  readonly rules: RuleRecord;
   /** The expected year of its worst Service, under the failures that have rates in every layout. */
   readonly year: ServiceYear | undefined;
   /** The same under all of the layout's own failures that have rates. */
@@ -34,6 +38,7 @@ export function rateLayout(
     isFinished: outcomes.length === sharedCells.length,
     outcomes,
     isLessTested: isLessTested(layout, view),
+    rules: rulesOf(layout, view, shared),
     recovered: outcomes.filter(recoversByItself).length,
     year: worstYear(cellsUnder(layout, rated)),
     ownYear: worstYear(layout.cells),
@@ -47,6 +52,32 @@ export function hasRates(layout: LayoutView, failure: string): boolean {
 
 function cellsUnder({ cells }: LayoutView, failures: readonly string[]): LayoutCell[] {
   return cells.filter(({ failure }) => failures.includes(failure));
+}
+
+/**
+ * A rule counts as broken without a failure, or after a shared one for which something is required. A failure that takes
+ * another layout down does not count, because that layout keeps its rules only by having no pods left.
+ */
+function rulesOf({ cells }: LayoutView, { layouts }: LayoutsView, shared: readonly string[]): RuleRecord {
+  const isComparable = (cell: LayoutCell): boolean =>
+    shared.includes(cell.failure) &&
+    outcomeOf(cell)?.isUncovered !== true &&
+    !layouts
+      .flatMap((layout) => cellsUnder(layout, [cell.failure]))
+      .some((rival) => hasShortfall(outcomeOf(rival), OUTAGES));
+  const broken = cells.flatMap((cell) =>
+    cell.result.runs.flatMap((run) =>
+      brokenRulesIn(run).filter(
+        (rule) =>
+          isComparable(cell) ||
+          ruleRows(run, rule)?.some(({ after, violatedUs }) => after === "" && violatedUs > 0),
+      ),
+    ),
+  );
+  return ruleRecordOf(
+    cells.flatMap(({ result }) => result.runs),
+    broken,
+  );
 }
 
 /** Returns the Service with the most downtime, or undefined if none of the failures has rates. */

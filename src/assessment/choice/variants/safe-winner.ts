@@ -116,7 +116,8 @@ async function tryOtherLossesOnce(
   if (known !== undefined) return known;
   const subject = variantSubject(opened, entrant);
   // With `--each-failure`, the study's own runs have covered the other losses.
-  const kinds = head.eachFailure || isChallengeDeclined(head) ? [] : lossesToTry(subject);
+  const kinds =
+    "each-failure" in head.inputs.overrides || isChallengeDeclined(head) ? [] : lossesToTry(subject);
   const trials = await assessUnderOtherLosses(subject, kinds, options, entrant.name);
   if (trials !== undefined) tried.set(entrant.name, trials);
   return trials;

@@ -13,11 +13,14 @@ import type { Verdict } from "../../../experiments/runner/objectives.js";
 import { trialFactsOf } from "../../../outages/trial-facts.js";
 import { challengedReasons } from "../../challenge/risk-reasons.js";
 import type { PlacementFindings } from "../../challenge/risks.js";
+import { isCovered } from "../../judgement/coverage.js";
+import { brokenRulesIn } from "../../judgement/isolation.js";
 import { type Judgement, withReasons } from "../../judgement/judge.js";
 import { judgeOutcomes, mergedOutcomes } from "../../judgement/outcomes.js";
 import type { Reason } from "../../judgement/reasons.js";
 import { type Requirements, requirementsOf, requiresAnything } from "../../judgement/requirements.js";
 import { areObjectivesAssumed } from "../../scenario-results.js";
+import { type RuleRecord, ruleRecordOf } from "../kept-rules.js";
 import { type JudgedStudyRun, storedOutcomes } from "./stored-outcomes.js";
 
 export interface JudgedHead extends StudyHead {
@@ -47,6 +50,24 @@ export function judgeVariant(
     head.caveats?.ignoresObjectives ? [{ kind: "unappliedObjectives", of: "cluster" }] : [],
   );
   return { ...judgement, reasons: withoutRepeats(reasons) };
+}
+
+/** `runs` are those of the variant under one policy. A rule may break under a failure for which nothing is required. */
+export function rulesOfVariant(
+  head: JudgedHead,
+  variant: number,
+  runs: readonly JudgedStudyRun[],
+): RuleRecord {
+  const required = requiredOf(head, variant);
+  const withViolations = runs.filter((run) => brokenRulesIn(run).length > 0);
+  const broken = withViolations.flatMap(
+    (run) =>
+      storedOutcomes(run)
+        ?.filter((outcome) => isCovered(outcome, required))
+        .flatMap(({ reasons = [] }) => reasons.flatMap(({ kind, of }) => (kind === "isolation" ? of : []))) ??
+      brokenRulesIn(run),
+  );
+  return ruleRecordOf(runs, broken);
 }
 
 /** Keeps the first of the reasons that differ only in a measured amount, because each run can add one. */

@@ -30,6 +30,7 @@ import {
 import { type Judgement, ofCandidate, withReasons } from "../../judgement/judge.js";
 import { RUN_ERROR } from "../../judgement/judge-scenario.js";
 import { fails } from "../../label.js";
+import type { RuleRecord } from "../kept-rules.js";
 import type { ChallengedVariant, VariantPolicy } from "./assess-variants.js";
 import {
   type EvaluatedVariant,
@@ -37,7 +38,7 @@ import {
   type UnchallengedVariant,
   variantVerdicts,
 } from "./evaluate-variant.js";
-import type { JudgedHead } from "./study-judgement.js";
+import { type JudgedHead, rulesOfVariant } from "./study-judgement.js";
 import { studyChoice, type VariantChoice } from "./variant-choice.js";
 
 export interface SummarisedStudy {
@@ -66,14 +67,18 @@ export function summariseStudy(
   challenges: readonly ChallengedVariant[] = [],
   refuted?: readonly LessSafe[],
 ): SummarisedStudy {
-  const { summary, runs, warnings, variants, judgements, recoveries } = readVariants(head, ended, challenges);
+  const { summary, runs, warnings, variants, judgements, recoveries, rules } = readVariants(
+    head,
+    ended,
+    challenges,
+  );
   const tuned = refuted && head.tunedAxes ? [...recoveries.values()] : [];
   const lessSafe = lessSafeAmong(tuned, head, recoveries, refuted ?? []);
 
   const verdictsOf = ({ variant, policy }: VariantPolicy): Verdict[] =>
     variants.get(variant)?.verdicts.filter((verdict) => verdict.policy === policy) ?? [];
   const hasFailed = (name: string): boolean => fails(judgements.get(name) ?? { result: "none" });
-  const choice = studyChoice(head, summary, verdictsOf, hasFailed, lessSafe);
+  const choice = studyChoice(head, summary, verdictsOf, hasFailed, lessSafe, rules);
   const firstVariant = recoveries.get(variantNamer(head)({ variant: 0, policy: head.policies[0] ?? "" }));
   const [slower] = choice.chosen.flatMap((name) => slowerRecovery(recoveries.get(name), firstVariant) ?? []);
 
@@ -96,7 +101,7 @@ export function summariseStudy(
 
 type VariantRecoveries = Recoveries & VariantPolicy;
 
-/** `variants` is keyed by the variant's number. `judgements` and `recoveries` are keyed by the name of variant and policy. */
+/** `variants` is keyed by the variant's number. The other maps are keyed by the name of variant and policy. */
 function readVariants(
   head: JudgedHead,
   ended: readonly EndedRun<StudyRun>[],
@@ -110,6 +115,7 @@ function readVariants(
   const variants = new Map<number, EvaluatedVariant>();
   const judgements = new Map<string, Judgement>();
   const recoveries = new Map<string, VariantRecoveries>();
+  const rules = new Map<string, RuleRecord>();
 
   for (const [variant, endedRuns] of groupedBy(ended, (run) => run.variant)) {
     const { rows, results, policiesWithErrors } = readRuns(head, endedRuns);
@@ -129,9 +135,18 @@ function readVariants(
       const ofPolicy = results.filter((result) => result.policy === policy);
       const rounds = roundsOf(ofPolicy, head.separateFailures?.[variant]?.length);
       recoveries.set(name, { variant, policy, ...recoveriesOf(name, rounds) });
+      rules.set(name, rulesOfVariant(head, variant, ofPolicy));
     }
   }
-  return { summary: summariser.finish(), runs, warnings: [...warnings], variants, judgements, recoveries };
+  return {
+    summary: summariser.finish(),
+    runs,
+    warnings: [...warnings],
+    variants,
+    judgements,
+    recoveries,
+    rules,
+  };
 }
 
 /** Reads the runs of one variant into memory. */

@@ -3,11 +3,13 @@
  *
  * The user names a primary metric, but its best mean can come from doing less, or from missing an objective. The candidates
  * therefore pass through criteria in this order, each of which removes those that are clearly worse than the best that
- * remains: placing the pods, doing the work, meeting the objectives, being as safe as the baseline, and the primary metric.
+ * remains: keeping the required isolation rules, placing the pods, doing the work, meeting the objectives, being as safe as the
+ * baseline, and the primary metric.
  *
  * For example, a study varies the toleration of an unreachable node between 300 and 30 seconds. The RTO is about 6 minutes
  * with the first and 90 seconds with the second, against an objective of 3 minutes. The first is removed by `objectives`.
  */
+
 import { groupedBy } from "../../../base/units/lists.js";
 import type { VariantVerdict } from "../../../experiments/execution/kind.js";
 import type { StudyPlan } from "../../../experiments/execution/study-plan.js";
@@ -36,8 +38,9 @@ import {
 import { bestMean, type Contest, finiteValues } from "../../../experiments/statistics/ranking.js";
 import type { SlowerRecovery } from "../../../experiments/statistics/slower-recovery.js";
 import { isOf, type StudySummary, type VariantRow } from "../../../experiments/statistics/study-summary.js";
+import { keepingRules, type RuleRecord } from "../kept-rules.js";
 
-type VariantMerit = "placement" | "work" | "objectives" | "safety" | "primary";
+type VariantMerit = "isolation" | "placement" | "work" | "objectives" | "safety" | "primary";
 type VariantCriterion = Criterion<string, VariantMerit>;
 
 export interface VariantChoice extends Choice<string, VariantMerit> {
@@ -47,6 +50,8 @@ export interface VariantChoice extends Choice<string, VariantMerit> {
   readonly slower?: SlowerRecovery | undefined;
   /** If the study tunes the scheduler: the variants that are less safe than their baseline. */
   readonly lessSafe?: readonly LessSafe[];
+  /** The required isolation rules that each variant breaks. It has only those that break any. */
+  readonly brokenRules?: ReadonlyMap<string, readonly string[]>;
   /** The policy of the best variant, if it plans with the actual run times of jobs. */
   readonly clairvoyant?: string | undefined;
 }
@@ -58,6 +63,7 @@ export function studyChoice(
   verdictsOf: (row: VariantRow) => readonly Verdict[],
   hasFailed: (name: string) => boolean = () => false,
   lessSafe: readonly LessSafe[] = [],
+  rules: ReadonlyMap<string, RuleRecord> = new Map(),
 ): VariantChoice {
   const nameOf = variantNamer(plan);
   const workRows = summary.rows.map((row) => ({ ...row, policy: nameOf(row) }));
@@ -66,6 +72,7 @@ export function studyChoice(
   const primaryRows = summary.rows.filter((row) => isOf(plan.primary, row));
   const verdictsByName = new Map(primaryRows.map((row) => [nameOf(row), verdictsOf(row)]));
   const requirements: VariantCriterion[] = [
+    keepingRules([...rules.keys()], (name) => rules.get(name) ?? { broken: [], kept: [] }),
     placingAsMuch(workRows.filter(({ metric }) => metric === PENDING_METRIC)),
     workingAsMuch(hasSameLoad ? workRows : [], plan.primary.metric),
     ...meetingObjectives((name: string) => verdictsByName.get(name) ?? []),
@@ -77,7 +84,16 @@ export function studyChoice(
   const choice = chooseByPrimary(studyContests(plan, summary)[0]?.[0], requirements, [safety]);
   const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
   const clairvoyant = plan.clairvoyantPolicies?.find((policy) => policy === best?.policy);
-  return { ...choice, risk: pendingRisk(workRows, choice.chosen.slice(0, 1)), clairvoyant, lessSafe };
+  const brokenRules = new Map(
+    [...rules].flatMap(([name, { broken }]) => (broken.length > 0 ? [[name, broken] as const] : [])),
+  );
+  return {
+    ...choice,
+    risk: pendingRisk(workRows, choice.chosen.slice(0, 1)),
+    clairvoyant,
+    lessSafe,
+    brokenRules,
+  };
 }
 
 /** With `rankBy`, the candidates are the values of that parameter. A value must meet the objectives in all of its variants. */

@@ -95,7 +95,6 @@ export function manualActionFacts(sources: FactSources): Fact[] {
   const manual = unaided.filter((outcome) => !unrepaired.includes(outcome));
   const open = failures.filter((outcome) => !unaided.includes(outcome) && outcome.rto?.end === "none");
   const absent = failures.filter(({ didNotOccur }) => didNotOccur);
-  const shared = recovery?.sharedFailures ?? [];
   const some = (part: readonly FailureOutcome[]): string =>
     `${failureCount(part)} of ${failureCount(failures)} failures`;
   const names = (part: readonly FailureOutcome[]): string =>
@@ -111,7 +110,7 @@ export function manualActionFacts(sources: FactSources): Fact[] {
         ]),
     ...(open.length === 0 ? [] : [`The run ended before the recovery under ${some(open)}${names(open)}.`]),
     ...(absent.length === 0 ? [] : [`${some(absent)} did not occur or found no target${names(absent)}.`]),
-    ...(shared.length === 0 ? [] : [sharedText(shared)]),
+    ...(recovery?.sharedFailures ? [sharedText(recovery)] : []),
   ];
   return sentences.length === 0
     ? []

@@ -1,0 +1,172 @@
+/**
+ * Adds the standard failures that an objective names and the file does not list.
+ *
+ * An objective for `anyCentre` is about every centre, so the loss of one cannot stand for the others. Each missing failure
+ * is added as `--each-failure` would try it: alone in runs of its own, never repaired, and until the cluster has settled.
+ * It tests only the objectives that name it. The file's own runs keep their failures, their length and their results.
+ *
+ * For example, a file loses centre a, and has an RTO for `anyCentre` and an availability without `under`. Its two runs become
+ * six: two each for the loss of a, b and c. The RTO must hold in all six, and the availability in the first two.
+ */
+
+import { type FailureSelector, isName, selects } from "../base/failures/failure-selectors.js";
+import { NORMAL_OPERATION } from "../base/failures/occurrence-names.js";
+import type { FailureTarget } from "../base/failures/targets.js";
+import { type Micros, SECOND } from "../base/units/time.js";
+import { listText } from "../base/words.js";
+import { nodesOf } from "../cluster/failures/failure-targets.js";
+import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
+import type { Model } from "../cluster/model/model.js";
+import { mean } from "../engine/variates.js";
+import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
+import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { classifyFailure } from "../scenario/failure-classes.js";
+import { isOnLatency, type Objective } from "../scenario/objectives.js";
+import type { Topology } from "../topology/topology.js";
+import { drainsLike, failuresToTry, fittingHorizonUs, injectionUs, keyOf } from "./each-failure.js";
+import { settlingUs, withoutRunbooks } from "./settling.js";
+import { standardFailures } from "./standard-failures.js";
+
+/** `recompile` compiles the scenario again with another horizon. */
+export async function withMissingFailures(
+  valid: ValidatedScenario,
+  { options }: OpenedScenario,
+  selectors: readonly FailureSelector[],
+  recompile: (horizonUs: Micros) => Promise<ValidatedScenario>,
+): Promise<ValidatedScenario> {
+  const { model: written, replications, policies } = valid.compiled;
+  const atUs = injectionUs(written);
+  const rounds = Math.ceil(replications / Math.max(1, separateFailuresOf(written).length));
+  const isMissing = missingTest(written, valid.objectives, selectors);
+  // Without the file's failures, no standard one gets their rates.
+  const standard = await failuresToTry(
+    { model: { ...written, failures: [] }, policies },
+    { atUs, rounds, omitsMachines: !machineFailures(written.topology).some(isMissing) },
+  );
+  const added = [...standard, ...drainsLike(standard)].filter(isMissing);
+  if (added.length === 0) return valid;
+
+  const length = options.horizon === undefined ? lengthFor(written, atUs, valid.objectives) : written;
+  const { compiled } = length.horizonUs === written.horizonUs ? valid : await recompile(length.horizonUs);
+  const failures = [
+    ...inTurns(written, valid.objectives),
+    ...added.map((failure): FailureModel => ({ ...failure, isAdded: true })),
+  ];
+  return {
+    ...valid,
+    compiled: {
+      ...compiled,
+      model: { ...compiled.model, failures, ...(length.earlyEnd && { earlyEnd: length.earlyEnd }) },
+      replications: rounds * separateFailuresOf({ failures }).length,
+      wantedReplications: valid.compiled.wantedReplications ?? replications,
+      countsRounds: true,
+    },
+  };
+}
+
+/** Whether the model has every standard failure that the selector names. */
+export function listsEvery(selector: FailureSelector, model: Model): boolean {
+  const ofPlaces = standardFailures(model, [], () => []).filter(({ isRedundant }) => !isRedundant);
+  return ![...ofPlaces, ...machineFailures(model.topology)].some(missingTest(model, [], [selector]));
+}
+
+type PlacedFailure = Pick<FailureModel, "kind" | "targets" | "targetByRound">;
+
+/** Returns a test of whether the selectors ask for a failure for which none of the file's can stand. */
+function missingTest(
+  { failures, topology, horizonUs }: Model,
+  objectives: readonly Objective[],
+  selectors: readonly FailureSelector[],
+): (failure: PlacedFailure) => boolean {
+  const listed = new Set(
+    failures
+      .filter(({ occurrence }) => occurrence.kind === "at" && occurrence.timesUs.some((us) => us < horizonUs))
+      .filter((failure) => !isRepairedInTime(failure, objectives, topology))
+      .map((failure) => placeKey(failure, topology)),
+  );
+  return (failure) => {
+    const classified = classify(failure, topology);
+    if (!selectors.some((selector) => selects(selector, classified))) return false;
+    const byRound = [...(failure.targetByRound?.values() ?? [])].flat().map((target) => [target]);
+    return [failure.targets, ...byRound].some(
+      (targets) => !listed.has(placeKey({ kind: failure.kind, targets }, topology)),
+    );
+  };
+}
+
+/** Such a repair meets an RTO objective by itself, so the failure does not show whether the cluster would recover. */
+function isRepairedInTime(
+  failure: FailureModel,
+  objectives: readonly Objective[],
+  topology: Topology,
+): boolean {
+  const duration = statedDuration(failure);
+  if (duration === undefined) return false;
+  const classified = classifyFailure(failure, topology);
+  return objectives.some(
+    ({ metric, atMost, under }) =>
+      metric === "rto" &&
+      atMost !== undefined &&
+      mean(duration) <= atMost * SECOND &&
+      under?.some((selector) => !isName(selector) && selects(selector, classified)),
+  );
+}
+
+/** It is the same for two ways to write one failure, such as the loss of a site and of its only centre. */
+function placeKey(failure: PlacedFailure, topology: Topology): string {
+  const { centre, site, cluster } = classify(failure, topology);
+  if ((centre ?? site ?? cluster) !== undefined) return JSON.stringify([failure.kind, centre, site, cluster]);
+  const isOfNodes = failure.targets.every(({ kind }) => kind === "node" || kind === "rack");
+  if (!isOfNodes) return keyOf(failure);
+  return JSON.stringify([failure.kind, failure.targets.flatMap((target) => nodesOf(topology, target))]);
+}
+
+function classify({ kind, targets }: PlacedFailure, topology: Topology) {
+  return classifyFailure({ name: "", kind, targets, occurrence: { kind: "at", timesUs: [] } }, topology);
+}
+
+/** Finding the equivalent machines takes a simulation, which is needless unless one of these failures is missing. */
+function machineFailures({ nodes, racks }: Topology): PlacedFailure[] {
+  const nodeTargets = nodes.flatMap(({ id, isAdded }): FailureTarget | [] =>
+    isAdded ? [] : { kind: "node", node: id },
+  );
+  const rackTargets = racks.map(({ id }): FailureTarget => ({ kind: "rack", rack: id }));
+  return [
+    ...[...nodeTargets, ...rackTargets].map((target) => ({ kind: "power" as const, targets: [target] })),
+    ...nodeTargets.map((target) => ({ kind: "drain" as const, targets: [target] })),
+  ];
+}
+
+/** Gives the added failures the time to settle. A longer run would dilute a metric of all requests, so that prevents it. */
+function lengthFor(
+  model: Model,
+  atUs: Micros,
+  objectives: readonly Objective[],
+): Pick<Model, "horizonUs" | "earlyEnd"> {
+  const isDiluted = objectives.some(
+    (objective) => objective.under && (objective.metric === "availability" || isOnLatency(objective)),
+  );
+  // A run with `finishJobs` has an end of its own.
+  if ((isDiluted && atUs < model.horizonUs) || model.finishJobs === true) return model;
+  const horizonUs = Math.max(model.horizonUs, atUs + settlingUs(model));
+  const unaided = withoutRunbooks(model);
+  const fromUs = fittingHorizonUs(unaided, atUs);
+  return { horizonUs, earlyEnd: { fromUs, quietUs: settlingUs(unaided), writtenUs: model.horizonUs } };
+}
+
+/** Gives the file's own runs a turn beside the added failures. Without failures, only an objective without `under` needs them. */
+function inTurns({ failures }: Model, objectives: readonly Objective[]): readonly FailureModel[] {
+  if (failures.some(({ separateRuns }) => separateRuns)) return failures;
+  if (failures.length === 1) return failures.map((failure) => ({ ...failure, separateRuns: true }));
+  if (failures.length === 0 && objectives.every(({ under }) => under !== undefined)) return [];
+  const names = failures.map(({ name }) => name);
+  const turn: FailureModel = {
+    name: names.length === 0 ? NORMAL_OPERATION : listText(names, 2),
+    kind: "power",
+    targets: [],
+    occurrence: { kind: "at", timesUs: [] },
+    separateRuns: true,
+    isEmptyTurn: true,
+  };
+  return [turn, ...failures];
+}
