@@ -15,6 +15,7 @@ const because = (kind: ReasonKind): Judgement => ({
   reasons: [{ kind, of: "cluster" } as Reason],
 });
 
+const UNTESTED = { met: true, runs: 0 };
 const ADVISORY = { isAdvisory: true, bestPasses: true };
 
 it.each<[string, Partial<ExperimentEnd>, boolean, boolean]>([
@@ -22,7 +23,32 @@ it.each<[string, Partial<ExperimentEnd>, boolean, boolean]>([
   ["a shard", {}, false, false],
   ["a missed objective", { judgement: because("objective") }, true, true],
   ["an undecided objective", { judgement: because("runTooShort") }, true, true],
-  ["an objective without a run", { judgement: because("noRun"), verdicts: [{ met: false }] }, true, true],
+  [
+    "an objective without a run",
+    { judgement: because("noRun"), verdicts: [{ met: false, runs: 0 }] },
+    true,
+    true,
+  ],
+  ["only untested objectives", { judgement: because("unmeasured"), verdicts: [UNTESTED] }, true, true],
+  [
+    "the same in a part of the runs",
+    { judgement: because("unmeasured"), verdicts: [UNTESTED], isPartial: true },
+    false,
+    false,
+  ],
+  [
+    "one tested objective",
+    { judgement: because("unmeasured"), verdicts: [UNTESTED, { met: true, runs: 1 }] },
+    false,
+    false,
+  ],
+  ["a failure without harm", { judgement: MET, verdicts: [{ ...UNTESTED, unharmed: true }] }, false, false],
+  [
+    "no harm to what was down",
+    { judgement: because("wasDown"), verdicts: [{ ...UNTESTED, unharmed: true }] },
+    true,
+    true,
+  ],
   ["a risk", { judgement: because("atRisk") }, false, true],
   ["an unfinished challenge", { judgement: because("unchallenged") }, false, true],
   ["uncovered harm", { judgement: because("dataLoss") }, false, false],

@@ -50,7 +50,7 @@ export async function openedIn(workspace: Workspace, scenario: string): Promise<
 
 async function wantedIn({ files }: ChangeSet, asked: Asked): Promise<DiagnosedNeed> {
   const { model } = (await files.compile()).compiled;
-  const failures = model.failures.filter(({ isAdded }) => !isAdded);
+  const failures: DiagnosedNeed["failures"] = model.failures.filter(({ isAdded }) => !isAdded);
   return { run: {}, ...partly<object>(asked), model, failures } as DiagnosedNeed;
 }
 

@@ -256,7 +256,7 @@ export function strictOption(): Option {
 export function noChallengeOption(): Option {
   return new Option(
     "--no-challenge",
-    "try no other placements of the pods; it is faster, but gives no PASS",
+    "try only the listed failures, and no other placements of the pods; it is faster, but gives no PASS",
   ).conflicts("failOnRisk");
 }
 

@@ -85,7 +85,7 @@ export async function openScenarioExperiment(
       ? await openScenario(file, options, defaultPolicies, from)
       : await openVariant(file, variant, options);
   const omission = omissionOfScenario(written.parsed.scenario, options);
-  const given = isWitness(written.parsed.scenario) ? { ...written, keepsFailures: true } : written;
+  const given = { ...written, keepsFailures: isWitness(written.parsed.scenario) && survive === undefined };
   const replications =
     options.replications ?? given.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;
   expectRuns?.(given.policies.length * (replication === undefined ? replications : 1));

@@ -16,6 +16,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import type { PartOfFailure, RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import { isWaitOfGroup } from "../../base/metrics/waits.js";
 import { boundedBy } from "../../base/objective-subjects.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -111,7 +112,9 @@ export function evaluateObjectives(
       const runs = finished.get(policy);
       if (runs === undefined) return [unevaluated(objective, policy)];
       const rows = matching.filter((row) => row.policy === policy);
-      return verdictsWithExceptions(objective, policy, rows, runs, context);
+      const ofRows = verdictsWithExceptions(objective, policy, rows, runs, context);
+      const isEmpty = rows.some(isAboutPods) && hadNoPod(summary, policy) && ofRows.every(({ met }) => met);
+      return isEmpty ? [notTested(objective, policy, "no run had a pod")] : ofRows;
     });
   });
   // A failure that found no target has harmed nothing either.
@@ -121,6 +124,20 @@ export function evaluateObjectives(
       ? { ...one, detail: `${subjectText({ ...one.objective, of: one.of })}: not tested, ${NEVER_AFFECTED}` }
       : one,
   );
+}
+
+/** A cluster without pods meets every upper bound on these. */
+function isAboutPods({ unit, of }: SummaryRow): boolean {
+  return unit === "pods" || parseSubject(of).kind === "resource";
+}
+
+const POD_COUNTS: readonly string[] = ["podsCreated", "podsReady", "podsPendingMax"];
+
+function hadNoPod(summary: readonly SummaryRow[], policy: string): boolean {
+  const counts = summary.filter(
+    (row) => row.policy === policy && row.of === "cluster" && POD_COUNTS.includes(row.metric),
+  );
+  return counts.length === POD_COUNTS.length && counts.every(({ mean }) => mean === 0);
 }
 
 /**

@@ -214,7 +214,7 @@ export const objective = withExactlyOneOf(
           error: `${SELECTOR_EXPECTED}, or a list of them`,
         },
       ),
-      "The failures to which the objective applies, as one item or a list. `anyNode`, `anyRack`, `anyCentre`, `anySite` and `anyCluster` are the loss of one of them. `anyLink` is a link that is down, `anyIsolation` a failure of kind `isolate`, and `anyDrain` one of kind `drain`. Any other text is the name of a failure in `failures`, in which `*` matches any characters. Default: all failures.",
+      "The failures to which the objective applies, as one item or a list. `anyNode`, `anyRack`, `anyCentre`, `anySite` and `anyCluster` are the loss of one of them. `anyLink` is a link that is down, `anyIsolation` a failure of kind `isolate`, and `anyDrain` one of kind `drain`. Any other text is the name of a failure in `failures`, in which `*` matches any characters. The standard failures of a class or place are added if `failures` lacks them. Default: all failures that are listed, or those of `--each-failure`.",
     ),
   }),
   ["atLeast", "atMost"],

@@ -155,6 +155,11 @@ describe("a run that tests no objective", () => {
     expect((await workspace.inProcess("run", file, "--shard", "1/2", "--out", "shard")).code).toBe(0);
   });
 
+  it("does not count a bound on pods that only an empty cluster meets", async () => {
+    const file = withoutPods([{ metric: "podsPendingAtEnd", atMost: 0 }]);
+    expect(await answerOf("run", file)).toMatchObject({ code: 1, label: "WARN" });
+  });
+
   it("exits with 0 if there is no objective, or if another one was tested", async () => {
     expect((await answerOf("run", withoutPods([]))).code).toBe(0);
     const objectives = [RTO, { ...RTO, under: "anyCluster" }];
