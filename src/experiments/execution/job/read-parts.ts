@@ -20,7 +20,9 @@ export type Texts = ReadonlyMap<string, string>;
 export type Reading = (texts: Texts) => unknown;
 
 /** The last step only hides further places of words that the job has anyway, so it ends after compiling this many characters. */
-const LAST_STEP_CHARACTERS = 5_000_000;
+const LAST_STEP_CHARACTERS = 2_000_000;
+/** The address of a Service can have these besides its name and its namespace. */
+const DOMAIN_WORDS = ["default", "svc", "cluster", "local"];
 
 /** Returns the texts with only those parts that one of the `readings` depends on. */
 export function withReadParts(files: ReadonlyMap<string, MaskedFile>, readings: readonly Reading[]): Texts {
@@ -29,10 +31,10 @@ export function withReadParts(files: ReadonlyMap<string, MaskedFile>, readings: 
     new Map(Array.from(files, ([path, file]) => [path, file.textWith(shown)]));
   const whole = textsWith(new Set(parts));
   const length = [...whole.values()].reduce((sum, text) => sum + text.length, 1);
-  const readWords = new Set([...files.values()].flatMap((file) => file.readWords));
+  const readWords = new Set([...DOMAIN_WORDS, ...[...files.values()].flatMap((file) => file.readWords)]);
   // Many of these are needed, as in the address of a Service, and none says anything new. They are tried together.
   const isKnown = ({ text, isName }: FilePart): boolean =>
-    isName === true || text.split(".").every((word) => readWords.has(word) || word === "svc");
+    isName === true || text.split(".").every((word) => readWords.has(word));
   let needed: ReadonlySet<FilePart> = new Set();
   // What one variant needs can change what another reads, so all are checked again.
   for (let before = -1; before < needed.size;) {
