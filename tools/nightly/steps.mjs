@@ -184,7 +184,7 @@ export function nightlySteps(seed) {
       "check/excerpt.slow",
     ),
     "check/agreement": check("check/gate.slow", "outages/agreement.slow"),
-    "check/secrets": check("app/cli/secrets.slow"),
+    "check/secrets": check("app/cli/secrets.slow", "app/cli/unread-places.slow"),
     "all-scenarios": tests(
       { SEATRIAL_SCENARIOS: "all" },
       "app/web/page.slow",

@@ -120,10 +120,23 @@ stringData: { pin: "${NUMERIC_MARKER}" }
       "in/app.yaml",
       commented(caller + secret + workload("api", "2", `command: [${MARKER}]`), seed),
     );
-    space.write("in/scenario.yaml", commented(scenario("app.yaml"), seed));
+    const priced = scenario("app.yaml")
+      .replace("  topology:\n", "$&    prices: prices.xlsx\n")
+      .replace(/allocatable: \{.*?\}/, "instanceType: m5.xlarge");
+    space.write("in/scenario.yaml", commented(priced, seed));
+    const rows = [
+      ["type", "price", "Remarks"],
+      ["m5.xlarge", 0.2, MARKER],
+    ];
+    const sheets = [
+      { name: "Prices", rows },
+      { name: "Other", rows: [[MARKER]] },
+    ];
+    space.write("in/prices.xlsx", await writeXlsx({ sheets }));
     const [archive = ""] = /H4sI[\w+/=]+/.exec(await run("job in/scenario.yaml --parts 2", 0)) ?? [];
     const files: [string, string][] = JSON.parse(String(gunzipSync(Buffer.from(archive, "base64"))));
     for (const [name, text] of files) space.write(`out/pod/${name}`, text);
+    expect(space.read("out/pod/prices.xlsx")).toContain("m5.xlarge,0.2,");
     // The call that the Secret suggests is all that is left of it.
     expect(space.read("out/pod/app.yaml")).toContain(btoa("x://x:x@api:0/"));
 
@@ -162,7 +175,7 @@ stringData: { pin: "${NUMERIC_MARKER}" }
     expect(leaks()).toEqual([]);
   });
 
-  it("in the study of a workbook, and the page's archive", async () => {
+  it("in the study of a workbook, its report and the page's archive", async () => {
     const choose = chooser(seed);
     const text = (): string => choose(FREE_TEXTS);
     const rows = [
@@ -180,6 +193,10 @@ stringData: { pin: "${NUMERIC_MARKER}" }
     const sites = ["city=dc1,dc2", "remote=dc3"];
     await run(`init in/services.xlsx --sites ${sites.join(" --sites ")} --workers 0 --out out`, 0);
     expect(space.read("out/scenario.yaml")).toMatch(/dc1 for web.*Remarks/s);
+    const short = ["--failure=centre dc2 lost", "--replications=1", "--workers=0", "--out=out/results"];
+    const { stdout, stderr } = await space.inFolder("run", "out/scenario.yaml", ...short);
+    printed.push(stdout, stderr);
+    expect(space.has("out/results/report.html")).toBe(true);
 
     const [found] = await tableReadings([{ path: "services.xlsx", text: decodeText(workbook) }]);
     const saved = savedSources([{ path: "services.xlsx", text: found?.readings[0]?.text ?? "" }], sites);
