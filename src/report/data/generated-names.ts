@@ -74,7 +74,7 @@ function linkNames({ topology: { centres }, displayNames = {} }: Model): Entry[]
   );
 }
 
-/** A study loses each node, or that of one Deployment and those of the members of its stores. */
+/** A study lists each node, or that of one Deployment. A stored one can also list those of the members of its stores. */
 function nodeFailureNames({ failures, objects, displayNames = {} }: Model): Entry[] {
   const names = failures.map(({ name }) => name);
   const ofWorkloads = objects.flatMap((object) => {

@@ -15,11 +15,11 @@ const two = studyOf("city=a,b", tableWith("patroni"));
 const one = studyOf("dc=dc", "name,replicas,cpu,memory,busy\nweb,2,1,1Gi,20%\n");
 
 describe("A generated study", () => {
-  it("tries each failure in its own runs, and with two centres the node of each member of a store", () => {
+  it("lists each failure with runs of its own, and one node as an example", () => {
     const ofCentres = ["centre-lost", "centre-cut-off", "link-down", "node-of-web"];
     expect([three, two, one].map(({ spec }) => spec.failures?.map(({ name }) => name))).toEqual([
       ["city-lost", ...ofCentres.with(3, "node-of-admin")],
-      [...ofCentres, "node-of-patroni-0", "node-of-patroni-1", "node-of-patroni-2"],
+      ofCentres,
       ["node-lost"],
     ]);
     expect(one.spec).toMatchObject({

@@ -44,7 +44,7 @@ export function failures(
       (site): FailureInput => ({ name: `${site}-lost`, kind: "power", scope: { site } }),
     ),
     ...(centres.length > 1 ? ofCentres : []),
-    ...nodeFailures(model),
+    nodeFailure(model),
   ];
   return {
     spec: {
@@ -61,29 +61,13 @@ export function failures(
   };
 }
 
-/**
- * With three centres, a node has the same objectives as its centre, so one node serves as an example. With two, its
- * objectives are stricter, so each member of a store is tried too, because any of them can be the primary.
- */
-function nodeFailures({ topology: { centres }, objects, applications = [] }: Model): FailureInput[] {
-  const service = objects.find((one) => one.kind === "Deployment" && one.replicas > 0);
+/** A run adds the other nodes, which the objectives name. This one lets `--no-challenge` test them too. */
+function nodeFailure({ topology: { centres }, objects }: Model): FailureInput {
+  const service = objects.find((object) => object.kind === "Deployment" && object.replicas > 0);
   if (centres.length === 1 || service === undefined)
-    return [{ name: "node-lost", kind: "power", scope: { eachNode: true } }];
-  const members = (centres.length === 2 ? applications : [])
-    .flatMap((one) => one.members)
-    .flatMap(({ workload, replicas }) =>
-      workload.startsWith("statefulset/")
-        ? Array.from(
-            { length: replicas },
-            (_, ordinal) => `${workload.replace("statefulset", "pod")}-${ordinal}`,
-          )
-        : workload,
-    );
-  return [...new Set([subjectOf(service), ...members])].map((nodeOf) => ({
-    name: `node-of-${nameText(nodeOf).replaceAll("/", ".")}`,
-    kind: "power",
-    scope: { nodeOf },
-  }));
+    return { name: "node-lost", kind: "power", scope: { eachNode: true } };
+  const nodeOf = subjectOf(service);
+  return { name: `node-of-${nameText(nodeOf).replaceAll("/", ".")}`, kind: "power", scope: { nodeOf } };
 }
 
 const COLUMNS = {
