@@ -73,7 +73,12 @@ export type ChangeBody =
       readonly diff: string;
     };
 
-export const PATCH_SOURCES = { values: "your values were entered", fixes: "the fixes were applied" } as const;
+export const PATCH_SOURCES = {
+  values: "your values were entered",
+  fixes: "the fixes were applied",
+  table: "the table's values were restored",
+  takenBack: "the fixes were taken back",
+} as const;
 
 export const REPAIR_FIELDS = ["for", "timeToRepair"] as const;
 export type RepairField = (typeof REPAIR_FIELDS)[number];

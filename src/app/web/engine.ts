@@ -24,6 +24,7 @@ import {
 } from "./shims/pool.js";
 import { currentFiles, setUserFiles } from "./shims/user-files.js";
 import { answerStudy } from "./study/answer.js";
+import { StepErrors } from "./study/step-errors.js";
 import { tableReadings } from "./table-readings.js";
 import { savedSources, sortedFiles } from "./tables.js";
 import { answerValues } from "./values/answer.js";
@@ -73,6 +74,7 @@ async function handle(request: EngineRequest): Promise<EngineReply> {
   try {
     return await dispatch(request);
   } catch (error) {
+    if (error instanceof StepErrors) return { kind: "invalid", errors: error.errors, files: [] };
     if (error instanceof BadInput)
       return { kind: "invalid", errors: shownErrors(error), files: currentFiles() };
     const line = limitReached(error);
@@ -107,6 +109,7 @@ function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
     case "findStudy":
     case "applyChanges":
     case "carryOver":
+    case "takeBack":
       return answerStudy(request);
     case "services":
       return answerServices(request, options);

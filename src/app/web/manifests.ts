@@ -10,6 +10,7 @@ import { parseSites } from "../../scenario/init/study/sites.js";
 import { checkOnce } from "../experiments/check.js";
 import { CHECK_SETTINGS_PATH, type Checked, type EngineOptions, type Generated } from "./messages.js";
 import type { Recipe } from "./study/messages.js";
+import { StepErrors } from "./study/step-errors.js";
 import { sortedFiles, topLevelPaths } from "./tables.js";
 
 const STAGES = {
@@ -51,13 +52,17 @@ export async function checkManifests(
   };
 }
 
-/** Does what `seatrial init` does. Throws {@link BadInput}. */
+/** Does what `seatrial init` does. Throws {@link StepErrors} for an outage study, and otherwise {@link BadInput}. */
 export function generateFromManifests(
   { sources: files, sites: siteTexts, out }: Recipe,
   { onProgress }: Pick<EngineOptions, "onProgress">,
 ): Generated {
   const sites = siteTexts.length > 0 ? parseSites(siteTexts) : undefined;
-  if (sites && "errors" in sites) throw new BadInput(sites.errors.map((error) => `site ${error}`));
+  if (sites && "errors" in sites)
+    throw new StepErrors(
+      "sites",
+      sites.errors.map((error) => `site ${error}`),
+    );
   const { tables, manifests } = sortedFiles(files);
   // The folder of an existing study also has its scenarios, so its manifests are named one by one.
   const manifestPaths = out === undefined ? topLevelPaths(manifests) : manifests.map(({ path }) => path);
@@ -81,7 +86,8 @@ export function generateFromManifests(
       onSource: () => onProgress("Sizing the nodes", 0),
     },
   );
-  if ("errors" in generated) throw new BadInput(generated.errors);
+  if ("errors" in generated)
+    throw sites ? new StepErrors("services", generated.errors) : new BadInput(generated.errors);
   const written = generated.files.map(({ path, text }) => ({ path: (out ?? "") + path, text }));
   const kept = files.filter((file) => !written.some(({ path }) => path === file.path));
   return { kind: "generated", files: [...written, ...kept], warnings };

@@ -13,7 +13,7 @@ import type { Change } from "./changes.js";
 import type { DossierReply, DossierRequest } from "./dossier/messages.js";
 import type { FixesReply, FixesRequest, FoundFixes } from "./fixes/messages.js";
 import type { ServicesReply, ServicesRequest } from "./services/messages.js";
-import type { Recipe, StudyReply, StudyRequest } from "./study/messages.js";
+import type { FormStep, Recipe, StudyReply, StudyRequest } from "./study/messages.js";
 import type { ValuesReply, ValuesRequest } from "./values/messages.js";
 
 /** A scenario, a study or a folder of layouts, with all the files that it refers to. */
@@ -225,4 +225,6 @@ export interface ShownError {
   readonly text: string;
   /** The line that it is about, if any. */
   readonly position?: { readonly path: string; readonly line: number };
+  /** The step of a study in which it can be corrected. */
+  readonly step?: FormStep;
 }

@@ -123,6 +123,14 @@ export const objectiveOver = optional(
   "mean",
 );
 
+const fieldValue = z.union([
+  z.string(),
+  z.number(),
+  z.boolean(),
+  z.array(z.unknown()),
+  z.record(z.string(), z.unknown()),
+]);
+
 const proposedValue = z.strictObject({
   object: optional(
     z.string().min(1),
@@ -132,10 +140,9 @@ const proposedValue = z.strictObject({
     .string()
     .min(1)
     .describe("The field, such as `spec.replicas`. Lists are written as for `placeholder`."),
-  value: optional(
-    z.union([z.string(), z.number(), z.boolean(), z.array(z.unknown()), z.record(z.string(), z.unknown())]),
-    "The value. Without it, the fix has removed the field.",
-  ),
+  value: optional(fieldValue, "The value. Without it, the fix has removed the field."),
+  was: optional(fieldValue, "The value before the fix, with which the web page takes the fix back."),
+  added: optional(flag, "If `true`, the field had no value before the fix.", false),
 });
 
 const assumption = z.strictObject({

@@ -163,7 +163,9 @@ describe("a study that is generated again", () => {
       sites: SITES,
       ...generateFromManifests(present(recipe, "it is a study"), { onProgress: () => {} }),
     };
-    expect(overriddenRows(from.files, stored)).toEqual(["shop, replicas: 2 in the study, 1 in the table"]);
+    expect(overriddenRows(from.files, stored).map(({ text }) => text)).toEqual([
+      "shop, replicas: 2 in the study, 1 in the table",
+    ]);
     const after = generated([SHOP, DB], SITES, "a/");
     const { files, losses } = carryOver({
       kind: "carryOver",
@@ -180,6 +182,12 @@ describe("a study that is generated again", () => {
     );
   });
 
+  it("is recognised with its table after all comments were removed", () => {
+    const files = worked.map(({ path, text }) => ({ path, text: text.replace(/^#.*\n/gm, "") }));
+    const { recipe } = findStudy({ kind: "findStudy", files, path: "scenario.yaml" });
+    expect(recipe?.sources.map(({ path }) => path)).toEqual(["t.csv"]);
+  });
+
   it("takes the manifests for the user's own if the table is missing, and a handwritten scenario for no study", () => {
     const files = worked.filter(({ path }) => path !== "t.csv");
     const { recipe } = findStudy({ kind: "findStudy", files, path: "scenario.yaml" });
@@ -191,7 +199,7 @@ describe("a study that is generated again", () => {
     const { text, losses } = carried(present(after, "it was generated"), files, from);
     expect(losses).toEqual([]);
     expect(text).toMatch(/name: port\n.*\n.*count: 7.*size: 2TB.*to: default\/db/s);
-    const plain = edited(files, { "scenario.yaml": [[/^(?:#.*\n)+/, ""]] });
+    const plain = edited(files, { "scenario.yaml": [[/, separateRuns: true/g, ""]] });
     expect(findStudy({ kind: "findStudy", files: plain, path: "scenario.yaml" })).toMatchObject({
       hasValues: true,
       recipe: undefined,

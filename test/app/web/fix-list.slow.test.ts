@@ -39,7 +39,7 @@ describe.skipIf(NO_BROWSER)("the list of fixes", { timeout: 300_000 }, () => {
     expect(await page.locator(".fixes-applied li").allInnerTexts()).toEqual([
       expect.stringMatching(/^web: replicas 1 → 2.*\?$/),
     ]);
-    await press(page, "Undo the fixes");
+    await press(page, "Take the fixes back");
     expect(await page.locator(".fixes-applied").count()).toBe(0);
   });
 });

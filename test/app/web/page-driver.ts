@@ -13,12 +13,24 @@ export const IDLE = "#files=none";
 /** Drops a file or folder from disk through the browser's own drag and drop, as a user does with the mouse. */
 export async function dropFile(page: Page, path: string): Promise<void> {
   await settled(page);
+  await navigating(page, () => sendFile(page, path));
+}
+
+/** Drops it at once, and waits for nothing. */
+export async function sendFile(page: Page, path: string): Promise<void> {
   const session = await page.context().newCDPSession(page);
   const data = { items: [], files: [path], dragOperationsMask: 1 };
-  await navigating(page, async () => {
-    for (const type of ["dragEnter", "dragOver", "drop"] as const)
-      await session.send("Input.dispatchDragEvent", { type, x: 100, y: 200, data });
-  });
+  for (const type of ["dragEnter", "dragOver", "drop"] as const)
+    await session.send("Input.dispatchDragEvent", { type, x: 100, y: 200, data });
+}
+
+export function currentStep(page: Page): Promise<string> {
+  return page.innerText(".step-bar [aria-current=step]");
+}
+
+export async function downloadTo(page: Page, path: string): Promise<void> {
+  const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Download").click()]);
+  await download.saveAs(path);
 }
 
 export function button(page: Page, name: string) {

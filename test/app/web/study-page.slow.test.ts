@@ -13,6 +13,8 @@ import { Workspace } from "../cli/harness.js";
 import {
   button,
   click,
+  currentStep,
+  downloadTo,
   dropFile,
   IDLE,
   navigating,
@@ -37,7 +39,7 @@ describe.skipIf(NO_BROWSER)("the steps of a study on the web page", { timeout: 6
     await page.evaluate(COUNT_RUNS);
   });
 
-  const step = () => page.innerText(".step-bar [aria-current=step]");
+  const step = () => currentStep(page);
   const verdict = () => page.innerText(".view h1");
   const runCount = () => page.evaluate<number>("window.runCount");
   const centres = () => page.locator("#step [name=centres]");
@@ -117,8 +119,7 @@ describe.skipIf(NO_BROWSER)("the steps of a study on the web page", { timeout: 6
     const { answer } = (await runShownCommand(page, workspace, "saved")).output;
     expect(shown.replace(/\s+/g, " ")).toBe(`PASS ${answer?.verdict.headline}`);
 
-    const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Download").click()]);
-    await download.saveAs(join(workspace.folder, "study.zip"));
+    await downloadTo(page, join(workspace.folder, "study.zip"));
     await press(page, "Start a study");
     await dropFile(page, join(workspace.folder, "study.zip"));
     expect(await verdict()).toBe(shown);

@@ -31,9 +31,9 @@ describe("the step that an address shows", () => {
   };
 
   it.each([
-    ["nothing", "#step=sites", "services", 4],
+    ["nothing", "", "services", 4],
     ["table", "", "services", 4],
-    ["table", "#step=values", "sites", 4],
+    ["table", "#step=sites", "sites", 4],
     ["table", "#site=city%3Da", "result", 4],
     ["table", "#site=city%3Da&step=values", "values", 4],
     ["manifests", "", undefined, undefined],

@@ -1,4 +1,4 @@
-/** Records in the files which values a fix has chosen, so that a downloaded study still marks them as proposed. */
+/** Records in the files which values a fix has chosen, so that a downloaded study still marks them as proposed, and can take them back. */
 
 import { present } from "../../../base/assert.js";
 import {
@@ -78,12 +78,17 @@ function changedValues(before: unknown, after: unknown, field: string): Proposed
     const items = changedItems(before ?? [], after, field);
     if (items.length > 0) return items;
   }
-  return [{ field, ...(after !== undefined && { value: after as Value }) }];
+  const former = before === undefined ? { added: true } : { was: before as Value };
+  return [{ field, ...(after !== undefined && { value: after as Value }), ...former }];
 }
 
 /** An item is named as far as possible, so that its record survives the addition of another. */
 function changedItems(before: readonly unknown[], after: readonly unknown[], field: string): ProposedValue[] {
   const nameOf = (item: unknown): string => textAt(item, "name") || textAt(item, "of");
+  const remains = (old: unknown): boolean =>
+    after.some((item) => isDeepEqual(old, item) || (nameOf(old) !== "" && nameOf(old) === nameOf(item)));
+  // Only the record of the whole list could bring back an item that is gone.
+  if (before.length !== after.length && !before.every(remains)) return [];
   return after.flatMap((item, index) => {
     if (before.some((old) => isDeepEqual(old, item))) return [];
     const name = nameOf(item);
@@ -91,7 +96,7 @@ function changedItems(before: readonly unknown[], after: readonly unknown[], fie
     if (name !== "" && namesake !== undefined && other === undefined)
       return changedValues(namesake, item, `${field}[${name}]`);
     if (before.length === after.length) return changedValues(before[index], item, `${field}[${index}]`);
-    return { field: `${field}[]`, value: item as Value };
+    return { field: `${field}[]`, value: item as Value, added: true };
   });
 }
 

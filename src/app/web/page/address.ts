@@ -1,14 +1,13 @@
 /**
  * The page's state as a URL fragment, such as `#scenario=link-cut&runs=2&change=nodes:a-web-0:3:130&t=135`. The
- * address is the only record of what is shown, so a link and the Back button need no code of their own.
+ * address says what is shown, so a link needs no code of its own. work.ts adds what was typed into the forms of a study.
  */
 import { FAILURE_KIND_NAMES, recordedKind } from "../../../base/failures/failure-kinds.js";
 import type { TimeRange } from "../../../report/data/timeline-types.js";
 import { type Change, type ChangeBody, PATCH_SOURCES, REPAIR_FIELDS, TIMERS } from "../changes.js";
 import { type RunChoice, SEARCHES } from "../messages.js";
+import { FORM_STEPS, type FormStep } from "../study/messages.js";
 
-export const FORM_STEPS = ["services", "sites", "values"] as const;
-export type FormStep = (typeof FORM_STEPS)[number];
 export const STEPS = [...FORM_STEPS, "result"] as const;
 export type Step = (typeof STEPS)[number];
 
@@ -60,6 +59,13 @@ export const HOME: Address = {
   zoom: null,
   select: "",
 };
+
+/** What belongs to one result, and no longer holds for other files. */
+export const NO_SELECTION = { search: null, run: null, seconds: null, zoom: null, select: "" } as const;
+
+export function stepInAddress(step: Step): Address["step"] {
+  return step === "result" ? null : step;
+}
 
 /** The parameters that hold plain text, by their field. */
 const TEXTS = {

@@ -2,12 +2,10 @@
 import "./app.css";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { displayed } from "../../../base/display-names.js";
-import type { TextFile } from "../../../kube/read/texts.js";
 import { showDisplayNames } from "../../../report/ui/common/display-names.js";
 import { Card, Page } from "../../../report/ui/common/page.js";
 import { CheckView as Findings } from "../../../report/ui/pages/check.js";
 import { AssumptionsControl } from "../../../report/ui/verdict/verdict.js";
-import { RejectedFiles } from "./accepted-files.js";
 import { formatAddress, HOME } from "./address.js";
 import { CheckView } from "./check-view.js";
 import { Dialogs, type OpenDialog } from "./dialogs.js";
@@ -17,19 +15,12 @@ import { Failure } from "./failure.js";
 import type { FilePosition } from "./files-dialog.js";
 import { Gallery } from "./gallery.js";
 import type { Reading } from "./input-files.js";
-import {
-  addressOfFiles,
-  addressOfLayouts,
-  addressOfNewStudy,
-  type Navigation,
-  navigationOf,
-  titleOf,
-} from "./navigation.js";
+import { addressOfLayouts, type Navigation, navigationOf, openExperiment, titleOf } from "./navigation.js";
+import { openingOf } from "./open-files.js";
 import { ProgressCard } from "./progress-card.js";
 import { type Session, trialOf } from "./session.js";
 import { StepBar } from "./step-bar.js";
-import { StepView } from "./step-view.js";
-import { withReadings } from "./table-dialog.js";
+import { Losses, StepView } from "./step-view.js";
 import { PlainActions, StudyActions } from "./top-bar.js";
 import { type Cursor, useAddress, writeCursor } from "./use-address.js";
 import { useDroppedFiles } from "./use-dropped-files.js";
@@ -38,37 +29,22 @@ import { type Shown, useView } from "./use-view.js";
 import { ViewChoices } from "./view-choices.js";
 
 export function App({ session }: { readonly session: Session }) {
-  const [location, navigate] = useAddress((address) => {
-    const step = session.studyOf(address)?.step;
-    return step === "result" ? undefined : step;
-  });
-  const { shown, progress: loading } = useView(session, location);
-  const { steps, forget } = useSteps(session, location, navigate);
-  const progress = loading ?? steps?.progress;
+  const [location, tab] = useAddress(session);
+  const { work, followsEdit } = location;
+  const { address } = work;
+  const { shown, progress } = useView(session, location);
+  const steps = useSteps(session, location, tab);
   const [dialog, setDialog] = useState<OpenDialog>();
   const content = useRef<HTMLDivElement>(null);
   /** The view writes the selected time here. It changes with every frame, so it is not state. */
   const cursor = useRef<Cursor>(HOME);
-  const navigation = shown && navigationOf(session, shown, cursor, navigate);
-  const openFiles = (files: readonly TextFile[]): void =>
-    navigate(addressOfFiles(session.inputs.add(files), location.address));
-  const onFiles = (reading: Reading): void => {
-    reading
-      .then(async (files) => {
-        const tables = await session.readTables(files);
-        if (tables.some(({ needsChoice }) => needsChoice)) setDialog({ kind: "table", files, tables });
-        else openFiles(withReadings(files, tables));
-      })
-      .catch((error: unknown) => setDialog({ kind: "open", error: rejectionText(error) }));
-  };
-  const onNewStudy = (): void => {
-    const address = addressOfNewStudy(location.address);
-    forget(address);
-    navigate(address, { isSameStudy: false });
-  };
+  const navigation = shown && navigationOf(session, shown, cursor, tab, work);
+  const { onFiles, onChosen, onNewStudy } = openingOf(session, tab, work, setDialog);
   const view = shown?.view;
   showDisplayNames(view?.kind === "experiment" ? view.result.report.displayNames : undefined);
-  const onEdit = (position?: FilePosition): void => view && setDialog({ kind: "files", of: view, position });
+  const editable = view?.kind === "step" && steps ? { ...view, files: steps.sources } : view;
+  const onEdit = (position?: FilePosition): void =>
+    editable && setDialog({ kind: "files", of: editable, position });
   const assumptionsControl = view && view.kind !== "failed" && (
     <button
       type="button"
@@ -78,10 +54,11 @@ export function App({ session }: { readonly session: Session }) {
       Edit assumptions
     </button>
   );
-  const isOver = useDroppedFiles(onFiles, view?.kind !== "step" || view.files.length === 0);
+  const isEmptyStudy = steps?.study.step === "services" && steps.sources.length === 0;
+  const isOver = useDroppedFiles(onFiles, steps === undefined || isEmptyStudy);
   const title = shown && titleOf(shown.view);
   useEffect(() => setDialog(undefined), [location]);
-  const visible = progress?.findings ? location.address : shown?.address;
+  const visible = progress?.findings ? address : shown?.address;
   const experiment =
     visible && formatAddress({ ...visible, run: null, seconds: null, zoom: null, select: "" });
   // Another run of the same experiment keeps the map in view, and the arrival of the fixes keeps the findings in view.
@@ -109,20 +86,22 @@ export function App({ session }: { readonly session: Session }) {
       progress={queuedReplay ? { ...progress, text: `${progress.text} before the replay` } : progress}
       onStop={() =>
         // The result from which a search was started still holds.
-        location.address.search !== null && view?.kind === "experiment" && shown
-          ? navigate(shown.address)
+        address.search !== null && view?.kind === "experiment" && shown
+          ? tab.continue(work, shown.address)
           : session.stop()
       }
     />
   );
-  const input = session.inputs.get(location.address.files);
+  const input = session.inputs.get(address.files);
   // Whether the files are a study is known only after they were read.
   const isReading = shown === undefined && input !== undefined && !input.found && !input.tables;
   const isPaused = progress !== undefined || dialog !== undefined;
-  const page = shown && navigation && { session, shown, navigation, isPaused, onEdit, onFiles };
+  const page = shown && navigation && { session, shown, navigation, isPaused, followsEdit, onEdit, onFiles };
+  const unsaved = tab.unsaved();
+  const onReturn = unsaved && (() => tab.continue(unsaved, unsaved.address));
   const bar = {
     page,
-    hasScenarios: session.scenariosOf(location.address).length > 0,
+    hasScenarios: session.scenariosOf(address).length > 0,
     onDialog: setDialog,
     onNewStudy,
   };
@@ -130,11 +109,18 @@ export function App({ session }: { readonly session: Session }) {
     <Page
       name={title}
       controls={steps ? <StepBar steps={steps} /> : page && <ViewChoices {...page} hideLabel />}
-      actions={steps ? <StudyActions {...bar} study={steps.study} /> : <PlainActions {...bar} />}
+      actions={
+        steps ? (
+          <StudyActions {...bar} {...{ session, work, steps }} />
+        ) : (
+          <PlainActions {...bar} onReturn={onReturn} />
+        )
+      }
     >
       {page && !progress?.findings && (
         <div class="view" key={page.shown.key} ref={content} tabIndex={-1} inert={progress !== undefined}>
           <AssumptionsControl.Provider value={assumptionsControl}>
+            {steps && view?.kind !== "step" && <Losses steps={steps} />}
             <ShownView page={page} steps={steps} />
           </AssumptionsControl.Provider>
         </div>
@@ -180,10 +166,14 @@ export function App({ session }: { readonly session: Session }) {
       {dialog && (
         <Dialogs
           key={dialog.kind}
-          {...{ dialog, page, gallery, onFiles }}
-          onChosen={openFiles}
+          {...{ dialog, session, page, gallery, onFiles, onChosen }}
           onCompare={(layouts) =>
-            navigate(addressOfLayouts(layouts, location.address, steps?.study.recipe !== undefined))
+            openExperiment(
+              session,
+              tab,
+              work,
+              addressOfLayouts(layouts, address, steps?.study.recipe !== undefined),
+            )
           }
           onClose={() => setDialog(undefined)}
         />
@@ -198,6 +188,8 @@ export interface ViewProps {
   readonly navigation: Navigation;
   /** True while the view is covered, so that its time must not move. */
   readonly isPaused: boolean;
+  /** Whether an edit of a study has led to this view. */
+  readonly followsEdit: boolean;
   readonly onEdit: (position?: FilePosition) => void;
   readonly onFiles: (reading: Reading) => void;
 }
@@ -223,8 +215,4 @@ function ShownView({ page: props, steps }: { readonly page: ViewProps; readonly 
         </>
       );
   }
-}
-
-function rejectionText(error: unknown): string {
-  return error instanceof RejectedFiles ? error.message : `The files could not be read (${String(error)}).`;
 }

@@ -4,23 +4,27 @@ import type { TextFile } from "../../../kube/read/texts.js";
 import type { TableReadings } from "../messages.js";
 import type { ViewProps } from "./app.js";
 import { Dialog } from "./dialog.js";
+import { UnsavedDialog } from "./download.js";
 import { DropZone, PasteBox } from "./drop-zone.js";
 import { editableOf } from "./editable.js";
 import { type FilePosition, FilesDialog } from "./files-dialog.js";
 import type { Reading } from "./input-files.js";
 import { LayoutsDialog } from "./layouts-dialog.js";
-import { shownPlayback, type View } from "./session.js";
+import { type Session, shownPlayback, type View } from "./session.js";
 import { SettingsDialog } from "./settings-dialog.js";
 import { TableDialog } from "./table-dialog.js";
+import type { Work } from "./work.js";
 
 export type OpenDialog =
   | { readonly kind: "examples" | "settings" | "layouts" }
+  | { readonly kind: "unsaved"; readonly work: Work; readonly onSettled: () => void }
   | { readonly kind: "open"; readonly error?: string }
   | { readonly kind: "table"; readonly files: readonly TextFile[]; readonly tables: readonly TableReadings[] }
   | { readonly kind: "files"; readonly of: View; readonly position?: FilePosition | undefined };
 
 interface DialogsProps {
   readonly dialog: OpenDialog;
+  readonly session: Session;
   readonly page: ViewProps | undefined;
   readonly gallery: ComponentChildren;
   readonly onFiles: (reading: Reading) => void;
@@ -29,7 +33,16 @@ interface DialogsProps {
   readonly onClose: () => void;
 }
 
-export function Dialogs({ dialog, page, gallery, onFiles, onChosen, onCompare, onClose }: DialogsProps) {
+export function Dialogs({
+  dialog,
+  session,
+  page,
+  gallery,
+  onFiles,
+  onChosen,
+  onCompare,
+  onClose,
+}: DialogsProps) {
   switch (dialog.kind) {
     case "examples":
       return (
@@ -37,6 +50,8 @@ export function Dialogs({ dialog, page, gallery, onFiles, onChosen, onCompare, o
           {gallery}
         </Dialog>
       );
+    case "unsaved":
+      return <UnsavedDialog {...dialog} session={session} onClose={onClose} />;
     case "open":
       return (
         <Dialog title="Open your files" onClose={onClose}>

@@ -9,6 +9,7 @@ import { FixItems, FixRemarks, Steps } from "../../../report/ui/pages/fix-items.
 import { changeOfFixes, openWorkOf } from "../fixes/applied.js";
 import type { AssessedFixes, FoundFixes, StudyStep } from "../fixes/messages.js";
 import { toggled } from "../fixes/selection.js";
+import { NO_SELECTION } from "./address.js";
 import type { ViewProps } from "./app.js";
 import type { ExperimentView } from "./session.js";
 
@@ -135,8 +136,9 @@ function adviceOf({ notTried, singleStores }: FoundFixes, isStudy: boolean): str
   return [...(singleStores.length > 0 ? [stores] : []), STUDY_ADVICE];
 }
 
-/** The list comes from the record in the files, so it outlasts the page's history. Only Undo and the work by hand need that. */
-function ProposedChanges({ view, shown, navigation }: FixListProps) {
+/** The list comes from the record in the files, so it outlasts the page's history. Only the work by hand needs that. */
+function ProposedChanges({ session, view, shown, navigation }: FixListProps) {
+  const [refusal, setRefusal] = useState<string>();
   const { report } = view.result;
   const items = report.kind === "run" ? report.printed.proposals : [];
   // A later change may have entered the work by hand, and may build on the fixes. A new search lists its own work.
@@ -144,16 +146,27 @@ function ProposedChanges({ view, shown, navigation }: FixListProps) {
   const latest = last?.kind === "patch" && last.source === "fixes" ? last : undefined;
   if (items.length === 0 && latest === undefined) return null;
   const work = latest && view.result.fixes === undefined ? openWorkOf(latest) : [];
+  const takeBack = async (): Promise<void> => {
+    const diff = await session.takenBack(shown.address, view);
+    if (diff === "")
+      setRefusal("The files do not say what these values were before. Enter those that you have today.");
+    else navigation.change({ kind: "patch", source: "takenBack", items: [], diff });
+  };
+  const onTakeBack = (): void => {
+    if (latest) navigation.go({ ...NO_SELECTION, changes: shown.address.changes.slice(0, -1) });
+    else takeBack().catch((error: Error) => setRefusal(error.message));
+  };
   return (
     <section class="card fixes fixes-applied no-print" aria-label="Applied fixes">
       <div class="fix-actions">
         <h2>This result includes {counted(items.length, "proposed change")}</h2>
-        {latest && <Button onClick={navigation.undo}>Undo the fixes</Button>}
+        <Button onClick={onTakeBack}>Take the fixes back</Button>
       </div>
       <p class="muted">
         The result holds only if the real system has what is listed here.
-        {!latest && " To take a change back, enter the value that you have today."}
+        {view.generated && " To change a single value, enter it in step 1 or 3."}
       </p>
+      {refusal && <p role="alert">{refusal}</p>}
       <ul>
         {items.map((item) => (
           <li key={item}>{item}</li>

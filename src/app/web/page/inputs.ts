@@ -17,14 +17,8 @@ export interface Input {
   checked?: Checked;
   /** By {@link sitesKey}. */
   readonly generated: Map<string, Generated & Pick<Input, "scenarios">>;
-  /** It is set if the files are a study that was generated again. */
-  revision?: Revision;
-}
-
-export interface Revision {
-  /** The user's changes that were not carried over. */
-  readonly losses: readonly string[];
-  readonly warnings: readonly string[];
+  /** Those of the generator, if the files are a study that was generated again. */
+  warnings?: readonly string[];
 }
 
 /** Identifies the empty set of files, from which a new study starts. */
@@ -34,10 +28,10 @@ export class Inputs {
   readonly #byId = new Map([[NEW_STUDY, inputOf([])]]);
 
   /** Returns the identifier of the files in an address. The same files get the same one in any tab. */
-  add(files: readonly TextFile[], revision?: Revision): string {
+  add(files: readonly TextFile[], warnings?: readonly string[]): string {
     const id = files.length === 0 ? NEW_STUDY : fingerprintOf(files);
     const input = this.#byId.get(id) ?? inputOf(files);
-    this.#byId.set(id, Object.assign(input, revision && { revision }));
+    this.#byId.set(id, Object.assign(input, warnings && { warnings }));
     return id;
   }
 

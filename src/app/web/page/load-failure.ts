@@ -1,7 +1,6 @@
 /** The views that say why an address cannot be shown. */
 
-import type { EngineRequest } from "../messages.js";
-import type { FormStep } from "./address.js";
+import type { EngineRequest, ShownError } from "../messages.js";
 import type { Engine, FinalReply, OnProgress } from "./engine-client.js";
 import type { FailedView } from "./session.js";
 
@@ -10,7 +9,7 @@ export class LoadFailure extends Error {
   readonly view: FailedView;
 
   constructor(view: FailedView) {
-    super(view.title);
+    super([view.title, ...view.errors.map(({ text }) => text)].join(": "));
     this.view = view;
   }
 }
@@ -30,16 +29,12 @@ export function askerOf(engine: Engine, onProgress: OnProgress): Ask {
     if (reply.kind !== "invalid") throw failure("Stopped", []);
     const { errors, files } = reply;
     const isOfInput = request.kind !== "run" && request.kind !== "applyChanges";
-    const isStudy = request.kind === "generate" && request.sites.length > 0;
-    const step: FormStep = errors.every(({ text }) => text.startsWith("site ")) ? "sites" : "services";
-    throw new LoadFailure({
-      ...failedView("The input has errors", []),
-      errors,
-      files,
-      isOfInput,
-      ...(isStudy && { step }),
-    });
+    throw new LoadFailure({ ...inputFailure(errors).view, files, isOfInput });
   };
+}
+
+export function inputFailure(errors: readonly ShownError[]): LoadFailure {
+  return new LoadFailure({ ...failedView("The input has errors", []), errors });
 }
 
 export function failedView(title: string, lines: readonly string[]): FailedView {

@@ -46,12 +46,10 @@ export function loadExample(
   });
 }
 
+/** The input must have been read. */
 export async function loadInput(input: Input, loading: Loading): Promise<View> {
   const { address, ask } = loading;
-  const { files, experiments } = input;
-  const [first] = experiments;
-  if (first !== undefined) input.found ??= await ask({ kind: "findStudy", files, path: first }, "foundStudy");
-  else if (files.length > 0) input.tables ??= await ask({ kind: "findTables", files }, "tables");
+  const [first] = input.experiments;
   const study = studyOf(input, address);
   if (study !== undefined && study.step !== "result") return loadStep(input, study, study.step, address, ask);
   if (first !== undefined) return loadStored(input, first, loading);
@@ -60,14 +58,14 @@ export async function loadInput(input: Input, loading: Loading): Promise<View> {
 
 async function loadStored(input: Input, first: string, loading: Loading): Promise<View> {
   const { files: id, file, layouts } = loading.address;
-  const { files, experiments, found, revision } = input;
+  const { files, experiments, found, warnings = [] } = input;
   const folder = { id, path: layouts[0] ?? (file || first), files, ...(layouts.length > 0 && { layouts }) };
   const view = await loadExperiment({ kind: "experiments", paths: experiments }, folder, loading);
   if (found?.recipe === undefined) return view;
   const { out = "" } = found.recipe;
   const sources = await reducedSources(found.recipe, loading);
   const scenarios = input.scenarios.filter((path) => path.startsWith(out) && !path.includes("/", out.length));
-  return withRest(view, { files, scenarios, warnings: revision?.warnings ?? [] }, sources);
+  return withRest(view, { files, scenarios, warnings }, sources);
 }
 
 async function loadGenerated(input: Input, loading: Loading): Promise<View> {

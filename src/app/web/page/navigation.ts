@@ -8,8 +8,9 @@ import { editableOf } from "./editable.js";
 import { NEW_STUDY } from "./inputs.js";
 import { byPath } from "./load-study.js";
 import { type Session, shownPlayback, trialOf, type View } from "./session.js";
-import type { Cursor } from "./use-address.js";
+import type { Cursor, Tab } from "./use-address.js";
 import type { Shown } from "./use-view.js";
+import type { Work } from "./work.js";
 
 export interface Navigation {
   /** The selected time, zoom and element of the view. */
@@ -19,6 +20,8 @@ export interface Navigation {
   /** Goes to another experiment of the same files. Changes, settings and the selection are left behind. */
   open(patch: Partial<Address>): void;
   change(change: Change): void;
+  readonly canUndo: () => boolean;
+  /** Takes back the last edit, and shows the view in which it was made. */
   undo(): void;
   choose(choice: RunChoice): void;
   /** `edited` holds the new text of each of the view's files that differs. */
@@ -31,8 +34,10 @@ export function navigationOf(
   session: Session,
   { address, view }: Shown,
   cursor: { current: Cursor },
-  navigate: (address: Address) => void,
+  tab: Tab,
+  work: Work,
 ): Navigation {
+  const navigate = (to: Address): void => tab.continue(work, to);
   const playback = shownPlayback(view);
   const { files } = address;
   const scenario = files === "" ? address.scenario || MAIN_EXAMPLE : "";
@@ -55,17 +60,27 @@ export function navigationOf(
   return {
     cursor,
     go,
-    open: (patch) => navigate({ ...HOME, scenario, files, ...patch }),
+    open: (patch) => openExperiment(session, tab, work, { ...HOME, scenario, files, ...patch }),
     change: (change) => addChanges([change], timeOf(change)),
-    undo: () => go({ changes: address.changes.slice(0, -1), search: null }),
+    canUndo: () => work.canUndo,
+    undo() {
+      work.undo();
+      const { files, sites, changes, file, layouts, step } = work.address;
+      const isInPlace = files === address.files && step === address.step && file === address.file;
+      if (isInPlace) go({ sites, changes, layouts, search: null });
+      else navigate({ ...work.address, search: null });
+    },
     choose: ({ policies, horizon, runs }) =>
       go({ policies, horizon, runs, search: null, run: null, seconds: null, zoom: null }),
     edit(of, edited) {
       if (of.kind === "check" || of.kind === "step" || (of.kind === "failed" && of.isOfInput)) {
         const kept = of.files.filter((file) => !edited.some(({ path }) => path === file.path));
         const after = [...kept, ...edited].sort(byPath);
-        // The finding that is shown may not exist after the edit.
-        navigate({ ...(of.kind === "check" ? HOME : address), files: session.inputs.add(after) });
+        if (of.kind === "step") {
+          work.edit({ typed: { ...work.state.typed, sources: after } });
+          navigate(address);
+          // The finding that is shown may not exist after the edit.
+        } else tab.start({ ...(of.kind === "check" ? HOME : address), files: session.inputs.add(after) });
       } else {
         const before = editableOf(of).files;
         const textOf = (path: string): string => before.find((file) => file.path === path)?.text ?? "";
@@ -74,6 +89,12 @@ export function navigationOf(
     },
     changeSeconds: () => playback && changeSecondsOf(cursor.current.seconds ?? 0, playback.endSeconds),
   };
+}
+
+/** All scenarios of a generated study share its state. Any other experiment has its own, to which Back returns. */
+export function openExperiment(session: Session, tab: Tab, work: Work, address: Address): void {
+  if ([work.address, address].every((shown) => session.studyOf(shown)?.recipe)) tab.continue(work, address);
+  else tab.start(address);
 }
 
 /** Whole seconds are easy to read in the scenario file. */

@@ -43,8 +43,12 @@ export function Reproduce({ name, command, files, mainPath, children }: Reproduc
   );
 }
 
-export async function saveFiles(name: string, files: readonly TextFile[]): Promise<void> {
-  const only = onlyFileOf(files);
+export async function saveFiles(
+  name: string,
+  files: readonly TextFile[],
+  { asArchive = false } = {},
+): Promise<void> {
+  const only = asArchive ? undefined : onlyFileOf(files);
   if (only === undefined)
     download(`${archiveName(displayed(name))}.zip`, await zipOf(files), "application/zip");
   else download(only.path, await savedBytes(only), "application/octet-stream");

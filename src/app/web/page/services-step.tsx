@@ -4,9 +4,9 @@ import { useEffect, useLayoutEffect, useMemo, useReducer, useRef, useState } fro
 import { countText } from "../../../base/words.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import { Button } from "../../../report/ui/common/controls.js";
-import { ServicesEditor } from "../services/editor.js";
+import { type OnEdit, ServicesEditor } from "../services/editor.js";
+import { NO_SERVICES } from "../services/errors.js";
 import type { ServicesReply, ServicesRequest } from "../services/messages.js";
-import { areSameFiles } from "../services/sheet.js";
 import { Picker } from "./drop-zone.js";
 import type { Engine } from "./engine-client.js";
 import type { Reading } from "./input-files.js";
@@ -14,13 +14,10 @@ import { NoteLine } from "./services-note.js";
 import { ServicesTable } from "./services-table.js";
 import { STEP_FORM, type StepProps } from "./step.js";
 
-export type ServicesDraft = readonly TextFile[];
-
-/** The result has all the files, with the edited tables in place of the old ones. */
-interface ServicesProps extends StepProps<ServicesDraft, readonly TextFile[]> {
+interface ServicesProps extends StepProps {
   /** The user's tables and manifests. Without any, the step shows an empty table. */
   readonly files: readonly TextFile[];
-  /** Opens other files in place of these. */
+  readonly onEdit: OnEdit;
   readonly onFiles: (reading: Reading) => void;
 }
 
@@ -39,7 +36,7 @@ export function ServicesStep(props: ServicesProps) {
     if (form.current === null) return;
     if (editor.failure !== undefined || editor.isEmpty || editor.errorCount > 0)
       setRefusals((count) => count + 1);
-    else latest.current.onDone(editor.files());
+    else latest.current.onDone();
   };
   const { reply, sheets, removal, failure, errorCount } = editor;
   return (
@@ -53,15 +50,17 @@ export function ServicesStep(props: ServicesProps) {
     >
       <h1>Services</h1>
       {reply !== undefined && <Introduction editor={editor} />}
-      {reply !== undefined && props.files.length === 0 && (
+      {reply !== undefined && (
         <div>
-          <Picker label="Choose a spreadsheet" isFolder={false} onFiles={props.onFiles} />
+          <Picker
+            label={sheets.some(({ opened }) => opened) ? "Choose an updated table" : "Choose a spreadsheet"}
+            isFolder={false}
+            onFiles={props.onFiles}
+          />
         </div>
       )}
       {failure !== undefined && <NoteLine severity="error" text={failure} isVerbatim />}
-      {refusals > 0 && editor.isEmpty && (
-        <NoteLine severity="error" text="add at least one service" isSilent />
-      )}
+      {refusals > 0 && editor.isEmpty && <NoteLine severity="error" text={NO_SERVICES} isSilent />}
       {reply?.manifestNotes.map((note) => (
         <NoteLine key={note.text} {...note} isVerbatim />
       ))}
@@ -116,20 +115,18 @@ function Introduction({ editor }: { readonly editor: ServicesEditor }) {
   );
 }
 
-/** Other files get another editor. */
+/** All that changes the files from outside, such as Undo, opens the step again. */
 function useEditor(props: { readonly current: ServicesProps }): ServicesEditor {
   const [, redraw] = useReducer((count: number, _: undefined) => count + 1, 0);
-  const opened = useRef(props.current.files);
-  if (!areSameFiles(opened.current, props.current.files)) opened.current = props.current.files;
   const editor = useMemo(
     () =>
       new ServicesEditor(
-        props.current.draft ?? opened.current,
+        props.current.files,
         (request) => ask(props.current.engine, request),
         () => redraw(undefined),
-        (files) => props.current.onDraft(files),
+        (...edit) => props.current.onEdit(...edit),
       ),
-    [opened.current],
+    [],
   );
   useEffect(() => void editor.review(), [editor]);
   return editor;

@@ -1,5 +1,6 @@
 /** The views that the page can show, and what it keeps while the user goes from one to the next. */
 
+import { present } from "../../../base/assert.js";
 import type { Finding } from "../../../base/check/result.js";
 import { findInvalidByte } from "../../../base/units/text.js";
 import type { TextFile } from "../../../kube/read/texts.js";
@@ -16,13 +17,17 @@ import type {
   TableReadings,
 } from "../messages.js";
 import { isOpening, requestKey } from "../opening.js";
-import type { Address, FormStep } from "./address.js";
+import type { FormStep, Override } from "../study/messages.js";
+import type { Address } from "./address.js";
 import { Engine, type OnProgress } from "./engine-client.js";
 import { type Example, type Theme, themesOf } from "./examples.js";
 import { Inputs, sitesKey } from "./inputs.js";
 import { type Ask, askerOf, failedView, viewOfFailure } from "./load-failure.js";
+import { generatedFrom, readInput } from "./load-study.js";
 import { loadExample, loadInput } from "./load-view.js";
 import { type Study, studyOf } from "./study.js";
+import type { Work } from "./work.js";
+import { withRecipeWritten, withValuesWritten } from "./write-study.js";
 
 /** Where the files of a view come from. */
 export type Origin =
@@ -70,13 +75,10 @@ export interface StepView {
   readonly step: FormStep;
   /** The user's tables and manifests. */
   readonly files: readonly TextFile[];
-  readonly sites: readonly string[];
   /** Only the step for the values has it. All changes are applied. */
   readonly folder?: Folder;
-  /** The user's changes that were not carried over when the study was generated again. */
-  readonly losses: readonly string[];
   /** Says where a fix or an edit has overridden the table. */
-  readonly overrides: readonly string[];
+  readonly overrides: readonly Override[];
 }
 
 export interface FailedView {
@@ -87,11 +89,12 @@ export interface FailedView {
   readonly files: readonly TextFile[];
   /** True if those are the files as the user opened them, and not a scenario with changes. */
   readonly isOfInput: boolean;
-  /** The step of a study in which the errors can be corrected. */
-  readonly step?: FormStep;
 }
 
 export type View = ExperimentView | CheckView | StepView | FailedView;
+
+const FILES_ARE_GONE =
+  "The page keeps no files, and an address has none. Drop the study that you have downloaded, or the same files, or start a study.";
 
 export class Session {
   readonly themes: readonly Theme[];
@@ -100,8 +103,10 @@ export class Session {
   readonly inspectors: Readonly<Record<"explain" | "nodeViews", Engine>>;
   /** It keeps the latest results. Loading another view cancels its request. */
   readonly engine: Engine;
-  /** It reads tables and answers the forms, whose requests must cancel neither a load nor the results of `engine`. */
+  /** It answers the forms, whose requests must cancel neither a load nor the results of `engine`. */
   readonly formEngine: Engine;
+  /** It reads the files that the user opens, and writes those of a download, whatever the other two are doing. */
+  readonly fileEngine: Engine;
   readonly #shipped: readonly TextFile[];
   readonly #opening: RunResult | undefined;
   /** Stopping a search ends the engine with its results, but returns to this one. */
@@ -115,6 +120,7 @@ export class Session {
     this.#opening = opening;
     this.engine = new Engine(script);
     this.formEngine = new Engine(script);
+    this.fileEngine = new Engine(script);
     this.inspectors = { explain: new Engine(script), nodeViews: new Engine(script) };
     this.#shipped = shipped;
     this.themes = themesOf(shipped);
@@ -131,26 +137,46 @@ export class Session {
     return input && studyOf(input, address);
   }
 
-  /** Cancels the load in progress, if there is one. */
-  async load(address: Address, onProgress: OnProgress): Promise<View> {
+  /** Cancels the load in progress, if there is one. The work has another address afterwards if its view needed what was typed. */
+  async load(work: Work, onProgress: OnProgress): Promise<View> {
     this.stop();
     const ask = askerOf(this.engine, onProgress);
-    const loading = { address, ask, run: (request: RunRequest) => this.#run(request, ask) };
-    const input = this.inputs.get(address.files);
+    const run = (request: RunRequest) => this.#run(request, ask);
+    const input = this.inputs.get(work.address.files);
     try {
-      if (address.files === "")
-        return await loadExample(
-          this.themes.flatMap(({ examples }) => examples),
-          this.#shipped,
-          loading,
-        );
-      if (input !== undefined) return await loadInput(input, loading);
+      if (work.address.files === "") {
+        const examples = this.themes.flatMap((theme) => theme.examples);
+        return await loadExample(examples, this.#shipped, { address: work.address, ask, run });
+      }
+      if (input === undefined) return failedView("Open your files again", [FILES_ARE_GONE]);
+      await readInput(input, ask);
+      await this.#write(work, ask);
+      const { address } = work;
+      const written = present(this.inputs.get(address.files), "the work has files");
+      return await loadInput(written, { address, ask, run });
     } catch (error) {
       return viewOfFailure(error);
     }
-    return failedView("Open your files again", [
-      "This address refers to files that are not part of it. Drop the same files on this page, and it shows the same view.",
-    ]);
+  }
+
+  /** A form needs the steps before it in the files, and the result needs all three. */
+  async #write(work: Work, ask: Ask): Promise<void> {
+    const step = this.studyOf(work.address)?.step;
+    if (step !== "values" && step !== "result") return;
+    const writer = { inputs: this.inputs, ask };
+    const before = work.state;
+    const state = await withRecipeWritten(before, writer);
+    const written = step === "result" ? await withValuesWritten(state, writer) : state;
+    if (work.state === before) work.amend(written);
+  }
+
+  /** Returns the diff that takes back the fixes of a result. Throws `LoadFailure`. */
+  async takenBack(address: Address, view: ExperimentView): Promise<string> {
+    const ask = askerOf(this.engine, () => {});
+    const [input, recipe] = [this.inputs.get(address.files), this.studyOf(address)?.recipe];
+    const generated = input && recipe && (await generatedFrom(input, recipe, ask)).files;
+    const { path } = view.result.folder;
+    return (await ask({ kind: "takeBack", path, files: filesOf(view), generated }, "takenBack")).diff;
   }
 
   stop(): void {
@@ -161,7 +187,7 @@ export class Session {
   async readTables(opened: readonly TextFile[]): Promise<readonly TableReadings[]> {
     const files = opened.filter(({ text }) => isWorkbook(text) || findInvalidByte(text) !== undefined);
     if (files.length === 0) return [];
-    const reply = await this.formEngine.request({ kind: "readTables", files }, () => {});
+    const reply = await this.fileEngine.request({ kind: "readTables", files }, () => {});
     if (reply.kind !== "readings") throw new Error("error" in reply ? reply.error : reply.kind);
     return reply.tables;
   }

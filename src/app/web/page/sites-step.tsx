@@ -2,38 +2,33 @@
 import "./sites-step.css";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Button } from "../../../report/ui/common/controls.js";
-import { errorsOf, type RowErrors, rowOf, type SiteRow, sitesOf, sketchOf } from "../values/site-rows.js";
+import { errorsOf, type RowErrors, type SiteRow, sketchOf } from "../values/site-rows.js";
 import { SitesSketch } from "./sites-sketch.js";
 import { STEP_FORM, type StepProps } from "./step.js";
 
-export type SitesDraft = readonly SiteRow[];
-
-interface SitesProps extends StepProps<SitesDraft, readonly string[]> {
-  /** Each site as `SITE=CENTRE,CENTRE`. Without any, the form suggests two sites with three centres. */
-  readonly sites: readonly string[];
+interface SitesProps extends StepProps {
+  readonly rows: readonly SiteRow[];
+  /** `field` identifies what the user is typing in. */
+  readonly onRows: (rows: readonly SiteRow[], field?: string) => void;
 }
 
-const SUGGESTED = ["city=a,b", "remote=far"];
-
-export function SitesStep({ sites, draft, onDraft, onDone }: SitesProps) {
-  const [rows, setRows] = useState(draft ?? (sites.length > 0 ? sites : SUGGESTED).map(rowOf));
+export function SitesStep({ rows, onRows, onDone }: SitesProps) {
   const [isSubmitted, setSubmitted] = useState(false);
   /** Each new object moves the focus to the first match of its selector. */
   const [focus, setFocus] = useState<{ readonly selector: string }>();
   const form = useRef<HTMLFormElement>(null);
   useEffect(() => focus && form.current?.querySelector<HTMLElement>(focus.selector)?.focus(), [focus]);
   const errors = errorsOf(rows);
-  const update = (next: SitesDraft, focusedRow?: number): void => {
-    setRows(next);
-    onDraft(next);
-    if (focusedRow !== undefined) setFocus({ selector: `#site-${focusedRow}-name` });
+  const update = (next: readonly SiteRow[], focusedRow: number): void => {
+    onRows(next);
+    setFocus({ selector: `#site-${focusedRow}-name` });
   };
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     if (errors.some((own) => Object.keys(own).length > 0)) {
       setSubmitted(true);
       setFocus({ selector: "[aria-invalid=true]" });
-    } else onDone(sitesOf(rows));
+    } else onDone();
   };
   return (
     <form id={STEP_FORM} class="card sites-step" ref={form} onSubmit={submit} noValidate>
@@ -50,7 +45,7 @@ export function SitesStep({ sites, draft, onDraft, onDone }: SitesProps) {
             key={index}
             {...{ index, row, isSubmitted }}
             errors={errors[index] ?? {}}
-            onRow={(changed) => update(rows.with(index, changed))}
+            onRow={(changed, field) => onRows(rows.with(index, changed), field)}
             onMain={() => update([row, ...rows.toSpliced(index, 1)], 0)}
             onRemove={() => update(rows.toSpliced(index, 1), index - 1)}
           />
@@ -77,7 +72,7 @@ interface RowProps {
   readonly errors: RowErrors;
   /** Until then, an empty field is not yet an error. */
   readonly isSubmitted: boolean;
-  readonly onRow: (row: SiteRow) => void;
+  readonly onRow: (row: SiteRow, field: string) => void;
   readonly onMain: () => void;
   readonly onRemove: () => void;
 }
@@ -99,7 +94,7 @@ function Row({ index, row, errors, isSubmitted, onRow, onMain, onRemove }: RowPr
           value={row[key]}
           aria-invalid={error !== undefined}
           aria-describedby={`${id}-error`}
-          onInput={({ currentTarget }) => onRow({ ...row, [key]: currentTarget.value })}
+          onInput={({ currentTarget }) => onRow({ ...row, [key]: currentTarget.value }, id)}
         />
         <small id={`${id}-error`} aria-live="polite" translate={false}>
           {error}

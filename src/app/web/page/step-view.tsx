@@ -1,6 +1,7 @@
 /** One of the first three steps of a study: its form, below what the user must know about the rest of the study. */
 import type { ComponentChildren } from "preact";
 import { present } from "../../../base/assert.js";
+import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { Engine } from "./engine-client.js";
 import type { Reading } from "./input-files.js";
 import { ServicesStep } from "./services-step.js";
@@ -16,27 +17,33 @@ interface StepViewProps {
   readonly onFiles: (reading: Reading) => void;
 }
 
-const LOST_DRAFT = "The values that you had typed, but not submitted";
-
 export function StepView(props: StepViewProps) {
   const { view, steps } = props;
-  const { failure } = steps;
-  const losses = [...view.losses, ...(steps.hasLostDraft ? [LOST_DRAFT] : [])];
+  const overrides = view.overrides.filter(
+    ({ cell }) => !steps.cells.some((typed) => isDeepEqual(typed, cell)),
+  );
   return (
     <div class="step-view" data-step={view.step}>
-      {failure && failure.errors.length > 0 && (
-        <Notice title="The study could not be updated" lines={failure.errors.map(({ text }) => text)} isError>
-          It stays as it was until you correct this.
-        </Notice>
-      )}
-      {losses.length > 0 && (
-        <Notice title="Not carried over" lines={losses}>
-          The updated study has all your other values, fixes and edits.
-        </Notice>
-      )}
-      {view.overrides.length > 0 && (
-        <Notice title="The study differs from this table" lines={view.overrides}>
-          A fix or an edit has changed these. The study keeps its value until you change that cell.
+      <Losses steps={steps} />
+      {overrides.length > 0 && (
+        <Notice
+          title="The study differs from this table"
+          lead="A fix or an edit has changed these. The study keeps its value until you type in that cell."
+        >
+          {overrides.map(({ text, cell }) => (
+            <li key={text}>
+              {text}{" "}
+              {cell && (
+                <button
+                  type="button"
+                  class="link"
+                  onClick={() => steps.onSources(steps.sources, undefined, cell)}
+                >
+                  Use the table's value
+                </button>
+              )}
+            </li>
+          ))}
         </Notice>
       )}
       <Form {...props} />
@@ -44,35 +51,40 @@ export function StepView(props: StepViewProps) {
   );
 }
 
-function Form({ view: { step, files, sites, folder }, steps, engine, onFiles }: StepViewProps) {
-  const { drafts, onDraft } = steps;
+/** Every step shows them, because any step can follow the change that has caused them. */
+export function Losses({ steps: { losses, dismissLosses } }: { readonly steps: Steps }) {
+  if (losses.length === 0) return null;
+  const lead = (
+    <>
+      The study has all your other values, fixes and edits, and Undo brings these back.{" "}
+      <button type="button" class="link" onClick={dismissLosses}>
+        Dismiss
+      </button>
+    </>
+  );
+  return (
+    <Notice title="Not carried over" lead={lead}>
+      {losses.map((line) => (
+        <li key={line}>{line}</li>
+      ))}
+    </Notice>
+  );
+}
+
+function Form({ view: { step, folder }, steps, engine, onFiles }: StepViewProps) {
+  const props = { engine, onDone: steps.onDone };
   switch (step) {
     case "services":
-      return (
-        <ServicesStep
-          {...{ files, engine, onFiles }}
-          draft={drafts.services}
-          onDraft={(draft) => onDraft(step, draft)}
-          onDone={steps.onServices}
-        />
-      );
+      return <ServicesStep {...props} files={steps.sources} onEdit={steps.onSources} onFiles={onFiles} />;
     case "sites":
-      return (
-        <SitesStep
-          {...{ sites, engine }}
-          draft={drafts.sites}
-          onDraft={(draft) => onDraft(step, draft)}
-          onDone={steps.onSites}
-        />
-      );
+      return <SitesStep {...props} rows={steps.sites} onRows={steps.onSites} />;
     case "values":
       return (
         <ValuesStep
+          {...props}
           folder={present(folder, "the step for the values has the study's files")}
-          engine={engine}
-          draft={drafts.values}
-          onDraft={(draft) => onDraft(step, draft)}
-          onDone={steps.onValues}
+          entries={steps.values}
+          onEntries={steps.onValues}
         />
       );
   }
@@ -80,33 +92,18 @@ function Form({ view: { step, files, sites, folder }, steps, engine, onFiles }: 
 
 interface NoticeProps {
   readonly title: string;
-  readonly lines: readonly string[];
-  readonly isError?: boolean;
+  readonly lead: ComponentChildren;
+  /** The items of its list. */
   readonly children: ComponentChildren;
 }
 
-function Notice({ title, lines, isError = false, children }: NoticeProps) {
+function Notice({ title, lead, children }: NoticeProps) {
   return (
-    <section
-      class="card step-notice"
-      aria-label={title}
-      role={isError ? "alert" : "status"}
-      data-health={isError ? "down" : "degraded"}
-      ref={isError ? reveal : null}
-    >
+    <section class="card step-notice no-print" aria-label={title} role="status" data-health="degraded">
       <p>
-        <b>{title}.</b> {children}
+        <b>{title}.</b> {lead}
       </p>
-      <ul>
-        {lines.map((line) => (
-          <li key={line}>{line}</li>
-        ))}
-      </ul>
+      <ul>{children}</ul>
     </section>
   );
-}
-
-/** The form's button can be far below. */
-function reveal(element: HTMLElement | null): void {
-  element?.scrollIntoView({ block: "nearest" });
 }

@@ -4,13 +4,9 @@ import type { Engine } from "./engine-client.js";
 /** Each step is one form with this id, so that the bar of steps can submit it. */
 export const STEP_FORM = "step";
 
-export interface StepProps<Draft, Result> {
-  /** What the user had typed when they last left the step without completing it. */
-  readonly draft: Draft | undefined;
-  /** It is called after each edit, also an invalid one. */
-  readonly onDraft: (draft: Draft) => void;
+export interface StepProps {
   /** It is called when the form is submitted and valid. The frame then opens another step. */
-  readonly onDone: (result: Result) => void;
+  readonly onDone: () => void;
   /** For short requests that simulate nothing. */
   readonly engine: Engine;
 }

@@ -9,7 +9,7 @@ export interface Study {
   readonly steps: readonly Step[];
   /** The step that the address shows. */
   readonly step: Step;
-  /** Whether its scenario exists. Until then, only the services and the sites can be opened. */
+  /** Whether its scenario exists. It is written when the user goes on from the sites. */
   readonly isWritten: boolean;
   /** The main scenario. */
   readonly path: string;
@@ -33,8 +33,7 @@ export function studyOf(input: Input, address: Address): Study | undefined {
     return written(["values", "result"], GENERATED_FILE, undefined, address);
   if (address.step === null && input.files.length > 0 && input.tables?.asksForStudy !== true)
     return undefined;
-  const step =
-    address.step === null || address.step === "services" || input.files.length === 0 ? "services" : "sites";
+  const step = address.step ?? "services";
   return { steps: STEPS, step, isWritten: false, path: GENERATED_FILE, recipe };
 }
 

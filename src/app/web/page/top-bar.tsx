@@ -4,11 +4,12 @@ import { Button } from "../../../report/ui/common/controls.js";
 import type { ViewProps } from "./app.js";
 import type { OpenDialog } from "./dialogs.js";
 import { PrintControl } from "./dossier.js";
+import { DownloadButton } from "./download.js";
 import { MoreMenu } from "./more-menu.js";
-import { saveFiles } from "./reproduce.js";
-import { filesOf } from "./session.js";
-import type { Study } from "./study.js";
+import type { Session } from "./session.js";
+import type { Steps } from "./use-steps.js";
 import { ViewChoices } from "./view-choices.js";
+import type { Work } from "./work.js";
 
 interface BarProps {
   /** It is not set before the first view has loaded. */
@@ -18,21 +19,28 @@ interface BarProps {
   readonly onNewStudy: () => void;
 }
 
-export function StudyActions({ study, ...props }: BarProps & { readonly study: Study }) {
+interface StudyProps extends BarProps {
+  readonly session: Session;
+  readonly work: Work;
+  readonly steps: Steps;
+}
+
+export function StudyActions({ session, work, steps, ...props }: StudyProps) {
   const { page, onDialog, onNewStudy } = props;
   const view = page?.shown.view;
+  const result = view?.kind === "experiment" ? view : undefined;
+  // The files of a written study do not have what was typed since, so only its result offers them.
+  const hasActions = view?.kind !== "step" || (!steps.study.isWritten && steps.sources.length > 0);
   return (
     <>
-      {page && view?.kind === "experiment" && (
-        <>
-          <PrintControl {...page} view={view} />
-          <Button onClick={() => saveFiles(view.result.report.name, filesOf(view))}>Download</Button>
-        </>
-      )}
+      {page && result && <PrintControl {...page} view={result} />}
+      <DownloadButton {...{ session, work, result }} />
       <MoreMenu>
         <div>{page && <ViewChoices {...page} hideLabel={false} />}</div>
-        {/* A form may have unsaved fields, which a change to its files would drop. */}
-        <div>{(view?.kind !== "step" || !study.isWritten) && <ViewActions {...props} />}</div>
+        <div>
+          <UndoButton page={page} />
+          {hasActions && <ViewActions {...props} />}
+        </div>
         <div>
           <Button onClick={onNewStudy}>Start a study</Button>
           <Button onClick={() => onDialog({ kind: "open" })}>Open your files</Button>
@@ -43,13 +51,19 @@ export function StudyActions({ study, ...props }: BarProps & { readonly study: S
   );
 }
 
-export function PlainActions(props: BarProps) {
+/** `onReturn` is set if the user has left a study that is not saved. */
+export function PlainActions({
+  onReturn,
+  ...props
+}: BarProps & { readonly onReturn: (() => void) | undefined }) {
   const { page, onDialog, onNewStudy } = props;
   return (
     <>
       {page?.shown.view.kind === "check" && (
         <Button onClick={() => page.navigation.open({ step: "sites" })}>Outage study</Button>
       )}
+      {onReturn && <Button onClick={onReturn}>Return to your study</Button>}
+      <UndoButton page={page} />
       <ViewActions {...props} />
       <Button onClick={() => onDialog({ kind: "examples" })}>Examples</Button>
       <Button onClick={() => onDialog({ kind: "open" })}>Open your files</Button>
@@ -60,14 +74,17 @@ export function PlainActions(props: BarProps) {
   );
 }
 
+function UndoButton({ page }: Pick<BarProps, "page">) {
+  return page?.navigation.canUndo() ? <Button onClick={page.navigation.undo}>Undo</Button> : null;
+}
+
 function ViewActions({ page, hasScenarios, onDialog }: BarProps) {
   if (page === undefined) return null;
-  const { shown, navigation, onEdit } = page;
+  const { shown, onEdit } = page;
   const { view } = shown;
-  const hasFiles = view.kind !== "failed" && (view.kind !== "step" || view.files.length > 0);
+  const hasFiles = view.kind !== "failed";
   return (
     <>
-      {shown.address.changes.length > 0 && <Button onClick={navigation.undo}>Undo</Button>}
       {hasScenarios && <Button onClick={() => onDialog({ kind: "layouts" })}>Compare layouts</Button>}
       {view.kind === "experiment" && <Button onClick={() => onDialog({ kind: "settings" })}>Settings</Button>}
       {hasFiles && <Button onClick={() => onEdit()}>Edit files</Button>}

@@ -1,10 +1,10 @@
 /** Loads the view for the current address. A previous view of the same files stays until the new one is ready. */
 import { useEffect, useState } from "preact/hooks";
 import type { Progress } from "../messages.js";
-import { type Address, formatAddress } from "./address.js";
+import { type Address, formatAddress, NO_SELECTION } from "./address.js";
 import { failedView } from "./load-failure.js";
 import type { Session, View } from "./session.js";
-import type { Location } from "./use-address.js";
+import { type Location, writeAddress } from "./use-address.js";
 
 export interface Shown {
   readonly address: Address;
@@ -25,11 +25,14 @@ export function useView(
   const [loaded, setLoaded] = useState<Shown & { readonly location: Location }>();
   const [progress, setProgress] = useState(STARTING);
   useEffect(() => {
-    const { address, errors } = location;
+    const { work, errors } = location;
+    const asked = work.address;
     let isCurrent = true;
     let findings: Progress["findings"];
     const show = (view: View): void => {
       if (!isCurrent) return;
+      const { address } = work;
+      if (address !== asked) writeAddress(address);
       setProgress(STARTING);
       setLoaded((previous) => ({ location, address, view, findings, key: (previous?.key ?? 0) + 1 }));
     };
@@ -39,22 +42,24 @@ export function useView(
     };
     setProgress(STARTING);
     if (errors.length > 0) show(failedView("The address has errors", errors));
-    else void session.load(address, update).then(show);
+    else void session.load(work, update).then(show);
     return () => {
       isCurrent = false;
       session.stop();
     };
   }, [session, location]);
   if (loaded?.location === location) return { shown: loaded, progress: undefined };
-  const { address } = location;
+  const { address } = location.work;
   // The verdict on other files, or on other values of a study, would be taken for the new one.
   const stays =
     loaded?.address.files === address.files &&
+    // A form shows the state of the study, which may just have been replaced.
+    loaded.view.kind !== "step" &&
     (session.studyOf(address) === undefined || verdictKey(loaded.address) === verdictKey(address));
   return { shown: stays ? loaded : undefined, progress };
 }
 
 /** Addresses with the same key differ at most in the shown run and in a search. */
 function verdictKey(address: Address): string {
-  return formatAddress({ ...address, search: null, run: null, seconds: null, zoom: null, select: "" });
+  return formatAddress({ ...address, ...NO_SELECTION });
 }

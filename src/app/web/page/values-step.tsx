@@ -12,17 +12,15 @@ import { useChecks } from "./values-checks.js";
 import type { FormState } from "./values-field.js";
 import { isFolded, Sections } from "./values-sections.js";
 
-export type ValuesDraft = ValueEntries;
-
-/** The result is a unified diff of the files. It is "" if nothing has changed. */
-interface ValuesProps extends StepProps<ValuesDraft, string> {
+interface ValuesProps extends StepProps {
   /** The study with all its scenarios, and with all earlier changes applied. */
   readonly folder: Folder;
+  readonly entries: ValueEntries;
+  readonly onEntries: FormState["onEntries"];
 }
 
-export function ValuesStep({ folder, draft, engine, onDraft, onDone }: ValuesProps) {
+export function ValuesStep({ folder, entries, engine, onEntries, onDone }: ValuesProps) {
   const element = useRef<HTMLFormElement>(null);
-  const [entries, setEntries] = useState(draft ?? {});
   /** The field in which the user is typing. A half-typed value is not yet an error. */
   const [typing, setTyping] = useState<string>();
   /** Each new object moves the focus to the first problem. */
@@ -51,7 +49,7 @@ export function ValuesStep({ folder, draft, engine, onDraft, onDone }: ValuesPro
     const { patch, errors, otherErrors, shortage } = result;
     const isNews = shortage !== "" && patch !== "" && !isTold;
     if (Object.keys(errors).length + otherErrors.length > 0 || isNews) setRefusal({});
-    else onDone(patch);
+    else onDone();
   };
   const fields = shownFields(form?.fields ?? [], entries);
   const state: FormState = {
@@ -60,9 +58,8 @@ export function ValuesStep({ folder, draft, engine, onDraft, onDone }: ValuesPro
     errorOf: ({ id }) =>
       id !== typing && checked?.entries[id] === entries[id] ? checked?.errors[id] : undefined,
     onEntries: (next, typedIn) => {
-      setEntries(next);
       setTyping(typedIn);
-      onDraft(next);
+      onEntries(next, typedIn);
     },
     onLeave: () => setTyping(undefined),
   };

@@ -4,6 +4,7 @@
  */
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { ColumnName } from "../../../scenario/init/table/columns.js";
+import type { RowCell } from "../study/messages.js";
 import { withEntry } from "./headers.js";
 import type { ServicesReply, ServicesRequest, TableReview } from "./messages.js";
 import { type Renaming, type RowReviews, renamingOf, withRenamedCalls } from "./rename.js";
@@ -11,6 +12,9 @@ import { emptySheet, firstLines, type Sheet, withRows, withSheets } from "./shee
 
 /** Resolves to a sentence if there is no reply. */
 type Ask = (request: ServicesRequest) => Promise<ServicesReply | string>;
+
+/** Gets all files after an edit. If that was typed, `field` identifies its cell, and `cell` does so by the row's service. */
+export type OnEdit = (files: readonly TextFile[], field?: string, cell?: RowCell) => void;
 
 interface Content {
   /** The files as they were opened, without the tables that the user has removed. */
@@ -42,15 +46,10 @@ export class ServicesEditor {
   #renaming: (Renaming & Pick<CellPlace, "path" | "id">) | undefined;
   readonly #ask: Ask;
   readonly #onChange: () => void;
-  readonly #onEdit: (files: readonly TextFile[]) => void;
+  readonly #onEdit: OnEdit;
 
   /** `onChange` is called whenever there is something new to show, and `onEdit` after each edit. */
-  constructor(
-    files: readonly TextFile[],
-    ask: Ask,
-    onChange: () => void,
-    onEdit: (files: readonly TextFile[]) => void,
-  ) {
+  constructor(files: readonly TextFile[], ask: Ask, onChange: () => void, onEdit: OnEdit) {
     this.#content = { files, sheets: [] };
     this.#ask = ask;
     this.#onChange = onChange;
@@ -93,12 +92,18 @@ export class ServicesEditor {
 
   setCell({ path, id, column, index }: CellPlace, text: string): void {
     const isRenaming = column === "name" && this.#renaming?.path === path && this.#renaming.id === id;
-    const key = column === "name" ? this.rowReviews.get(path)?.get(id)?.service?.key : undefined;
+    const service = this.rowReviews.get(path)?.get(id)?.service?.key;
+    const key = column === "name" ? service : undefined;
     const started =
       key === undefined ? undefined : { ...renamingOf(key, this.sheets, this.rowReviews), path, id };
     const renaming = isRenaming ? this.#renaming : started;
     const sheets = this.#changed(path, (sheet) => withEntry(sheet, id, column, index, text));
-    this.#set({ ...this.#content, sheets: renaming ? withRenamedCalls(sheets, renaming, text) : sheets });
+    this.#show({ ...this.#content, sheets: renaming ? withRenamedCalls(sheets, renaming, text) : sheets });
+    this.#onEdit(
+      this.files(),
+      `${path}/${id}/${column}`,
+      service === undefined ? undefined : { service, column },
+    );
     // A row that had no name when the user began to type has no callers.
     this.#renaming =
       column === "name" ? (renaming ?? { key: "", callers: [], taken: [], path, id }) : undefined;
@@ -137,10 +142,14 @@ export class ServicesEditor {
   }
 
   #set(content: Content, removed?: string): void {
+    this.#show(content, removed);
+    this.#onEdit(this.files());
+  }
+
+  #show(content: Content, removed?: string): void {
     this.removal = removed === undefined ? undefined : { text: removed, before: this.#content };
     this.#content = content;
     this.#renaming = undefined;
-    this.#onEdit(this.files());
     this.#onChange();
     void this.review();
   }

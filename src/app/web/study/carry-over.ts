@@ -15,6 +15,7 @@ import { present } from "../../../base/assert.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import { flowText } from "../../../kube/read/yaml-layout.js";
+import { GENERATED_FILE } from "../messages.js";
 import { withTimeToRecover } from "../values/consequences.js";
 import { ScenarioText } from "../values/scenario-text.js";
 import { documentKey, documentsOf, isScenario, SEPARATOR, type StudyDocument } from "./documents.js";
@@ -68,7 +69,9 @@ function mergedDocument(
   { path, renames, report }: Context,
 ): string | undefined {
   const { base, current, fresh } = documents;
-  const place = isScenario((current ?? fresh)?.data) ? path : key;
+  // The form has the values of the main scenario, whose file the user need not know.
+  const isMain = path.split("/").at(-1) === GENERATED_FILE;
+  const place = isScenario((current ?? fresh)?.data) ? (isMain ? "Values" : path) : key;
   const marked = merged(
     mapVersions(documents, (document) => withMarkedValues(document?.data)),
     { isOrphan: (value) => renames.isOrphan(value), onLoss: (loss) => report(lossText(place, loss)) },

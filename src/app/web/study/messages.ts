@@ -3,8 +3,11 @@
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { Change } from "../changes.js";
 
-export type StudyRequest = FindStudy | ApplyChanges | CarryOver;
-export type StudyReply = FoundStudy | Changed | Carried;
+export const FORM_STEPS = ["services", "sites", "values"] as const;
+export type FormStep = (typeof FORM_STEPS)[number];
+
+export type StudyRequest = FindStudy | ApplyChanges | CarryOver | TakeBack;
+export type StudyReply = FoundStudy | Changed | Carried | TakenBack;
 
 /** Asks which steps of a study the user's own scenario has. */
 export interface FindStudy {
@@ -47,7 +50,37 @@ export interface Changed {
   readonly kind: "changed";
   readonly files: readonly TextFile[];
   /** Says where the study's workloads differ from those of `generated`. */
-  readonly overrides: readonly string[];
+  readonly overrides: readonly Override[];
+}
+
+export interface Override {
+  readonly text: string;
+  /** It is not set if the whole row is missing. */
+  readonly cell?: RowCell;
+}
+
+export interface RowCell {
+  /** `namespace/name` */
+  readonly service: string;
+  readonly column: string;
+}
+
+/** Asks for the study without its fixes. */
+export interface TakeBack {
+  readonly kind: "takeBack";
+  readonly files: readonly TextFile[];
+  /** The main scenario. */
+  readonly path: string;
+  /** The study as its table gives it, if it has one. */
+  readonly generated: readonly TextFile[] | undefined;
+  /** If set, only these get the table's value again. */
+  readonly cells?: readonly RowCell[];
+}
+
+export interface TakenBack {
+  readonly kind: "takenBack";
+  /** A unified diff. It is "" if there is nothing to change. */
+  readonly diff: string;
 }
 
 export interface GeneratedStudy {

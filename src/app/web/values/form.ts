@@ -11,6 +11,7 @@ import { sourceEntries } from "../../../scenario/rendered-sources.js";
 import { fullReference } from "../../../scenario/scalars.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
 import type { Folder } from "../messages.js";
+import { isFromTable } from "../study/documents.js";
 import { type FieldSource, type Section, type ValueField, valueFields } from "./fields.js";
 import { labelFields } from "./labels.js";
 import type { RowObjective, ValuesForm } from "./messages.js";
@@ -59,7 +60,8 @@ function readStudy(folder: Folder): OpenedStudy | undefined {
   const others = main.extending();
   const spec = main.spec();
   const facts = { stores: model.applications ?? [], names: model.displayNames ?? {} };
-  const ofRows = objectivesOfRows(spec);
+  const isOfTable = folder.files.some(isFromTable);
+  const ofRows = isOfTable ? objectivesOfRows(spec) : new Map<number, Objective>();
   const studyFields = valueFields([{ file: folder.path, spec }], facts).filter(
     ({ places }) => !places.some(({ path }) => path[0] === "objectives" && ofRows.has(Number(path[1]))),
   );
@@ -71,7 +73,7 @@ function readStudy(folder: Folder): OpenedStudy | undefined {
     kind: "valuesForm",
     fields: [...labelFields(main.data), ...studyFields, ...further],
     rowObjectives: [...ofRows.values()].map((objective) => rowObjectiveOf(objective, facts.names)),
-    withoutRpo: withoutRpo(parsed.scenario.spec, model),
+    withoutRpo: withoutRpo(parsed.scenario.spec, model, isOfTable),
     exemption: exemptionText(parsed.scenario.spec, model),
     bases: parsed.document.baseFiles ?? [],
   };
@@ -121,15 +123,7 @@ type Objective = NonNullable<ScenarioSpec["objectives"]>[number];
 function objectivesOfRows(spec: ScenarioSpec): ReadonlyMap<number, Objective> {
   const isOfRow = ({ metric, of = "*", under }: Objective): boolean =>
     ["rto", "rpo"].includes(metric) && of !== "*" && under !== undefined;
-  return new Map(
-    [...(isOfTable(spec) ? (spec.objectives ?? []) : []).entries()].filter(([, one]) => isOfRow(one)),
-  );
-}
-
-function isOfTable({ assumptions = [] }: ScenarioSpec): boolean {
-  return assumptions.some(
-    ({ text, field }) => field === "workload.manifests" && text.startsWith("the table"),
-  );
+  return new Map([...(spec.objectives ?? []).entries()].filter(([, one]) => isOfRow(one)));
 }
 
 function rowObjectiveOf(objective: Objective, names: DisplayNames): RowObjective {
@@ -141,7 +135,11 @@ function rowObjectiveOf(objective: Objective, names: DisplayNames): RowObjective
   };
 }
 
-function withoutRpo(spec: ScenarioSpec, { applications = [], singleStores = [] }: Model): string {
+function withoutRpo(
+  spec: ScenarioSpec,
+  { applications = [], singleStores = [] }: Model,
+  isOfTable: boolean,
+): string {
   const { objectives = [], data = [] } = spec;
   const has = (metric: string): boolean => objectives.some((one) => one.metric === metric);
   if (!has("rto") || has("rpo") || data.some(({ cache }) => !cache)) return "";
@@ -149,7 +147,7 @@ function withoutRpo(spec: ScenarioSpec, { applications = [], singleStores = [] }
     applications.length + singleStores.length === 0
       ? "no service is known to hold data"
       : "lost writes are measured only at a store that has a primary and is no cache";
-  const advice = isOfTable(spec) ? " If a service is a database, choose its product under Services." : "";
+  const advice = isOfTable ? " If a service is a database, choose its product under Services." : "";
   return `There is no RPO, because ${reason}.${advice}`;
 }
 

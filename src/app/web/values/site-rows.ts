@@ -21,6 +21,13 @@ export interface SketchedSite {
   readonly centres: readonly { readonly name: string; readonly members: number }[];
 }
 
+const SUGGESTED = ["city=a,b", "remote=far"];
+
+/** Each site is `SITE=CENTRE,CENTRE`. Without any, the form suggests two sites with three centres. */
+export function siteRowsOf(sites: readonly string[]): SiteRow[] {
+  return (sites.length > 0 ? sites : SUGGESTED).map(rowOf);
+}
+
 export function rowOf(site: string): SiteRow {
   const [name = "", centres = ""] = site.split(/[=＝]/);
   return { name, centres: centres.replaceAll(",", ", ") };

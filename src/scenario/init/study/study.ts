@@ -3,6 +3,7 @@
  * and compiles the cluster, and then derives the replication, the runbooks and the objectives from that model.
  */
 
+import type { Problem } from "../../../base/problem.js";
 import { formatDuration } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
 import type { Model } from "../../../cluster/model/model.js";
@@ -64,9 +65,18 @@ const ORDER = [
   "failures",
   "workload",
 ];
-const HAS_NODES =
-  "--sites: expected workloads without Nodes or node groups, which have their own zones; leave out those files, or --sites";
-const NO_SERVICE = "--sites: expected a Service with pods, at which the RTO is measured, found none";
+const OF_SITES = { file: "--sites", path: "", severity: "error" } as const;
+const HAS_NODES: Problem = {
+  ...OF_SITES,
+  message:
+    "expected workloads without Nodes or node groups, which have their own zones; leave out those files, or --sites",
+  inEditor: "a study brings its own nodes, so open your manifests without their Nodes and node groups",
+};
+const NO_SERVICE: Problem = {
+  ...OF_SITES,
+  message: "expected a Service with pods, at which the RTO is measured, found none",
+  inEditor: "a study needs a Service with pods, at which the RTO is measured; add a table of services",
+};
 
 export function studyScenario(source: Source, sites: readonly Site[]): StarterScenario | InputErrors {
   const { name, objects, manifests, nodeGroups = [], assumptions = [] } = source;

@@ -1,0 +1,77 @@
+/** Downloads a study, and asks about one that was not downloaded before other files take its place. */
+import { useState } from "preact/hooks";
+import { present } from "../../../base/assert.js";
+import { Button } from "../../../report/ui/common/controls.js";
+import { Dialog } from "./dialog.js";
+import { askerOf } from "./load-failure.js";
+import { saveFiles } from "./reproduce.js";
+import { savedFiles } from "./saved-study.js";
+import { type ExperimentView, filesOf, type Session } from "./session.js";
+import type { Work } from "./work.js";
+
+interface DownloadProps {
+  readonly session: Session;
+  readonly work: Work;
+  /** The result of the work, if that is shown. It knows which files the scenario has read. */
+  readonly result?: ExperimentView | undefined;
+  readonly label?: string;
+  readonly onSaved?: () => void;
+}
+
+export function DownloadButton({ session, work, result, label = "Download", onSaved }: DownloadProps) {
+  const [isBusy, setBusy] = useState(false);
+  const [failure, setFailure] = useState<string>();
+  const save = async (): Promise<void> => {
+    const markSaved = work.saving();
+    if (result !== undefined) await saveFiles(result.result.report.name, filesOf(result));
+    else {
+      const study = present(session.studyOf(work.address), "only a study has this button");
+      const writer = { inputs: session.inputs, ask: askerOf(session.fileEngine, () => {}) };
+      await saveFiles("study", await savedFiles(work.state, study, writer), { asArchive: true });
+    }
+    markSaved();
+    onSaved?.();
+  };
+  const onClick = (): void => {
+    if (isBusy) return;
+    setBusy(true);
+    save()
+      .catch((error: unknown) => setFailure(error instanceof Error ? error.message : String(error)))
+      .finally(() => setBusy(false));
+  };
+  return (
+    <>
+      <Button onClick={onClick}>{isBusy && result === undefined ? "Saving …" : label}</Button>
+      {failure !== undefined && (
+        <Dialog title="The study was not saved" onClose={() => setFailure(undefined)}>
+          <p role="alert">{failure}</p>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+interface UnsavedProps extends Pick<DownloadProps, "session" | "work"> {
+  /** The study was downloaded, or the user has given it up. */
+  readonly onSettled: () => void;
+  readonly onClose: () => void;
+}
+
+export function UnsavedDialog({ session, work, onSettled, onClose }: UnsavedProps) {
+  const discard = (): void => {
+    work.saving()();
+    onSettled();
+  };
+  return (
+    <Dialog title="Your study is not saved" onClose={onClose}>
+      <p>It has changes that you have not downloaded, and this browser keeps no copy.</p>
+      <div class="row">
+        <DownloadButton {...{ session, work }} label="Download and continue" onSaved={onSettled} />
+        <Button onClick={discard}>Discard it</Button>
+        <Button primary onClick={onClose}>
+          Keep working on it
+        </Button>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,70 @@
+/** Decides what newly opened files do to the user's work. Nothing replaces a study with unsaved edits before the user agrees. */
+import type { TextFile } from "../../../kube/read/texts.js";
+import { RejectedFiles } from "./accepted-files.js";
+import { HOME } from "./address.js";
+import type { OpenDialog } from "./dialogs.js";
+import type { Reading } from "./input-files.js";
+import { askerOf } from "./load-failure.js";
+import { addressOfFiles, addressOfNewStudy } from "./navigation.js";
+import { reopened } from "./saved-study.js";
+import type { Session } from "./session.js";
+import { withReadings } from "./table-dialog.js";
+import { withUpdatedTables } from "./updated-table.js";
+import type { Tab } from "./use-address.js";
+import type { Work } from "./work.js";
+
+export interface Opening {
+  onFiles(reading: Reading): void;
+  /** The user has chosen how the tables among these are read. */
+  onChosen(files: readonly TextFile[]): void;
+  onNewStudy(): void;
+}
+
+export function openingOf(
+  session: Session,
+  tab: Tab,
+  work: Work,
+  onDialog: (dialog: OpenDialog) => void,
+): Opening {
+  const replaceWork = (start: () => void): void => {
+    const unsaved = tab.unsaved();
+    if (unsaved === undefined) start();
+    else onDialog({ kind: "unsaved", work: unsaved, onSettled: () => replaceWork(start) });
+  };
+  const tablesAmong = async (files: readonly TextFile[]): Promise<readonly string[]> =>
+    (await askerOf(session.fileEngine, () => {})({ kind: "findTables", files }, "tables")).tables;
+  const open = async (dropped: readonly TextFile[]): Promise<void> => {
+    const recipe = session.studyOf(work.address)?.recipe;
+    if (recipe !== undefined && (await tablesAmong(dropped)).length === dropped.length) {
+      const { sources = recipe.sources } = work.state.typed;
+      work.edit(withUpdatedTables(work.state, { sources, tables: await tablesAmong(sources), dropped }));
+      tab.continue(work, { ...work.address, step: "services" });
+      return;
+    }
+    const { files, typed, step } = reopened(dropped);
+    // After a reload, the address still has the changes to these files. Otherwise they open as they are.
+    const isAwaited = session.inputs.get(work.address.files) === undefined && step === null;
+    const address = addressOfFiles(session.inputs.add(files), work.address);
+    const { policies, horizon, runs, eachFailure } = address;
+    const fresh = { ...HOME, files: address.files, policies, horizon, runs, eachFailure, step };
+    replaceWork(() => tab.start(isAwaited ? address : fresh, typed));
+  };
+  const reject = (error: unknown): void => onDialog({ kind: "open", error: rejectionText(error) });
+  return {
+    onFiles(reading) {
+      reading
+        .then(async (files) => {
+          const tables = await session.readTables(files);
+          if (tables.some(({ needsChoice }) => needsChoice)) onDialog({ kind: "table", files, tables });
+          else await open(withReadings(files, tables));
+        })
+        .catch(reject);
+    },
+    onChosen: (files) => void open(files).catch(reject),
+    onNewStudy: () => replaceWork(() => tab.start(addressOfNewStudy(work.address))),
+  };
+}
+
+function rejectionText(error: unknown): string {
+  return error instanceof RejectedFiles ? error.message : `The files could not be read (${String(error)}).`;
+}

@@ -1,0 +1,100 @@
+/**
+ * Saves a study from any step, and opens it again. All that is valid is written into the study's files first. The rest, such as a
+ * table with an error, goes into the folder `unfinished`, which only the page reads.
+ */
+import { isMapping, listAt, mappingAt, textAt, valueAt } from "../../../base/units/plain-data.js";
+import type { TextFile } from "../../../kube/read/texts.js";
+import { FORM_STEPS, type FormStep } from "../study/messages.js";
+import { RejectedFiles } from "./accepted-files.js";
+import { LoadFailure } from "./load-failure.js";
+import type { Study } from "./study.js";
+import type { Typed, WorkState } from "./work.js";
+import { folderAt, type Writer, withRecipeWritten, withValidValues } from "./write-study.js";
+
+const FOLDER = "unfinished/";
+const RECORD = `${FOLDER}typed.json`;
+
+export interface Reopened {
+  readonly files: readonly TextFile[];
+  readonly typed: Typed;
+  readonly step: FormStep | null;
+}
+
+export async function savedFiles(state: WorkState, study: Study, writer: Writer): Promise<TextFile[]> {
+  // The sites that the form suggests are not the user's until they have gone on from there.
+  if (!study.isWritten) {
+    const { sources = study.recipe?.sources ?? [], sites } = state.typed;
+    return [...sources, recordOf({ step: study.step === "services" ? "services" : "sites", sites })];
+  }
+  const written = await withRecipeWritten(state, writer).catch((error: unknown) => {
+    if (error instanceof LoadFailure) return state;
+    throw error;
+  });
+  const { address, typed } = await withValidValues(written, writer);
+  const { files } = await folderAt(address, writer);
+  if (Object.keys(typed).length === 0) return [...files];
+  const { sources, ...others } = typed;
+  const edited = (sources ?? []).filter((source) =>
+    files.every(({ path, text }) => path !== source.path || text !== source.text),
+  );
+  return [
+    ...files,
+    ...edited.map(({ path, text }) => ({ path: FOLDER + path, text })),
+    recordOf({ step: study.step, sources: sources?.map(({ path }) => path), ...others }),
+  ];
+}
+
+function recordOf(record: object): TextFile {
+  return { path: RECORD, text: `${JSON.stringify(record, null, 2)}\n` };
+}
+
+/** Any other files are returned as they are. Throws {@link RejectedFiles}. */
+export function reopened(opened: readonly TextFile[]): Reopened {
+  const file = opened.find(({ path }) => path === RECORD || path.endsWith(`/${RECORD}`));
+  if (file === undefined) return { files: opened, typed: {}, step: null };
+  // The record's paths start at the archive, which may have been unpacked into a folder.
+  const root = file.path.slice(0, -RECORD.length);
+  const all = opened.map(({ path, text }) => ({
+    path: path.startsWith(root) ? path.slice(root.length) : path,
+    text,
+  }));
+  const record = dataOf(file);
+  const sourceAt = (path: unknown): TextFile => {
+    const source = [FOLDER + path, path].flatMap((wanted) => all.filter((other) => other.path === wanted))[0];
+    if (source === undefined) throw new RejectedFiles(`${file.path} lists ${path}, which is missing.`);
+    return { path: String(path), text: source.text };
+  };
+  const has = (key: keyof Typed): boolean => valueAt(record, [key]) !== undefined;
+  const typed: Typed = {
+    ...(has("sources") && { sources: listAt(record, "sources").map(sourceAt) }),
+    ...(has("cells") && {
+      cells: listAt(record, "cells").map((cell) => ({
+        service: textAt(cell, "service"),
+        column: textAt(cell, "column"),
+      })),
+    }),
+    ...(has("sites") && {
+      sites: listAt(record, "sites").map((row) => ({
+        name: textAt(row, "name"),
+        centres: textAt(row, "centres"),
+      })),
+    }),
+    ...(has("values") && {
+      values: Object.fromEntries(
+        Object.entries(mappingAt(record, "values")).map(([id, text]) => [id, String(text)]),
+      ),
+    }),
+  };
+  const step = FORM_STEPS.find((name) => name === textAt(record, "step")) ?? null;
+  return { files: all.filter(({ path }) => !path.startsWith(FOLDER)), typed, step };
+}
+
+function dataOf({ path, text }: TextFile): unknown {
+  try {
+    const data: unknown = JSON.parse(text);
+    if (isMapping(data)) return data;
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+  }
+  throw new RejectedFiles(`${path} is damaged. Remove it to open the study without its unfinished entries.`);
+}
