@@ -10,10 +10,17 @@ export const PAGE = join(ROOT, "dist/seatrial.html");
 /** With files that have not been opened, the page starts no simulation. */
 export const IDLE = "#files=none";
 
-/** Drops a file or folder from disk through the browser's own drag and drop, as a user does with the mouse. */
+/** Drops a file or folder from disk through the browser's own drag and drop, as a user does with the mouse. It gives up unsaved work. */
 export async function dropFile(page: Page, path: string): Promise<void> {
   await settled(page);
-  await navigating(page, () => sendFile(page, path));
+  const old = await page.locator(".view").first().elementHandle();
+  await sendFile(page, path);
+  const discard = button(page, "Discard it");
+  while (await old.isVisible()) {
+    if (await discard.isVisible()) await discard.click();
+    else await page.waitForTimeout(20);
+  }
+  await settled(page);
 }
 
 /** Drops it at once, and waits for nothing. */

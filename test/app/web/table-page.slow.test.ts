@@ -81,7 +81,8 @@ describe.skipIf(NO_BROWSER)("a spreadsheet on the web page", { timeout: 120_000 
     const scenario = writeScenario(workspace, {}, [workloadOf("web", 1)], { topology });
     const prices = join(workspace.folder, "prices.xlsx");
     writeFileSync(prices, zipped(workbookParts([{ name: "Prices", rows }])));
-    await navigating(page, () => chooseFiles([scenario, prices]));
+    await chooseFiles([scenario, prices]);
+    await press(page, "Discard it");
     await saveFiles(page, "Download", workspace, "saved");
     const { sheets } = await readXlsx(readFileSync(join(workspace.folder, "saved/prices.xlsx")));
     expect(sheets[0]?.rows.slice(0, 2)).toEqual(rows);

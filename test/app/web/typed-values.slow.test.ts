@@ -37,7 +37,7 @@ const action = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("upload"), table: fc.nat(TABLES.length - 1) }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("reopen") }) },
 );
-const [ACTIONS = []] = fc.sample(fc.array(action, { minLength: 40, maxLength: 40 }), 1);
+const ACTIONS = await fc.sample(action, 40);
 
 describe.skipIf(NO_BROWSER)("what is typed into a study", { timeout: 900_000 }, () => {
   const open = useBrowser();
@@ -90,7 +90,7 @@ class User {
   /** Corrects the errors on the way. */
   async reach(form: Form): Promise<void> {
     for (let step = await currentStep(this.#page); step !== form; step = await currentStep(this.#page)) {
-      const position = FORMS.findIndex((name) => name === step);
+      const position = FORMS.indexOf(step as Form);
       const isForward = position >= 0 && position < FORMS.indexOf(form);
       if (isForward) await this.#correct();
       await this.leave(() => button(this.#page, isForward ? String(FORMS[position + 1]) : form).click());

@@ -22,14 +22,14 @@ export function DownloadButton({ session, work, result, label = "Download", onSa
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState<string>();
   const save = async (): Promise<void> => {
-    const markSaved = work.saving();
+    const { revision } = work;
     if (result !== undefined) await saveFiles(result.result.report.name, filesOf(result));
     else {
       const study = present(session.studyOf(work.address), "only a study has this button");
       const writer = { inputs: session.inputs, ask: askerOf(session.fileEngine, () => {}) };
       await saveFiles("study", await savedFiles(work.state, study, writer), { asArchive: true });
     }
-    markSaved();
+    work.markSaved(revision);
     onSaved?.();
   };
   const onClick = (): void => {
@@ -59,7 +59,7 @@ interface UnsavedProps extends Pick<DownloadProps, "session" | "work"> {
 
 export function UnsavedDialog({ session, work, onSettled, onClose }: UnsavedProps) {
   const discard = (): void => {
-    work.saving()();
+    work.markSaved();
     onSettled();
   };
   return (

@@ -23,6 +23,8 @@ export interface Navigation {
   readonly canUndo: () => boolean;
   /** Takes back the last edit, and shows the view in which it was made. */
   undo(): void;
+  /** The user has downloaded the files of the view. */
+  readonly markSaved: () => void;
   choose(choice: RunChoice): void;
   /** `edited` holds the new text of each of the view's files that differs. */
   edit(of: View, edited: readonly TextFile[]): void;
@@ -62,6 +64,7 @@ export function navigationOf(
     go,
     open: (patch) => openExperiment(session, tab, work, { ...HOME, scenario, files, ...patch }),
     change: (change) => addChanges([change], timeOf(change)),
+    markSaved: () => work.markSaved(),
     canUndo: () => work.canUndo,
     undo() {
       work.undo();

@@ -16,10 +16,11 @@ interface ReproduceProps {
   readonly files: readonly TextFile[];
   /** The file that has a button to copy it. */
   readonly mainPath?: string;
+  readonly onSave?: () => void;
   readonly children?: ComponentChildren;
 }
 
-export function Reproduce({ name, command, files, mainPath, children }: ReproduceProps) {
+export function Reproduce({ name, command, files, mainPath, onSave, children }: ReproduceProps) {
   const main = files.find(({ path }) => path === mainPath);
   const only = onlyFileOf(files);
   const where = command.includes("./")
@@ -33,7 +34,7 @@ export function Reproduce({ name, command, files, mainPath, children }: Reproduc
       actions={
         <>
           {main && <CopyButton text={main.text} label={`Copy ${main.path.split("/").at(-1)}`} />}
-          <Button onClick={() => saveFiles(name, files)}>Save the files</Button>
+          <Button onClick={() => saveFiles(name, files).then(onSave)}>Save the files</Button>
         </>
       }
     >

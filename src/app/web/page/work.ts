@@ -98,12 +98,14 @@ export class Work {
     this.#current = this.#earlier.pop() ?? this.#current;
   }
 
-  /** Returns the function that marks the present state as saved, whatever the user edits until it is called. */
-  saving(): () => void {
-    const { number } = this.#current;
-    return () => {
-      this.#savedNumber = number;
-    };
+  /** Identifies the present edit. */
+  get revision(): number {
+    return this.#current.number;
+  }
+
+  /** The user may have gone on typing while `revision` was saved. */
+  markSaved(revision = this.revision): void {
+    this.#savedNumber = revision;
   }
 
   /** An entry of the history has the study as it was then, so it decides only the step unless the files are still the same. */
