@@ -70,6 +70,19 @@ describe.skipIf(NO_BROWSER)("the work on a study", { timeout: 600_000 }, () => {
     expect([await currentStep(page), await cell("replicas").inputValue()]).toEqual(["Services", "many"]);
   });
 
+  it("is downloaded without the unused columns of its table, whether the study is written or not", async () => {
+    const table = written("secret.csv", "name,replicas,cpu,memory,login\nweb,2,1,1Gi,hunter2\n");
+    await dropFile(page, table);
+    await saveFiles(page, "Download", workspace, "unwritten");
+    for (const name of ["Continue", "Continue"]) await press(page, name);
+    await saveFiles(page, "Download", workspace, "written");
+    for (const folder of ["unwritten", "written"])
+      expect(workspace.read(`${folder}/secret.csv`)).toBe("name,replicas,cpu,memory\nweb,2,1,1Gi\n");
+    await reopen(join(workspace.folder, "unwritten"));
+    expect(await page.innerText(".step-notice li")).toContain("login");
+    await reopen(join(workspace.folder, "begun"));
+  });
+
   it("keeps the values when the user goes back twice and changes a row", async () => {
     for (const [column, text] of Object.entries({ replicas: "1", cpu: "500m", memory: "1Gi" }))
       await cell(column).fill(text);
@@ -109,7 +122,7 @@ describe.skipIf(NO_BROWSER)("the work on a study", { timeout: 600_000 }, () => {
   it("gets the rows of an updated table, and keeps its sites and values", async () => {
     await dropFile(page, written("june.csv", `${HEADER}shop,1,200m,1Gi,stateless\n`));
     expect(await cell("cpu").inputValue()).toBe("200m");
-    expect(await page.innerText(".step-notice li")).toContain("shop,1,500m");
+    expect(await page.innerText(".step-notice li")).toMatch(/^shop.*500m.*200m/);
     await button(page, "Dismiss").click();
     await press(page, "Sites");
     expect(await field("centres").inputValue()).toBe("north");

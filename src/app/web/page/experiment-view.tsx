@@ -119,7 +119,13 @@ function Searches({ report, ...props }: ExperimentProps & { readonly report: Run
 function Repeat({ view, navigation }: ExperimentProps) {
   const { report, folder, command, digests } = view.result;
   return (
-    <Reproduce name={report.name} command={command} files={filesOf(view)} mainPath={folder.path} onSave={navigation.markSaved}>
+    <Reproduce
+      name={report.name}
+      command={command}
+      files={filesOf(view)}
+      mainPath={folder.path}
+      onSave={navigation.markSaved}
+    >
       {digests.length > 0 && (
         <p class="muted">
           Digest of the first run, as in manifest.json:

@@ -9,7 +9,7 @@ import { addressOfFiles, addressOfNewStudy } from "./navigation.js";
 import { reopened } from "./saved-study.js";
 import type { Session } from "./session.js";
 import { withReadings } from "./table-dialog.js";
-import { withUpdatedTables } from "./updated-table.js";
+import { type Sources, withUpdatedTables } from "./updated-table.js";
 import type { Tab } from "./use-address.js";
 import type { Work } from "./work.js";
 
@@ -31,23 +31,29 @@ export function openingOf(
     if (unsaved === undefined) start();
     else onDialog({ kind: "unsaved", work: unsaved, onSettled: () => replaceWork(start) });
   };
-  const tablesAmong = async (files: readonly TextFile[]): Promise<readonly string[]> =>
-    (await askerOf(session.fileEngine, () => {})({ kind: "findTables", files }, "tables")).tables;
+  const ask = askerOf(session.fileEngine, () => {});
+  const areTables = async (files: readonly TextFile[]): Promise<boolean> =>
+    (await ask({ kind: "findTables", files }, "tables")).tables.length === files.length;
+  const withSheets = async (files: readonly TextFile[]): Promise<Sources> => ({
+    files,
+    sheets: (await ask({ kind: "services", files }, "services")).sheets,
+  });
   const open = async (dropped: readonly TextFile[]): Promise<void> => {
     const recipe = session.studyOf(work.address)?.recipe;
-    if (recipe !== undefined && (await tablesAmong(dropped)).length === dropped.length) {
+    if (recipe !== undefined && (await areTables(dropped))) {
       const { sources = recipe.sources } = work.state.typed;
-      work.edit(withUpdatedTables(work.state, { sources, tables: await tablesAmong(sources), dropped }));
+      const [old, updated] = [await withSheets(sources), await withSheets(dropped)];
+      work.edit(withUpdatedTables(work.state, old, updated));
       tab.continue(work, { ...work.address, step: "services" });
       return;
     }
-    const { files, typed, step } = reopened(dropped);
+    const { files, step, ...unwritten } = reopened(dropped);
     // After a reload, the address still has the changes to these files. Otherwise they open as they are.
     const isAwaited = session.inputs.get(work.address.files) === undefined && step === null;
     const address = addressOfFiles(session.inputs.add(files), work.address);
     const { policies, horizon, runs, eachFailure } = address;
     const fresh = { ...HOME, files: address.files, policies, horizon, runs, eachFailure, step };
-    replaceWork(() => tab.start(isAwaited ? address : fresh, typed));
+    replaceWork(() => tab.start(isAwaited ? address : fresh, unwritten));
   };
   const reject = (error: unknown): void => onDialog({ kind: "open", error: rejectionText(error) });
   return {

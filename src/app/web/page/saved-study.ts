@@ -4,19 +4,20 @@
  */
 import { isMapping, listAt, mappingAt, textAt, valueAt } from "../../../base/units/plain-data.js";
 import type { TextFile } from "../../../kube/read/texts.js";
+import { withSheets, withUsedColumns } from "../services/sheet.js";
 import { FORM_STEPS, type FormStep } from "../study/messages.js";
 import { RejectedFiles } from "./accepted-files.js";
+import type { Address } from "./address.js";
 import { LoadFailure } from "./load-failure.js";
 import type { Study } from "./study.js";
-import type { Typed, WorkState } from "./work.js";
-import { folderAt, type Writer, withRecipeWritten, withValidValues } from "./write-study.js";
+import type { Typed, Unwritten, WorkState } from "./work.js";
+import { folderAt, studyAt, type Writer, withRecipeWritten, withValidValues } from "./write-study.js";
 
 const FOLDER = "unfinished/";
 const RECORD = `${FOLDER}typed.json`;
 
-export interface Reopened {
+export interface Reopened extends Unwritten {
   readonly files: readonly TextFile[];
-  readonly typed: Typed;
   readonly step: FormStep | null;
 }
 
@@ -24,24 +25,55 @@ export async function savedFiles(state: WorkState, study: Study, writer: Writer)
   // The sites that the form suggests are not the user's until they have gone on from there.
   if (!study.isWritten) {
     const { sources = study.recipe?.sources ?? [], sites } = state.typed;
-    return [...sources, recordOf({ step: study.step === "services" ? "services" : "sites", sites })];
+    const { files, losses } = await unfinishedSources(sources, writer);
+    return [...files, recordOf({ step: study.step === "services" ? "services" : "sites", sites, losses })];
   }
   const written = await withRecipeWritten(state, writer).catch((error: unknown) => {
     if (error instanceof LoadFailure) return state;
     throw error;
   });
-  const { address, typed } = await withValidValues(written, writer);
-  const { files } = await folderAt(address, writer);
-  if (Object.keys(typed).length === 0) return [...files];
+  const { address, typed, losses: unseen } = await withValidValues(written, writer);
+  const files = await writtenFiles(address, writer);
+  // Writing may have dropped a value, which the user has not been told yet.
+  const losses = unseen.filter((loss) => !state.losses.includes(loss));
+  if (Object.keys(typed).length + losses.length === 0) return files;
   const { sources, ...others } = typed;
-  const edited = (sources ?? []).filter((source) =>
+  const unfinished = await unfinishedSources(sources ?? [], writer);
+  const edited = unfinished.files.filter((source) =>
     files.every(({ path, text }) => path !== source.path || text !== source.text),
   );
+  const record = {
+    ...others,
+    sources: sources?.map(({ path }) => path),
+    losses: [...losses, ...unfinished.losses],
+  };
   return [
     ...files,
     ...edited.map(({ path, text }) => ({ path: FOLDER + path, text })),
-    recordOf({ step: study.step, sources: sources?.map(({ path }) => path), ...others }),
+    recordOf({ step: study.step, ...record }),
   ];
+}
+
+/** As in the download of a result, a table has only the cells that the study reads. */
+async function writtenFiles(address: Address, writer: Writer): Promise<TextFile[]> {
+  const { files } = await folderAt(address, writer);
+  const { sources = [], sites = [] } = studyAt(address, writer).study.recipe ?? {};
+  const isSource = ({ path }: TextFile): boolean => sources.some((source) => source.path === path);
+  const reduced = await writer.ask(
+    { kind: "reduceSources", files: files.filter(isSource), sites },
+    "reducedSources",
+  );
+  return [...files.filter((file) => !isSource(file)), ...reduced.files];
+}
+
+/** A table that may have errors keeps all its rows. Its unused columns can hold anything, so they are left out, and named. */
+async function unfinishedSources(sources: readonly TextFile[], { ask }: Writer) {
+  const { sheets } = await ask({ kind: "services", files: sources }, "services");
+  const losses = sheets.flatMap(({ path, header, columns }) => {
+    const unused = header.cells.filter((_, index) => columns[index] === "").map((name) => `"${name}"`);
+    return unused.length === 0 ? [] : `${path} was saved without its unused columns: ${unused.join(", ")}`;
+  });
+  return { files: withSheets(sources, sheets.map(withUsedColumns)), losses };
 }
 
 function recordOf(record: object): TextFile {
@@ -51,7 +83,7 @@ function recordOf(record: object): TextFile {
 /** Any other files are returned as they are. Throws {@link RejectedFiles}. */
 export function reopened(opened: readonly TextFile[]): Reopened {
   const file = opened.find(({ path }) => path === RECORD || path.endsWith(`/${RECORD}`));
-  if (file === undefined) return { files: opened, typed: {}, step: null };
+  if (file === undefined) return { files: opened, typed: {}, losses: [], step: null };
   // The record's paths start at the archive, which may have been unpacked into a folder.
   const root = file.path.slice(0, -RECORD.length);
   const all = opened.map(({ path, text }) => ({
@@ -86,7 +118,12 @@ export function reopened(opened: readonly TextFile[]): Reopened {
     }),
   };
   const step = FORM_STEPS.find((name) => name === textAt(record, "step")) ?? null;
-  return { files: all.filter(({ path }) => !path.startsWith(FOLDER)), typed, step };
+  return {
+    files: all.filter(({ path }) => !path.startsWith(FOLDER)),
+    typed,
+    losses: listAt(record, "losses").map(String),
+    step,
+  };
 }
 
 function dataOf({ path, text }: TextFile): unknown {

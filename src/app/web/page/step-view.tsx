@@ -56,7 +56,7 @@ export function Losses({ steps: { losses, dismissLosses } }: { readonly steps: S
   if (losses.length === 0) return null;
   const lead = (
     <>
-      The study has all your other values, fixes and edits, and Undo brings these back.{" "}
+      The study has all your other values, fixes and edits.{" "}
       <button type="button" class="link" onClick={dismissLosses}>
         Dismiss
       </button>
@@ -103,7 +103,7 @@ function Notice({ title, lead, children }: NoticeProps) {
       <p>
         <b>{title}.</b> {lead}
       </p>
-      <ul>{children}</ul>
+      <ul tabIndex={0}>{children}</ul>
     </section>
   );
 }

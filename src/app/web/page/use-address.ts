@@ -5,7 +5,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type Address, formatAddress, parseAddress } from "./address.js";
 import type { Session } from "./session.js";
-import { type Typed, Work } from "./work.js";
+import { type Unwritten, Work } from "./work.js";
 
 /** It is a new object after each navigation. */
 export interface Location {
@@ -56,8 +56,8 @@ export class Tab {
     this.#show({ work, errors: [], followsEdit });
   }
 
-  start(address: Address, typed?: Typed): void {
-    this.continue(new Work(address, typed), address);
+  start(address: Address, unwritten?: Unwritten): void {
+    this.continue(new Work(address, unwritten), address);
   }
 
   /** Returns the latest study with edits that were not downloaded. The changes of an example are all in its address. */

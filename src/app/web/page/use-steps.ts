@@ -44,8 +44,7 @@ export function useSteps(session: Session, location: Location, tab: Tab): Steps 
   const go = (step: Step): void => tab.continue(work, { ...work.address, step: stepInAddress(step) });
   const edit = (change: Typed, field: string | undefined): void => {
     wanted.current = undefined;
-    const { typed: before, uploaded = sources } = work.state;
-    work.edit({ typed: { ...before, ...change }, uploaded }, field);
+    work.edit({ typed: { ...work.state.typed, ...change } }, field);
     redraw(undefined);
   };
   return {

@@ -27,9 +27,9 @@ export interface WorkState {
   readonly typed: Typed;
   /** Names what the user had entered and the study no longer has, until they dismiss it. */
   readonly losses: readonly string[];
-  /** The sources before the user typed into a table. */
-  readonly uploaded?: readonly TextFile[];
 }
+
+export type Unwritten = Omit<WorkState, "address">;
 
 interface Revision {
   readonly state: WorkState;
@@ -46,9 +46,9 @@ export class Work {
   #field: string | undefined;
 
   /** The changes that a link brings can be undone too. */
-  constructor(address: Address, typed: Typed = {}) {
+  constructor(address: Address, { typed, losses }: Unwritten = { typed: {}, losses: [] }) {
     const revisionWith = (count: number): Revision => ({
-      state: { address: { ...address, changes: address.changes.slice(0, count) }, typed, losses: [] },
+      state: { address: { ...address, changes: address.changes.slice(0, count) }, typed, losses },
       number: 0,
     });
     this.#earlier = address.changes.map((_, count) => revisionWith(count));

@@ -24,7 +24,7 @@ export interface Writer {
 
 /** Writes the services and the sites. Throws `LoadFailure`, with the step of each error. */
 export async function withRecipeWritten(state: WorkState, writer: Writer): Promise<WorkState> {
-  const { recipe: old, isWritten } = opened(state.address, writer).study;
+  const { recipe: old, isWritten } = studyAt(state.address, writer).study;
   if (old === undefined) return state;
   const { sources = old.sources, sites: rows = siteRowsOf(old.sites), cells = [] } = state.typed;
   const recipe = { ...old, sources: sources.toSorted(byPath), sites: sitesOf(rows) };
@@ -84,14 +84,14 @@ export async function withValidValues(state: WorkState, writer: Writer): Promise
 
 /** Returns the study with all changes of the address. */
 export async function folderAt(address: Address, writer: Writer): Promise<Folder> {
-  const { input, study } = opened(address, writer);
+  const { input, study } = studyAt(address, writer);
   const { files } = await writer.ask(await changedStudy(input, study, address, writer.ask), "changed");
   return { id: "", path: study.path, files };
 }
 
 /** Returns the study as it is, and as its table and its sites give it. */
-export async function comparedStudy(address: Address, writer: Writer) {
-  const { input, study } = opened(address, writer);
+async function comparedStudy(address: Address, writer: Writer) {
+  const { input, study } = studyAt(address, writer);
   const { path, files } = await folderAt(address, writer);
   const generated = study.recipe && (await generatedFrom(input, study.recipe, writer.ask)).files;
   return { path, files, generated };
@@ -125,7 +125,7 @@ async function revisedAddress(
   writer: Writer,
 ): Promise<Pick<WorkState, "address" | "losses">> {
   const { inputs, ask } = writer;
-  const old = present(opened(address, writer).study.recipe, "only a generated study is generated again");
+  const old = present(studyAt(address, writer).study.recipe, "only a generated study is generated again");
   const { step, policies, horizon, runs, eachFailure } = address;
   const settings = { ...HOME, step, policies, horizon, runs, eachFailure };
   if (old.out === undefined && address.changes.length === 0) {
@@ -155,7 +155,7 @@ function withPatch(address: Address, source: "values" | "table", diff: string): 
   return { ...address, ...NO_SELECTION, changes };
 }
 
-function opened(address: Address, { inputs }: Writer) {
+export function studyAt(address: Address, { inputs }: Writer) {
   const input = present(inputs.get(address.files), "a study has files");
   const study: Study = present(studyOf(input, address), "the address shows a study");
   return { input, study };

@@ -3,6 +3,7 @@
  * then reads that text like any other file. A row that was not edited keeps its own text, and so does a whole table.
  */
 import { asTextCell } from "../../../base/csv-text.js";
+import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { ColumnName } from "../../../scenario/init/table/columns.js";
 
@@ -152,6 +153,19 @@ export function withNewColumn(sheet: Sheet, text: string, column: ColumnName): S
     rows: sheet.rows.map(widened),
     columns: [...sheet.columns, column],
   };
+}
+
+/** Leaves out the title and the unused columns. A cell beyond the last column is an error, so a mark stays in its place. */
+export function withUsedColumns(sheet: Sheet): Sheet {
+  const { columns } = sheet;
+  const reduced = (row: SheetRow): SheetRow => {
+    const cells = row.cells.flatMap((cell, index) => {
+      if (index >= columns.length) return cell && "?";
+      return columns[index] === "" ? [] : cell;
+    });
+    return isDeepEqual(cells, row.cells) ? row : { id: row.id, cells };
+  };
+  return { ...sheet, above: [], header: reduced(sheet.header), rows: sheet.rows.map(reduced) };
 }
 
 export function areSameFiles(a: readonly TextFile[], b: readonly TextFile[]): boolean {
