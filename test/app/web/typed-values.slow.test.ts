@@ -79,7 +79,8 @@ class User {
   async type(form: Form, index: number, isValid: boolean): Promise<void> {
     await this.reach(form);
     const { selector, suffix } = FIELDS[form];
-    const fields = await this.#fields(selector);
+    await this.#unfold();
+    const fields = await this.#page.locator("#step").locator(selector).filter({ visible: true }).all();
     const field = fields[index % fields.length];
     this.#typed.delete((await field?.inputValue()) ?? "");
     const text = `${++this.#number}${suffix}${isValid ? "" : INVALID}`;
@@ -132,9 +133,7 @@ class User {
     );
     if ((await this.#page.locator("#step").count()) === 0) return;
     const step = await currentStep(this.#page);
-    const shown = await this.#page.evaluate<string[]>(
-      '[...document.querySelectorAll("#step input")].map(({ value }) => value)',
-    );
+    const shown = await this.#texts();
     const named = (await this.#page.locator("[aria-label='Not carried over'] li").allInnerTexts()).join("\n");
     for (const [text, form] of this.#typed) {
       const isNamed = named.includes(text);
@@ -146,20 +145,23 @@ class User {
   }
 
   async #correct(): Promise<void> {
-    for (const field of await this.#fields("input")) {
-      const text = await field.inputValue();
+    for (const [index, text] of (await this.#texts()).entries()) {
       const form = this.#typed.get(text);
       if (form === undefined || !text.endsWith(INVALID)) continue;
       this.#typed.delete(text);
       this.#typed.set(text.replace(INVALID, ""), form);
-      await field.fill(text.replace(INVALID, ""));
+      await this.#unfold();
+      await this.#page.locator("#step input").nth(index).fill(text.replace(INVALID, ""));
     }
   }
 
-  async #fields(selector: string) {
+  #texts(): Promise<string[]> {
+    return this.#page.evaluate('[...document.querySelectorAll("#step input")].map(({ value }) => value)');
+  }
+
+  async #unfold(): Promise<void> {
     await this.#page.evaluate(
       'for (const fold of document.querySelectorAll("#step details")) fold.open = true',
     );
-    return this.#page.locator("#step").locator(selector).filter({ visible: true }).all();
   }
 }

@@ -103,7 +103,7 @@ function Notice({ title, lead, children }: NoticeProps) {
       <p>
         <b>{title}.</b> {lead}
       </p>
-      <ul tabIndex={0}>{children}</ul>
+      <ul>{children}</ul>
     </section>
   );
 }
