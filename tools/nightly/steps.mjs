@@ -87,6 +87,7 @@ export function nightlySteps(seed) {
     "yearly-availability": tests({ SEATRIAL_CASES: "16" }, "outages/yearly-long-runs.slow"),
     "warm-up": tests({ SEATRIAL_CASES: "600", SEATRIAL_SEED: seed }, "cluster/warm-up.slow"),
     "computed-commits": tests({ SEATRIAL_CASES: "12", SEATRIAL_SEED: seed }, "cluster/computed-commits.slow"),
+    "typed-values": tests({ SEATRIAL_CASES: "80", SEATRIAL_SEED: seed }, "app/web/typed-values.slow"),
     "selected-nodes": tests({ SEATRIAL_CASES: "30", SEATRIAL_SEED: seed }, "outages/selected-machines.slow"),
     ...laws(1, [
       "laws/calibrated-drill",

@@ -107,6 +107,7 @@ function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
     case "run":
       return runFolder(request, options);
     case "findStudy":
+    case "findRead":
     case "applyChanges":
     case "carryOver":
     case "takeBack":

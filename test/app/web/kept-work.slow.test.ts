@@ -1,4 +1,5 @@
 /** Does in a real browser what could lose the work on a study. The tests continue each other. */
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -70,14 +71,24 @@ describe.skipIf(NO_BROWSER)("the work on a study", { timeout: 600_000 }, () => {
     expect([await currentStep(page), await cell("replicas").inputValue()]).toEqual(["Services", "many"]);
   });
 
-  it("is downloaded without the unused columns of its table, whether the study is written or not", async () => {
+  it("is downloaded without unused columns and files, whether the study is written or not", async () => {
     const table = written("secret.csv", "name,replicas,cpu,memory,login\nweb,2,1,1Gi,hunter2\n");
     await dropFile(page, table);
     await saveFiles(page, "Download", workspace, "unwritten");
-    for (const name of ["Continue", "Continue"]) await press(page, name);
+    await press(page, "Continue");
+    await button(page, "Remove").click();
+    await field("centres").fill("north");
+    await press(page, "Continue");
     await saveFiles(page, "Download", workspace, "written");
     for (const folder of ["unwritten", "written"])
       expect(workspace.read(`${folder}/secret.csv`)).toBe("name,replicas,cpu,memory\nweb,2,1,1Gi\n");
+    workspace.write("written/passwords.yaml", "login: hunter2\n");
+    await reopen(join(workspace.folder, "written"));
+    await press(page, "Sites");
+    await saveFiles(page, "Download", workspace, "again");
+    expect(readdirSync(join(workspace.folder, "again/written"))).toEqual(
+      readdirSync(join(workspace.folder, "written")).filter((name) => name !== "passwords.yaml"),
+    );
     await reopen(join(workspace.folder, "unwritten"));
     expect(await page.innerText(".step-notice li")).toContain("login");
     await reopen(join(workspace.folder, "begun"));

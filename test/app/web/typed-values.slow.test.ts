@@ -37,7 +37,7 @@ const action = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("upload"), table: fc.nat(TABLES.length - 1) }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("reopen") }) },
 );
-const ACTIONS = await fc.sample(action, { numRuns: 30 });
+const ACTIONS = await fc.sample(action, { numRuns: Number(process.env.SEATRIAL_CASES ?? 30) });
 
 describe.skipIf(NO_BROWSER)("what is typed into a study", { timeout: 900_000 }, () => {
   const open = useBrowser();

@@ -8,12 +8,14 @@ import { withSheets, withUsedColumns } from "../services/sheet.js";
 import { FORM_STEPS, type FormStep } from "../study/messages.js";
 import { RejectedFiles } from "./accepted-files.js";
 import type { Address } from "./address.js";
+import { scenarioFiles } from "./input-kind.js";
 import { LoadFailure } from "./load-failure.js";
 import type { Study } from "./study.js";
 import type { Typed, Unwritten, WorkState } from "./work.js";
 import { folderAt, studyAt, type Writer, withRecipeWritten, withValidValues } from "./write-study.js";
 
 const FOLDER = "unfinished/";
+const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;
 const RECORD = `${FOLDER}typed.json`;
 
 export interface Reopened extends Unwritten {
@@ -44,7 +46,7 @@ export async function savedFiles(state: WorkState, study: Study, writer: Writer)
   );
   const record = {
     ...others,
-    sources: sources?.map(({ path }) => path),
+    sources: sources && unfinished.files.map(({ path }) => path),
     losses: [...losses, ...unfinished.losses],
   };
   return [
@@ -54,16 +56,18 @@ export async function savedFiles(state: WorkState, study: Study, writer: Writer)
   ];
 }
 
-/** As in the download of a result, a table has only the cells that the study reads. */
+/** As in the download of a result, only the files and the cells that the study reads are passed on. */
 async function writtenFiles(address: Address, writer: Writer): Promise<TextFile[]> {
-  const { files } = await folderAt(address, writer);
+  const folder = await folderAt(address, writer);
+  const { paths } = await writer.ask({ kind: "findRead", ...folder }, "foundRead");
+  const needed = [...paths, ...scenarioFiles(folder.files)];
   const { sources = [], sites = [] } = studyAt(address, writer).study.recipe ?? {};
   const isSource = ({ path }: TextFile): boolean => sources.some((source) => source.path === path);
   const reduced = await writer.ask(
-    { kind: "reduceSources", files: files.filter(isSource), sites },
+    { kind: "reduceSources", files: folder.files.filter(isSource), sites },
     "reducedSources",
   );
-  return [...files.filter((file) => !isSource(file)), ...reduced.files];
+  return [...folder.files.filter((file) => needed.includes(file.path) && !isSource(file)), ...reduced.files];
 }
 
 /** A table that may have errors keeps all its rows. Its unused columns can hold anything, so they are left out, and named. */
@@ -73,7 +77,11 @@ async function unfinishedSources(sources: readonly TextFile[], { ask }: Writer) 
     const unused = header.cells.filter((_, index) => columns[index] === "").map((name) => `"${name}"`);
     return unused.length === 0 ? [] : `${path} was saved without its unused columns: ${unused.join(", ")}`;
   });
-  return { files: withSheets(sources, sheets.map(withUsedColumns)), losses };
+  // A folder of manifests can have spreadsheets that are no tables of services.
+  const used = sources.filter(
+    ({ path }) => MANIFEST_FILE.test(path) || sheets.some((sheet) => sheet.path === path),
+  );
+  return { files: withSheets(used, sheets.map(withUsedColumns)), losses };
 }
 
 function recordOf(record: object): TextFile {

@@ -1,11 +1,22 @@
 /** Answers the requests of the frame of a study. */
 
+import { BadInput } from "../../../experiments/input/bad-input.js";
 import { textDiff } from "../../../remedies/patch/unified-diff.js";
 import { changedFolder } from "../changed-scenario.js";
 import { openFolder } from "../experiment.js";
 import type { RunChoice } from "../messages.js";
+import { normalize } from "../shims/path.js";
 import { carryOver } from "./carry-over.js";
-import type { ApplyChanges, Changed, StudyReply, StudyRequest, TakeBack, TakenBack } from "./messages.js";
+import type {
+  ApplyChanges,
+  Changed,
+  FindRead,
+  FoundRead,
+  StudyReply,
+  StudyRequest,
+  TakeBack,
+  TakenBack,
+} from "./messages.js";
 import { overriddenRows, withTableCells } from "./overridden-rows.js";
 import { findStudy } from "./stored-study.js";
 import { withoutFixes } from "./take-back.js";
@@ -24,12 +35,25 @@ export function answerStudy(request: StudyRequest): StudyReply | Promise<StudyRe
   switch (request.kind) {
     case "findStudy":
       return findStudy(request);
+    case "findRead":
+      return findRead(request);
     case "applyChanges":
       return applyChanges(request);
     case "carryOver":
       return carryOver(request);
     case "takeBack":
       return takeBack(request);
+  }
+}
+
+/** An invalid scenario may need any of the files once it is corrected. */
+async function findRead({ files, path }: FindRead): Promise<FoundRead> {
+  try {
+    const { source } = await openFolder({ id: "", path, files }, AS_WRITTEN);
+    return { kind: "foundRead", paths: source.files.map((file) => normalize(file)) };
+  } catch (error) {
+    if (!(error instanceof BadInput)) throw error;
+    return { kind: "foundRead", paths: files.map((file) => file.path) };
   }
 }
 

@@ -6,8 +6,8 @@ import type { Change } from "../changes.js";
 export const FORM_STEPS = ["services", "sites", "values"] as const;
 export type FormStep = (typeof FORM_STEPS)[number];
 
-export type StudyRequest = FindStudy | ApplyChanges | CarryOver | TakeBack;
-export type StudyReply = FoundStudy | Changed | Carried | TakenBack;
+export type StudyRequest = FindStudy | FindRead | ApplyChanges | CarryOver | TakeBack;
+export type StudyReply = FoundStudy | FoundRead | Changed | Carried | TakenBack;
 
 /** Asks which steps of a study the user's own scenario has. */
 export interface FindStudy {
@@ -44,6 +44,18 @@ export interface ApplyChanges {
   readonly validates?: string;
   /** The study as its table gives it. */
   readonly generated?: readonly TextFile[];
+}
+
+/** Asks which of the files a scenario reads. */
+export interface FindRead {
+  readonly kind: "findRead";
+  readonly files: readonly TextFile[];
+  readonly path: string;
+}
+
+export interface FoundRead {
+  readonly kind: "foundRead";
+  readonly paths: readonly string[];
 }
 
 export interface Changed {
