@@ -105,6 +105,26 @@ describe("the second answer of a plan", () => {
     },
   );
 
+  it.skipIf(!isOnPath("helm"))("patches the values file that decides, and not the later ones", async () => {
+    const template = stringify(
+      workloadOf("api", 8, { affinity: "<affinity>", topologySpreadConstraints: "<spread>" }),
+    );
+    workspace.write("api/Chart.yaml", "apiVersion: v2\nname: api\nversion: 1.0.0\n");
+    workspace.write("api/values.yaml", "affinity: {}\nspread: []\n");
+    workspace.write("api/templates/api.yaml", template.replace(/<(\w+)>/g, "{{ toJson .Values.$1 }}"));
+    const values = [
+      workspace.write("prod/values.yaml", stringify({ affinity, spread: [] })),
+      workspace.write("prod/images.yaml", "tag: a\n"),
+      workspace.write("prod/secrets.yaml", 'pin: "ENC[AES256_GCM,data:AA==,type:str]"\nsops: {mac: x}\n'),
+    ];
+    const { out, plan } = inputOf([], THREE_ZONES, { workload: { manifests: [{ chart: "api", values }] } });
+    const { report } = await plan(...LOSS);
+    expect(report.withChanges?.byHand).toEqual([]);
+    expect(workspace.read(`${out}/fixes.patch`).match(/^\+\+\+ .*/gm)).toEqual(["+++ b/prod/values.yaml"]);
+    execFileSync("git", ["apply", "--unidiff-zero", `${out}/fixes.patch`], { cwd: workspace.folder });
+    expect((await plan(...LOSS)).report.withChanges).toBeUndefined();
+  });
+
   it("changes two workloads if either alone saves nothing", async () => {
     const { report } = await inputOf([
       sizedWorkload("web", 12, 1),

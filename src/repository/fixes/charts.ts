@@ -81,6 +81,13 @@ function takesNewValues(layer: Layer, { files }: TraceContext): boolean {
   return layer.type === "file" && !layer.isDefault && files.whyHidden(layer.file) === undefined;
 }
 
+/** Whether releases without the `later` layer may have the file too. Its name decides, unless a search has found none. */
+function mayServeOthers(file: string, later: Layer, { files, soleValues = [] }: TraceContext): boolean {
+  if (later.type !== "file") return isBaseOf(file, undefined);
+  const isSole = [file, later.file].every((path) => soleValues.includes(files.canonical(path)));
+  return !isSole && isBaseOf(file, later.file);
+}
+
 /** The value is not written to the `excluded` layers. */
 function traceValue(
   assignment: Assignment,
@@ -109,9 +116,7 @@ function traceValue(
     (layer.isDefault === true
       ? !context.files.isChecked(layer.file) || (own.some(isInUse) && context.readersOf(layer.file) < 2)
       : !context.files.isChecked(layer.file) &&
-        own
-          .filter(isInUse)
-          .some((later) => isBaseOf(layer.file, later.type === "file" ? later.file : undefined)));
+        own.filter(isInUse).some((later) => mayServeOthers(layer.file, later, context)));
   const first = decider ?? (own.some(isInUse) ? undefined : layers.find(({ isDefault }) => isDefault));
   const order = [
     ...(first === undefined || (isShared(first) && own.length > 0) ? [] : [first]),

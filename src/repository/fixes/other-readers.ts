@@ -1,8 +1,8 @@
 /**
  * Finds the files of a scenario's source that also serve environments which the scenario does not simulate.
  *
- * The writer edits no base of a source that the user names, nor a values file that is named like one. Three cases are left, which only a search
- * of the repository shows:
+ * The writer edits no base of a source that the user names, nor a values file that is named like one, unless the search
+ * finds no other values of the chart. Three cases are left, which only a search of the repository shows:
  * - Production has only a values.yaml, on which values-staging.yaml or an umbrella chart builds.
  * - The kustomization that the scenario names is itself the base of another environment.
  * - Flux or Argo CD also uses the file for another cluster or stage.
@@ -21,7 +21,7 @@ import {
 } from "../deployments.js";
 import { valuesFilesIn, valuesFilesOf } from "../discovery/chart-roots.js";
 import { environmentOfPath, isSameEnvironment } from "../discovery/names.js";
-import type { Scan } from "../discovery/scan.js";
+import type { FoundFolder, Scan } from "../discovery/scan.js";
 import { parentChartsOf, scanForScenario } from "../discovery/scenario-search.js";
 import { valuesLayers } from "../discovery/values-layers.js";
 import { isSamePath } from "../discovery/walk.js";
@@ -32,17 +32,30 @@ import { lineageOf, rootOf } from "./verify.js";
 
 type Reading = readonly [file: string, reader: string];
 
-/** Returns each such file with one of its readers. `all` are the sources of the scenario. */
+export interface OtherReaders {
+  /** Each such file, with one of its readers. */
+  readonly readings: readonly Reading[];
+  /** The values files of the chart, if the source has them all. No other environment can then build on one of them. */
+  readonly soleValues: readonly string[];
+}
+
+/** `all` are the sources of the scenario. */
 export async function otherReadersOf(
   { given: { source }, repository: { checkout } }: ScenarioSource,
   all: readonly ScenarioSource[],
-): Promise<Map<string, string>> {
+): Promise<OtherReaders> {
   const scanned = scanForScenario([checkout.root], checkout.from);
-  return new Map([
-    ...readingsOfValues(source, all, scanned, checkout),
-    ...(source.kind === "kustomization" ? readingsOfOverlays(all, scanned, checkout) : []),
-    ...(await readingsOfDeployers(all, scanned, checkout)),
-  ]);
+  const chart = foundChartOf(source, scanned);
+  const values = chart ? valuesFilesOf(chart, scanned, checkout.from) : [];
+  const isListed = (file: string): boolean => valuesFilesIn(source).some((other) => isSamePath(file, other));
+  return {
+    readings: [
+      ...readingsOfValues(source, values, all, scanned, checkout),
+      ...(source.kind === "kustomization" ? readingsOfOverlays(all, scanned, checkout) : []),
+      ...(await readingsOfDeployers(all, scanned, checkout)),
+    ],
+    soleValues: values.every(isListed) ? values : [],
+  };
 }
 
 /** Returns the values.yaml of a chart in the repository. */
@@ -52,8 +65,15 @@ export function defaultsOf(source: Source): string | undefined {
     : undefined;
 }
 
+function foundChartOf(source: Source, scanned: Scan): FoundFolder | undefined {
+  const defaults = defaultsOf(source);
+  if (defaults === undefined) return undefined;
+  return scanned.charts.find((found) => isSamePath(found.folder, posix.dirname(defaults)));
+}
+
 function readingsOfValues(
   source: Source,
+  files: readonly string[],
   all: readonly ScenarioSource[],
   scanned: Scan,
   checkout: Checkout,
@@ -61,8 +81,7 @@ function readingsOfValues(
   const defaults = defaultsOf(source);
   if (defaults === undefined) return [];
   const folder = posix.dirname(defaults);
-  const chart = scanned.charts.find((found) => isSamePath(found.folder, folder));
-  const files = chart ? valuesFilesOf(chart, scanned, checkout.from) : [];
+  const chart = foundChartOf(source, scanned);
   const used = all.flatMap(({ given }) => valuesFilesIn(given.source));
   const isUnused = (file: string): boolean => !used.some((other) => isSamePath(file, other));
   const readersOfDefaults = [...parentChartsOf(folder, scanned, checkout), ...files.filter(isUnused)];

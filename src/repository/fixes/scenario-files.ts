@@ -24,7 +24,7 @@ import { type ScenarioSource, scenarioSources } from "../scenario-sources.js";
 import type { EditedTexts, Environment, Source } from "../types.js";
 import { identityOf, withDeepValue } from "./data.js";
 import { type Need, type Origin, type Route, together, type Write } from "./origins.js";
-import { defaultsOf, otherReadersOf } from "./other-readers.js";
+import { defaultsOf, type OtherReaders, otherReadersOf } from "./other-readers.js";
 import { type PlacedWrites, place, type Wish } from "./placement.js";
 import type { Share } from "./scenario-shares.js";
 import type { Edited, SourceFiles } from "./source-files.js";
@@ -149,7 +149,7 @@ export class EditableSource {
   /** The paths of the entries that name this source. Several clusters can have the same one. */
   readonly #entries: readonly YamlPath[];
   readonly #environments: readonly Environment[];
-  readonly #otherReaders: () => Promise<ReadonlyMap<string, string>>;
+  readonly #otherReaders: () => Promise<OtherReaders>;
 
   constructor(source: ScenarioSource, all: readonly ScenarioSource[], original: EditedFiles) {
     const { given, repository, releases } = source;
@@ -167,10 +167,7 @@ export class EditableSource {
     this.#environments = repository.environments.filter((environment) =>
       environment.releases.some((release) => releases.includes(release)),
     );
-    const readers = remembered(async () => {
-      const found = [...(await otherReadersOf(source, all))];
-      return new Map(found.map(([file, reader]) => [this.#canonical(file), reader]));
-    });
+    const readers = remembered(() => otherReadersOf(source, all));
     this.#otherReaders = () => readers(undefined);
     this.verify = verifier({ ...repository, renderEdited: (texts) => this.#renderEdited(texts) });
   }
@@ -217,6 +214,10 @@ export class EditableSource {
     const lineage = [
       ...new Set(repository.environments.flatMap(({ releases }) => releases.flatMap(lineageOf))),
     ];
+    const { readings, soleValues } = this.files
+      ? await this.#otherReaders()
+      : { readings: [], soleValues: [] };
+    const otherReaders = new Map(readings.map(([file, reader]) => [this.#canonical(file), reader]));
     const origins =
       this.files &&
       (await trace(needs, {
@@ -224,9 +225,9 @@ export class EditableSource {
         render: repository.render,
         releaseOf: (document) => lineage.find(({ documents }) => documents.includes(document)),
         readersOf: (file) => lineage.filter(({ files }) => files.has(file)).length,
+        soleValues: soleValues.map((file) => this.#canonical(file)),
         originInScenario: ({ path, value }) => this.#originInSet(path.slice(path.indexOf("set") + 1), value),
       }));
-    const otherReaders = origins ? await this.#otherReaders() : new Map<string, string>();
     const originOf = (need: Need): Origin => {
       const origin = origins?.get(need);
       if (origin !== undefined) return this.#withPrivateRoutes(origin, otherReaders);

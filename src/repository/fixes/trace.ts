@@ -14,6 +14,8 @@ export interface TraceContext {
   releaseOf(document: YamlDocument): Release | undefined;
   /** The number of releases that a file is part of. */
   readersOf(file: string): number;
+  /** All values files of the chart, if a search of the repository has found none that the release lacks. */
+  readonly soleValues?: readonly string[];
   /** For the `set` of a scenario. That of seatrial.yaml is not edited. */
   originInScenario?(need: Need): Origin;
 }

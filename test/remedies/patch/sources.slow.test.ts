@@ -145,6 +145,18 @@ describe.skipIf(!isOnPath("helm"))("the patch for a chart", () => {
     expect((await fix(base, replicas(2))).byHand).toEqual([expect.stringContaining("values-staging.yaml")]);
   });
 
+  it("edits the base that decides a value, unless another stage builds on it", async () => {
+    const layered = (files: Readonly<Record<string, string>>): Project =>
+      chart("{ chart: web, values: [deploy/values.yaml, deploy/values-prod.yaml] }", {
+        "deploy/values.yaml": "replicaCount: 1\n",
+        "deploy/values-prod.yaml": "image: {tag: stable}\n",
+        ...files,
+      });
+    expect((await fix(layered({}), replicas(2))).files).toEqual(["deploy/values.yaml"]);
+    const shared = layered({ "deploy/values-dev.yaml": "image: {tag: next}\n" });
+    expect((await fix(shared, replicas(2))).files).toEqual(["deploy/values-prod.yaml"]);
+  });
+
   it("leaves it alone if a deployer builds on it, and then states that the set must be deployed", async () => {
     const asSimulated = chart("{ chart: web }", { "argocd/web.yaml": application("web", "web") });
     expect((await fix(asSimulated, replicas(2))).files).toEqual(["web/values.yaml"]);
