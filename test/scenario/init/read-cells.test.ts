@@ -32,6 +32,18 @@ function studyOf(text: string) {
 
 it.each([
   ["an unused column", `${HEADER},Password\nweb,2,1,1Gi,s3cret\n`, `${HEADER}\nweb,2,1,1Gi\n`, 0],
+  [
+    "an address that names a store",
+    `${HEADER},Connection\nweb,2,1,1Gi,postgres://app:s3cret@db/shop\n`,
+    `${HEADER}\nweb,2,1,1Gi\n`,
+    0,
+  ],
+  [
+    "a login that names a store",
+    `${HEADER},Login\nweb,2,1,1Gi,postgres / s3cret\n`,
+    `${HEADER}\nweb,2,1,1Gi\n`,
+    0,
+  ],
   ["a title and a note", `By s3cret\n${HEADER}\nweb,2,1,1Gi\nNote: s3cret\n`, `${HEADER}\nweb,2,1,1Gi\n`, 0],
   [
     "another environment",

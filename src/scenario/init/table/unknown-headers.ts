@@ -5,16 +5,19 @@
 import { spellingOf } from "../name.js";
 import { storeIn } from "./databases.js";
 
-/** The headers of what a service uses, of remarks, and of the people in charge, such as the "Database team". */
+/** The headers of what a service uses, of remarks, of the people in charge, such as the "Database team", and of logins. */
 const ABOUT_OTHERS = new RegExp(
   [
     "middleware|d[eé]pend|abhängig|\\buse[sd]\\b|requires|backend|upstream|downstream|stor(?:e|age)|persist|cache|broker|messaging|backup|source",
     "中间件|中間件|ミドルウェア|依[赖賴存]|存储|缓存|备份",
     "note|notiz|\\bnotas?\\b|comm?ent|kommentar|remar[kq]|bemerk|descri|beschreib|observa|purpose|备注|備[考註]|说明|説明|描述|用途|примечан|описан",
     "team|owner|group|support|contact|department|verantwort|respons|[eé]quip[eo]|团队|负责|部门|担当",
+    "passw|pwd|\\bpw\\b|credential|secret|login|\\buser|account|kennwort|密[码碼]|[账帐]号",
   ].join("|"),
   "i",
 );
+/** A URL or a connection string says what its row uses, and often has a password. */
+const ADDRESS = /:\/\/|\w[@=]\w/;
 /** A longer cell is a remark. "Microsoft SQL Server 2019 Enterprise Edition" still fits. */
 const PRODUCT_WORDS_MAX = 6;
 
@@ -29,7 +32,8 @@ export function hasTechnologies(header: string, cells: readonly string[], names:
   const isCall = stores.some(({ cell, own }) =>
     itemsOf(cell).some((item) => item !== own && known.has(item)),
   );
-  return stores.length > 0 && !isRemark && !isCall;
+  const isAddress = stores.some(({ cell }) => ADDRESS.test(cell));
+  return stores.length > 0 && !isRemark && !isCall && !isAddress;
 }
 
 /** Earlier releases ignored these headers, so such a column counts only if it cannot make the table invalid. */
