@@ -154,6 +154,8 @@ export interface RunResult {
   readonly report: ReportData;
   /** The files that were read or changed, with the changes applied. */
   readonly folder: Folder;
+  /** Its price sheets as they are saved, with only what is read. */
+  readonly savedPrices: readonly TextFile[];
   /** Whether the standard failures ran instead of the file's own. */
   readonly isEachFailure: boolean;
   /** The command that gives the same results. */

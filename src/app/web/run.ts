@@ -21,6 +21,7 @@ import { foundFixesOf } from "./fixes/found.js";
 import type { EngineOptions, RunRequest, RunResult } from "./messages.js";
 import { isOutageStudy } from "./outage-study.js";
 import { replayOf } from "./replay.js";
+import { savedPrices } from "./saved-prices.js";
 import { setUserFiles } from "./shims/user-files.js";
 
 export async function runFolder(request: RunRequest, options: EngineOptions): Promise<RunResult> {
@@ -40,6 +41,7 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
     kind: "ran",
     report,
     folder,
+    savedPrices: savedPrices(folder.files),
     isEachFailure,
     command: commandOf(details.kind, files, choice),
     warnings,

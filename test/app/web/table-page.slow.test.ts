@@ -80,12 +80,14 @@ describe.skipIf(NO_BROWSER)("a spreadsheet on the web page", { timeout: 120_000 
     const topology = { prices: "prices.xlsx", sites: [{ name: "metro", centres }] };
     const scenario = writeScenario(workspace, {}, [workloadOf("web", 1)], { topology });
     const prices = join(workspace.folder, "prices.xlsx");
-    writeFileSync(prices, zipped(workbookParts([{ name: "Prices", rows }])));
+    const withAccounts = rows.map((cells, index) => [...cells, index === 0 ? "Account" : "s3cret"]);
+    writeFileSync(prices, zipped(workbookParts([{ name: "Prices", rows: withAccounts }])));
     await chooseFiles([scenario, prices]);
     await press(page, "Discard it");
     await saveFiles(page, "Download", workspace, "saved");
     const { sheets } = await readXlsx(readFileSync(join(workspace.folder, "saved/prices.xlsx")));
-    expect(sheets[0]?.rows.slice(0, 2)).toEqual(rows);
+    expect(sheets[0]?.rows.slice(0, 2).map((cells) => cells.slice(0, 2))).toEqual(rows);
+    expect(sheets[0]?.rows.flat()).not.toContain("s3cret");
     await runShownCommand(page, workspace, "saved");
   });
 

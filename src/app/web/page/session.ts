@@ -202,7 +202,10 @@ export class Session {
 }
 
 export function filesOf({ result, alternatives = [], sources = [] }: ExperimentView): TextFile[] {
-  return [...result.folder.files, ...alternatives, ...sources];
+  const read = result.folder.files.map(
+    (file) => result.savedPrices.find(({ path }) => path === file.path) ?? file,
+  );
+  return [...read, ...alternatives, ...sources];
 }
 
 export function trialOf(view: View): OpenedFinding | undefined {

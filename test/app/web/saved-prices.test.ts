@@ -1,0 +1,32 @@
+import { writeXlsx } from "hucre/xlsx";
+import { expect, it } from "vitest";
+import { savedPrices } from "../../../src/app/web/saved-prices.js";
+import { decodeText } from "../../../src/base/units/text.js";
+
+const scenario = (prices: string) => ({
+  path: "shop/scenario.yaml",
+  text: `spec: { topology: { prices: ${prices} } }\n`,
+});
+
+it("saves the prices, their period and those of a commitment, and no other cell", () => {
+  const header = "type,price,unit,reserved,Account\n";
+  const text = `Ask Kim\n${header}m5.large,70,month,45,s3cret\n`;
+  const files = [scenario("../prices.csv"), { path: "prices.csv", text }, { path: "trace.csv", text }];
+  const [saved, ...others] = savedPrices(files);
+  expect(others).toEqual([]);
+  expect(saved?.path).toBe("prices.csv");
+  expect(saved?.text.trim()).toBe(`${header}m5.large,70,month,45,`);
+});
+
+it("saves no other sheet of a workbook", async () => {
+  const rows = [
+    ["type", "price"],
+    ["m5.large", 0.1],
+  ];
+  const sheets = [
+    { name: "Logins", rows: [["s3cret"]] },
+    { name: "Prices", rows },
+  ];
+  const workbook = { path: "shop/prices.xlsx", text: decodeText(await writeXlsx({ sheets })) };
+  expect(savedPrices([scenario("prices.xlsx"), workbook])[0]?.text.trim()).toBe("type,price\nm5.large,0.1");
+});
