@@ -16,6 +16,7 @@ import { monthlyRise } from "../../remedies/improvements/cost.js";
 import type { SolutionChange } from "../../remedies/improvements/types.js";
 import { type FixPatch, fixPatch } from "../../remedies/patch/fix-files.js";
 import { withSameWork } from "../../remedies/patch/same-work.js";
+import { shownPatch } from "../../remedies/patch/unified-diff.js";
 import { asRendered, sourcePatchOf } from "../../repository/fixes/scenario-writer.js";
 
 export interface ListedChanges {
@@ -91,7 +92,7 @@ async function withOwnPatch(
   return {
     ...change,
     ...(restatesLoad && { restatesLoad, edits: [...change.edits, ...restated] }),
-    ...(patch && { patch: patch.patch }),
+    ...(patch && { patch: shownPatch(patch.patch) }),
     ...(needs.length > 0 && { needs }),
   };
 }

@@ -115,7 +115,7 @@ export interface SolutionChange {
   readonly without?: ResultWithoutChange;
   /** Its share of the solution's `price`. It is null if it adds machines that have no price. Only a solution's changes have it. */
   readonly price?: number | null;
-  /** The patch of only this change and those that it `needs`. It is absent unless that patch has all their edits. */
+  /** The patch of only this change and those that it `needs`, without the user's comments. It is absent unless that patch has all their edits. */
   readonly patch?: string;
   /** The indices of the other changes without which it cannot be written. */
   readonly needs?: readonly number[];

@@ -5,6 +5,7 @@
 import { applyPatch, createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY, parsePatch } from "diff";
 import { present } from "../../base/assert.js";
 import { decodeText } from "../../base/units/text.js";
+import { COMMENT } from "../../kube/read/reduce/unread-text.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { PrivateLines } from "../manifests/credentials.js";
 import type { EditedFile } from "../manifests/in-place.js";
@@ -173,6 +174,19 @@ function headerName(path: string): string {
     : path.includes(" ")
       ? `${path}\t`
       : path;
+}
+
+/**
+ * Only Git needs the user's comment on a changed line, so a patch that is shown has `# …` in its place. The comments that a
+ * fix adds are on no removed line, and stay.
+ */
+export function shownPatch(patch: string): string {
+  const lines = patch.split("\n");
+  const commentsOf = (line: string): string[] => line.slice(1).match(COMMENT) ?? [];
+  const written = new Set(lines.filter((line) => line.startsWith("-")).flatMap(commentsOf));
+  const masked = (text: string): string =>
+    text.replace(COMMENT, (comment) => (written.has(comment) ? "# …" : comment));
+  return lines.map((line) => line.charAt(0) + masked(line.slice(1))).join("\n");
 }
 
 /** Returns the shortest diff that {@link patchedFiles} applies, or "" if the texts are equal. */

@@ -115,6 +115,9 @@ stringData: { pin: "${NUMERIC_MARKER}" }
       "web",
       "1",
       "env: [{ name: API_URL, valueFrom: { secretKeyRef: { name: web, key: url } } }]",
+    ).replace(
+      "      containers:",
+      `      initContainers: [{ name: wait, image: db, command: [sh, -c, "mysql -uroot -p${MARKER} -h api"] }]\n$&`,
     );
     space.write(
       "in/app.yaml",
@@ -149,11 +152,13 @@ stringData: { pin: "${NUMERIC_MARKER}" }
     expect(leaks()).toEqual([]);
   });
 
-  it("in the patch of a manifest", async () => {
-    space.write("in/app.yaml", commented(WEB, seed));
+  it("in the fixes of a manifest, except for the changed line in the patch", async () => {
+    space.write("in/app.yaml", commented(WEB, seed).replace("replicas: 1", `$& # ask ${MARKER}`));
     space.write("in/scenario.yaml", commented(scenario("app.yaml"), seed));
     await run(`run in/scenario.yaml ${FIXES}`, 1);
-    expect(space.read("out/fixes.patch")).toContain("+  replicas: 2");
+    const changed = `-  replicas: 1 # ask ${MARKER}\n+  replicas: 2 # ask ${MARKER}\n`;
+    expect(space.read("out/fixes.patch")).toContain(changed);
+    space.write("out/fixes.patch", space.read("out/fixes.patch").replace(changed, ""));
     expect(leaks()).toEqual([]);
   });
 

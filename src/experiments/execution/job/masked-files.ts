@@ -38,8 +38,11 @@ interface Passage extends TextSpan {
   textWith(shown: ReadonlySet<FilePart>): string;
 }
 
-/** Anything between white space and the punctuation of a URL, a flag or a configuration file. */
-const WORD = /[^\s"'{}[\](),:;=@/?&<>]+/g;
+/**
+ * Anything between white space and the punctuation of a URL, a flag or a configuration file. It lacks the dashes of a flag,
+ * because only those are read of `mysql -ps3cret`.
+ */
+const WORD = /(?!-)[^\s"'{}[\](),:;=@/?&<>]+/g;
 
 export function maskedYaml(text: string): MaskedFile {
   const scalars = writtenScalars(text, copyOf).toSorted((a, b) => a.start - b.start);
