@@ -22,21 +22,23 @@ export async function compileWithFailures(
   const { options } = opened;
   if (options.publishedRates === true && options.eachFailure !== true)
     throw new BadInput(["--published-rates: expected --each-failure as well"]);
-  const valid = { ...(await compileAndValidate(opened, nodePoolCounts)), ...(objectives && { objectives }) };
+  const compile = async (horizon?: Micros): Promise<ValidatedScenario> => {
+    const changed = horizon === undefined ? opened : { ...opened, options: { ...options, horizon } };
+    return { ...(await compileAndValidate(changed, nodePoolCounts)), ...(objectives && { objectives }) };
+  };
+  const valid = await compile();
   const { eachFailure = false, failure } = options;
-  const recompile = (horizon: Micros) =>
-    compileAndValidate({ ...opened, options: { ...options, horizon } }, nodePoolCounts);
   // These modules load the simulator, which the main thread otherwise does not need.
   const withStandard = async (omitsMachines: boolean) =>
     (await import("./each-failure.js")).withEachFailure(
       valid,
       omitsMachines ? { ...opened, omitsMachines } : opened,
-      recompile,
+      compile,
     );
   const withMissing = async () => {
     const selectors = mayAddFailures(opened, valid) ? standardSelectorsOf(valid) : [];
     if (selectors.length === 0) return valid;
-    return (await import("./missing-failures.js")).withMissingFailures(valid, opened, selectors, recompile);
+    return (await import("./missing-failures.js")).withMissingFailures(valid, opened, selectors, compile);
   };
   if (failure === undefined) return eachFailure ? withStandard(false) : withMissing();
   const { withOneFailure } = await import("./one-failure.js");
@@ -54,7 +56,7 @@ function mayAddFailures(
 }
 
 /** Returns the classes and places for which the scenario requires something. */
-export function standardSelectorsOf({
+function standardSelectorsOf({
   compiled: { model },
   objectives,
 }: Pick<ValidatedScenario, "compiled" | "objectives">): FailureSelector[] {

@@ -19,9 +19,10 @@ import { type FailureModel, statedDuration } from "../cluster/model/failures.js"
 import type { Model } from "../cluster/model/model.js";
 import { mean } from "../engine/variates.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
+import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
-import { isOnLatency, type Objective } from "../scenario/objectives.js";
+import type { Objective } from "../scenario/objectives.js";
 import type { Topology } from "../topology/topology.js";
 import { drainsLike, failuresToTry, fittingHorizonUs, injectionUs, keyOf } from "./each-failure.js";
 import { settlingUs, withoutRunbooks } from "./settling.js";
@@ -37,7 +38,10 @@ export async function withMissingFailures(
   const { model: written, replications, policies } = valid.compiled;
   const atUs = injectionUs(written);
   const rounds = Math.ceil(replications / Math.max(1, separateFailuresOf(written).length));
-  const isMissing = missingTest(written, valid.objectives, selectors);
+  const listed = written.failures.filter((failure) =>
+    isConclusive(failure, valid, options.horizon ?? Infinity),
+  );
+  const isMissing = missingTest(listed, selectors, written.topology);
   // Without the file's failures, no standard one gets their rates.
   const standard = await failuresToTry(
     { model: { ...written, failures: [] }, policies },
@@ -46,7 +50,7 @@ export async function withMissingFailures(
   const added = [...standard, ...drainsLike(standard)].filter(isMissing);
   if (added.length === 0) return valid;
 
-  const length = options.horizon === undefined ? lengthFor(written, atUs, valid.objectives) : written;
+  const length = options.horizon === undefined ? lengthFor(written, atUs) : written;
   const { compiled } = length.horizonUs === written.horizonUs ? valid : await recompile(length.horizonUs);
   const failures = [
     ...inTurns(written, valid.objectives),
@@ -64,52 +68,56 @@ export async function withMissingFailures(
   };
 }
 
-/** Whether the model has every standard failure that the selector names. */
+/** Whether the model has every standard failure that the selector names, however long it lasts. */
 export function listsEvery(selector: FailureSelector, model: Model): boolean {
   const ofPlaces = standardFailures(model, [], () => []).filter(({ isRedundant }) => !isRedundant);
-  return ![...ofPlaces, ...machineFailures(model.topology)].some(missingTest(model, [], [selector]));
+  const isMissing = missingTest(model.failures, [selector], model.topology);
+  return ![...ofPlaces, ...machineFailures(model.topology)].some(isMissing);
 }
 
 type PlacedFailure = Pick<FailureModel, "kind" | "targets" | "targetByRound">;
 
-/** Returns a test of whether the selectors ask for a failure for which none of the file's can stand. */
+/** Returns a test of whether the selectors ask for a failure that is not among those `listed`. */
 function missingTest(
-  { failures, topology, horizonUs }: Model,
-  objectives: readonly Objective[],
+  listed: readonly FailureModel[],
   selectors: readonly FailureSelector[],
+  topology: Topology,
 ): (failure: PlacedFailure) => boolean {
-  const listed = new Set(
-    failures
-      .filter(({ occurrence }) => occurrence.kind === "at" && occurrence.timesUs.some((us) => us < horizonUs))
-      .filter((failure) => !isRepairedInTime(failure, objectives, topology))
-      .map((failure) => placeKey(failure, topology)),
-  );
+  const keys = new Set(listed.map((failure) => placeKey(failure, topology)));
   return (failure) => {
     const classified = classify(failure, topology);
     if (!selectors.some((selector) => selects(selector, classified))) return false;
     const byRound = [...(failure.targetByRound?.values() ?? [])].flat().map((target) => [target]);
     return [failure.targets, ...byRound].some(
-      (targets) => !listed.has(placeKey({ kind: failure.kind, targets }, topology)),
+      (targets) => !keys.has(placeKey({ kind: failure.kind, targets }, topology)),
     );
   };
 }
 
-/** Such a repair meets an RTO objective by itself, so the failure does not show whether the cluster would recover. */
-function isRepairedInTime(
+/**
+ * Whether a listed failure shows as much as the standard one would. A repair or the end of the run can hide its harm, so it must
+ * last until the cluster has settled. A recovery time or a loss of data is the exception, because the judgement notices if that was
+ * still open. The failure must then only outlast the bound. `longestUs` is the latest end that an added run could have.
+ */
+function isConclusive(
   failure: FailureModel,
-  objectives: readonly Objective[],
-  topology: Topology,
+  { compiled: { model }, objectives }: ValidatedScenario,
+  longestUs: Micros,
 ): boolean {
+  const { occurrence } = failure;
+  const atUs = occurrence.kind === "at" ? occurrence.timesUs[0] : undefined;
+  if (atUs === undefined || atUs >= model.horizonUs) return false;
   const duration = statedDuration(failure);
-  if (duration === undefined) return false;
-  const classified = classifyFailure(failure, topology);
-  return objectives.some(
-    ({ metric, atMost, under }) =>
-      metric === "rto" &&
-      atMost !== undefined &&
-      mean(duration) <= atMost * SECOND &&
-      under?.some((selector) => !isName(selector) && selects(selector, classified)),
-  );
+  const lastsUs = Math.min(duration === undefined ? Infinity : mean(duration), model.horizonUs - atUs);
+
+  const classified = classifyFailure(failure, model.topology);
+  const isNamedBy = (selectors: readonly FailureSelector[] = []): boolean =>
+    selectors.some((selector) => !isName(selector) && selects(selector, classified));
+  const naming = objectives.filter(({ under }) => isNamedBy(under));
+  const outlasts = ({ metric, atMost = Infinity }: Objective): boolean =>
+    DATA_METRICS.includes(metric) || (metric === "rto" && lastsUs > atMost * SECOND);
+  if (!isNamedBy(model.requirements?.recoverFrom) && naming.every(outlasts)) return true;
+  return lastsUs >= Math.min(settlingUs(model, failure), longestUs - atUs);
 }
 
 /** It is the same for two ways to write one failure, such as the loss of a site and of its only centre. */
@@ -137,18 +145,11 @@ function machineFailures({ nodes, racks }: Topology): PlacedFailure[] {
   ];
 }
 
-/** Gives the added failures the time to settle. A longer run would dilute a metric of all requests, so that prevents it. */
-function lengthFor(
-  model: Model,
-  atUs: Micros,
-  objectives: readonly Objective[],
-): Pick<Model, "horizonUs" | "earlyEnd"> {
-  const isDiluted = objectives.some(
-    (objective) => objective.under && (objective.metric === "availability" || isOnLatency(objective)),
-  );
-  // A run with `finishJobs` has an end of its own.
-  if ((isDiluted && atUs < model.horizonUs) || model.finishJobs === true) return model;
+/** Gives the added failures the length that they have with `--each-failure`. */
+function lengthFor(model: Model, atUs: Micros): Pick<Model, "horizonUs" | "earlyEnd"> {
   const horizonUs = Math.max(model.horizonUs, atUs + settlingUs(model));
+  // A run with `finishJobs` has an end of its own.
+  if (model.finishJobs === true) return { horizonUs };
   const unaided = withoutRunbooks(model);
   const fromUs = fittingHorizonUs(unaided, atUs);
   return { horizonUs, earlyEnd: { fromUs, quietUs: settlingUs(unaided), writtenUs: model.horizonUs } };

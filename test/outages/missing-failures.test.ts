@@ -34,6 +34,7 @@ const loss = (name: string, scope: object, fields: object = {}) => ({
   at: "2m",
   ...fields,
 });
+const PENDING = { metric: "podsPendingAtEnd", atMost: 0, under: "anyCentre" };
 const LOSS_OF_A = loss("outage", { centre: "a" });
 
 describe("an objective that names failures", () => {
@@ -100,17 +101,24 @@ describe("an objective that names failures", () => {
       ["nothing, 10m", "centre b lost, 18m"],
     ],
     [
-      "keeps the horizon if a longer run would improve it",
-      {
-        failures: [LOSS_OF_A],
-        objectives: [{ metric: "availability", of: "*", atLeast: "99%", under: "anyCentre" }],
-      },
-      ["outage, 10m", "centre b lost, 10m"],
+      "needs a loss that lasts until the cluster has settled, unless it bounds a recovery",
+      { failures: [LOSS_OF_A], objectives: [rto("anyCentre"), PENDING] },
+      ["outage, 10m", "centre a lost, 17m", "centre b lost, 17m"],
+    ],
+    [
+      "is not satisfied with a repair before then",
+      { horizon: "1h", failures: [{ ...LOSS_OF_A, for: "14m" }], objectives: [PENDING] },
+      ["outage, 60m", "centre a lost, 60m", "centre b lost, 60m"],
+    ],
+    [
+      "is not satisfied with a run that ends within its bound",
+      { failures: [LOSS_OF_A], objectives: [{ ...rto({ centre: "a" }), atMost: "9m" }] },
+      ["outage, 10m", "centre a lost, 17m"],
     ],
     [
       "can also be a requirement",
-      { failures: [LOSS_OF_A], requirements: { recoverFrom: ["anyCentre"] } },
-      ["outage, 10m", "centre b lost, 17m"],
+      { horizon: "17m", failures: [LOSS_OF_A], requirements: { recoverFrom: ["anyCentre"] } },
+      ["outage, 17m", "centre b lost, 17m"],
     ],
     [
       "gives each added failure as many runs as a listed one",

@@ -289,9 +289,13 @@ function checkNames(scenarios: readonly ScenarioModel[]): void {
 
 /** An objective without `under` is tested only by the failures that the file lists. */
 function failuresOfLayout(file: string, { failures }: Model): FailureModel[] {
-  if (failures.length === 0 || failures.some(({ name }) => name === NORMAL_OPERATION))
+  if (failures.length === 0)
     throw new BadInput([
       `${file}: expected failures in spec.failures, because layouts are compared under each failure`,
+    ]);
+  if (failures.some(({ name }) => name === NORMAL_OPERATION))
+    throw new BadInput([
+      `${file}: expected failures in spec.failures or --each-failure, because an objective without under applies only to those`,
     ]);
   return failures.filter(({ isEmptyTurn }) => !isEmptyTurn);
 }

@@ -168,8 +168,7 @@ export class StudySummariser {
 
 /**
  * The standard failures include some that no design is meant to survive, which would make all variants look alike. If the
- * objectives bound a metric only under certain ones, this returns those. A failure that was added for an objective counts
- * only for the metric of that objective.
+ * objectives bound a metric only under certain ones, this returns those.
  */
 function boundedUnder(
   { eachFailure, contexts }: StudyPlan,
@@ -180,13 +179,12 @@ function boundedUnder(
   const bounds = eachFailure?.[variant]?.objectives.filter(
     (objective) => objective.metric === metric && boundedBy(objective)(of),
   );
-  if (context === undefined || bounds === undefined) return undefined;
-  const selectors = bounds.flatMap(({ under = [] }) => under);
-  const covered = coveredRuns(selectors, context).map(({ failure }) => failure);
-  if (covered.length > 0 && bounds.every(({ under }) => under !== undefined)) return new Set(covered);
-  const added = context.failures.flatMap(({ name, isAdded }) => (isAdded ? name : []));
-  const listed = context.separateFailures.filter((name) => !added.includes(name));
-  return added.length === 0 || listed.length === 0 ? undefined : new Set([...listed, ...covered]);
+  if (context === undefined || !bounds?.every(({ under }) => under !== undefined)) return undefined;
+  const covered = coveredRuns(
+    bounds.flatMap(({ under = [] }) => under),
+    context,
+  );
+  return covered.length === 0 ? undefined : new Set(covered.map(({ failure }) => failure));
 }
 
 /**

@@ -37,8 +37,15 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
     case "sharedRuns":
       return "Leave time to recover between the failures, or give them separateRuns: true to try each alone.";
     case "noFailure":
-    case "noSuchFailure":
       return injectingStep("such a failure", sources);
+    case "noSuchFailure": {
+      const { failures = [] } = reason;
+      // Unless the run was narrowed, every failure of a class has been added.
+      const isWhole = input !== undefined && (input.omission ?? input.onlyFailure) === undefined;
+      return isWhole && failures.length > 0 && failures.every((selector) => typeof selector === "string")
+        ? `The scenario can have no failure for ${selectorsText(failures, input.terms)}; change its topology or the objective.`
+        : injectingStep("such a failure", sources);
+    }
     case "untriedRequirement":
       return injectingStep(`the loss of ${selectorsText(reason.failures, input?.terms)}`, sources);
     case "unmeasured":

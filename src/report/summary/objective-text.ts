@@ -32,6 +32,8 @@ export interface ObjectiveVerdicts {
   readonly damaged: readonly string[];
   /** Whether the scenario has no other failure. */
   readonly isOnlyFailure: boolean;
+  /** Set if failures were added for other objectives, to which this one does not apply. */
+  readonly excludesAdded?: boolean;
   /** Whether a runbook performed steps under the failure of the worst verdict. */
   readonly hadRunbook: boolean;
   /** Whether the objective is met because the failures did no harm. */
@@ -129,11 +131,16 @@ function unharmedText({ hasNoSubject, callees }: ObjectiveVerdicts): string {
 
 const SHORT_LABELS: Readonly<Record<string, string>> = { rto: "RTO", rpo: "RPO" };
 
-function untestedText({ worst: { met, untested, sharedWith }, terms }: ObjectiveVerdicts): string {
+function untestedText({
+  worst: { met, untested, sharedWith },
+  terms,
+  excludesAdded,
+}: ObjectiveVerdicts): string {
   if (untested) return `not tested for ${selectorsText(untested, terms)}, because no such failure occurred`;
   if (sharedWith)
     return `not decided, because ${listText(sharedWith, 2)} may have broken it in the same run; give the failures separateRuns`;
-  return met ? "not tested, because no failure affected it" : "no run produced this metric";
+  if (!met) return "no run produced this metric";
+  return `not tested, because no ${excludesAdded ? "listed " : ""}failure affected it`;
 }
 
 function endlessText(verdicts: ObjectiveVerdicts): string | undefined {

@@ -145,6 +145,7 @@ function resultOf(
     needsRepair,
     ...(deciding.some(({ needsRestore }) => needsRestore) && { needsRestore: true as const }),
     damaged: outcomeOf(worst)?.stores.flatMap(({ store, damage }) => (damage ? store : [])) ?? [],
+    excludesAdded: under === undefined && recovery.some(({ addedFailures }) => addedFailures),
     isOnlyFailure: input.trialFacts?.failures?.length === 1,
     hadRunbook: (outcomeOf(worst)?.timeline?.steps.length ?? 0) > 0,
     isUnharmed,

@@ -334,5 +334,5 @@ const LEFT_OUT_MAX = 2;
 function addedText({ failures, addedFailures = [] }: RecoveryTable): string {
   const count = failureCount(failures.filter(({ failure }) => addedFailures.includes(failure)));
   const added = count === 1 ? "1 failure was" : `${count} failures were`;
-  return count === 0 ? "" : `${added} added, which the file names but does not list.`;
+  return count === 0 ? "" : `${added} added to test the objectives.`;
 }

@@ -95,6 +95,25 @@ describe("an objective for any centre", () => {
     expect(await labelWith({ metric: "podsReady", atLeast: 3 })).toBe("FAIL");
   });
 
+  it("shows the figure of such an objective from its own runs", async () => {
+    const objectives = [RTO, { ...AVAILABILITY, atLeast: "99%" }];
+    const { json } = await answerOf("run", shop(SPREAD, { failures: [], objectives }));
+    const facts: { metric?: { metric: string } }[] = json.answer.facts;
+    expect(facts.find(({ metric }) => metric?.metric === "availability")).toMatchObject({
+      number: { value: 1 },
+    });
+  });
+
+  it("finds the pods that stay Pending after a listed loss which the run or a repair cuts short", async () => {
+    const objectives = [{ metric: "podsPendingAtEnd", atMost: 0, under: "anyCentre" }];
+    const lossOfB = { ...LOSS_OF_A, scope: { centre: "b" } };
+    for (const failure of [
+      { ...lossOfB, at: "8m" },
+      { ...lossOfB, for: "7m" },
+    ])
+      expect((await answerOf("run", shop(IN_B, { failures: [failure], objectives }))).label).toBe("FAIL");
+  });
+
   it("decides the choice of a layout", async () => {
     const { json } = await answerOf("compare", shop(IN_B, {}, "pinned"), shop(SPREAD, {}, "spread"));
     expect(json.answer.choice).toEqual({ chosen: ["spread"], passes: true });

@@ -15,6 +15,7 @@ limitSamples(10, { afterHistory: 10 });
 
 const WEB = "deployment/default/web";
 const LOSS = { name: "loss", kind: "power", scope: { centre: "a" }, at: "70s" };
+const IN_A = { under: { centre: "a" } };
 
 function write(name: string, objects: readonly object[], more: object = {}, workload: object = {}): string {
   const fields = {
@@ -22,7 +23,7 @@ function write(name: string, objects: readonly object[], more: object = {}, work
     warmUp: "1m",
     horizon: "9m",
     failures: [LOSS],
-    objectives: [rto(WEB)],
+    objectives: [rto(WEB, IN_A)],
     ...more,
   };
   const spec = specOf(objects, fields, workload, { a: 2, b: 1 });
@@ -85,7 +86,7 @@ it.each([["--no-challenge"], ["--shard=1/1"], ["--quiet"]])("does not give it wi
 });
 
 it("does not give it if the runs have missed the only objective, which leaves nothing to try", async () => {
-  const file = write("missed", SPREAD, { objectives: [rto(WEB, { atMost: "1s" })] });
+  const file = write("missed", SPREAD, { objectives: [rto(WEB, { ...IN_A, atMost: "1s" })] });
   expect(await eventsOf(["run", file], "missed")).not.toContain("err: ");
 });
 

@@ -193,7 +193,7 @@ describe("a fix", () => {
     const more = {
       replications: 1,
       failures: [{ kind: "power", scope: { centre: "a" }, at: "3m" }],
-      objectives: [rto(WEB), rto(DB, { atMost: "2s" })],
+      objectives: [rto(WEB, { under: { centre: "a" } }), rto(DB, { atMost: "2s", under: { centre: "a" } })],
     };
     const spec = store(STRICT, { profile: "patroni", primaryIn: ["b"] }, more, (set) => [set, ...LUCKY]);
     const { report, answer } = await resultOf(spec, { tryFixes: true });

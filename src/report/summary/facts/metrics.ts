@@ -4,7 +4,7 @@ import type { ObjectiveMeasurement } from "../../../assessment/judgement/judge.j
 import { isMissed } from "../../../assessment/judgement/judge.js";
 import { importantStoreFirst } from "../../../assessment/judgement/recovery-order.js";
 import { REQUEST_METRICS } from "../../../assessment/judgement/requirements.js";
-import { areObjectivesAssumed } from "../../../assessment/scenario-results.js";
+import { areObjectivesAssumed, resultsUnder } from "../../../assessment/scenario-results.js";
 import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
@@ -16,7 +16,7 @@ import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
 import { measuredText } from "../../recovery-text.js";
 import { objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed } from "../services.js";
-import { metricPhrase, metricTitle, metricTitleParts, runValueText } from "../spread.js";
+import { metricPhrase, metricTitle, metricTitleParts, PolicyResults, runValueText } from "../spread.js";
 import type { KeyNumber, Spread } from "../types.js";
 import {
   durationNumber,
@@ -214,16 +214,15 @@ function metricFacts(sources: FactSources, { metric: name, of }: MetricRef, seve
   ];
 }
 
-/** A figure beside an objective that names its failures must come from one of them. */
+/** A figure beside an objective that applies to only some failures must come from one of them. */
 function spreadFor(
-  { results, underFailures }: FactSources,
+  { input, results, recovery }: FactSources,
   name: MetricRef,
   verdict?: ObjectiveMeasurement,
 ): Spread | null {
-  const failure = verdict?.objective.under && verdict.failure;
-  const own = underFailures?.find(({ input }) => input.failure === failure);
-  if (own === undefined || failure === undefined) return results.spread(name);
-  const spread = own.results.spread(name);
+  const failure = (verdict?.objective.under ?? recovery?.addedFailures) && verdict?.failure;
+  if (failure === undefined || !results.takesTurns) return results.spread(name);
+  const spread = new PolicyResults(resultsUnder(input, failure), results.policy).spread(name);
   return spread && { ...spread, failure };
 }
 
