@@ -40,6 +40,8 @@ export async function deliverSignals(): Promise<void> {}
 let scriptUrl: string | undefined;
 /** Workers are kept between experiments, because a new one has to compile the simulator again. */
 const idleWorkers: Worker[] = [];
+/** Firefox collects a worker to which only its own handlers refer, even during a job, whose outcome then never arrives. */
+const busyWorkers = new Set<Worker>();
 /** Sets of jobs that are submitted at the same time share the workers. These wait for one, the oldest first. */
 const waiting: (() => void)[] = [];
 let busyCount = 0;
@@ -109,6 +111,7 @@ export async function outcomeOf(
 /** Gives jobs to one worker until the queue is empty or a job fails. */
 async function runWorker(url: string, set: SimulationJobs, queue: number[]): Promise<void> {
   const worker = idleWorkers.pop() ?? new Worker(url);
+  busyWorkers.add(worker);
   const post = (message: PoolMessage): void => worker.postMessage(message);
   let sent: Simulation | undefined;
   const send = (simulation: Simulation, run: Run, index: number): Promise<JobOutcome<unknown>> => {
@@ -133,6 +136,7 @@ async function runWorker(url: string, set: SimulationJobs, queue: number[]): Pro
     queue.length = 0;
     throw error;
   } finally {
+    busyWorkers.delete(worker);
     if (isReusable) idleWorkers.push(worker);
     else worker.terminate();
   }
