@@ -7,10 +7,12 @@
  * `{ field: "workload.traffic[].rate", placeholder: 100 }` is recorded at the first rate that is 100, and not at all once
  * none is.
  */
+
 import type { Assumption } from "../base/assumption.js";
 import { isDeepEqual, valueAt } from "../base/units/plain-data.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
+import { inventedRates } from "./invented-rates.js";
 import { shownPath } from "./paths.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem, type Place } from "./shape.js";
@@ -21,12 +23,13 @@ type Marks = Pick<
   "fact" | "field" | "isKey" | "decidesResult" | "isPlaceholder" | "isAboutPlacement"
 >;
 
-type DeclaredAssumption = NonNullable<ScenarioSpec["assumptions"]>[number];
+export type DeclaredAssumption = NonNullable<ScenarioSpec["assumptions"]>[number];
 
 /** Marks an assumption that the summary never hides, such as one that decides whether an application serves. */
 export const KEY: Marks = { isKey: true };
 /** Marks an assumption without which a failure could have another result. */
 export const DECIDING: Marks = { ...KEY, decidesResult: true };
+const PLACEHOLDER: Marks = { ...KEY, isPlaceholder: true };
 
 /**
  * Records an assumption at a path below `place`, which is where the user can change it. If the field is absent, the line
@@ -65,14 +68,14 @@ export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problem
       // A drill or a table has something that the model does not reproduce. That is a problem, and no value that was chosen.
       const warning = { message: text, warning: "differentDrill" } as const;
       addProblem(place, entryPath, { ...warning, ...(missed && { isMiss: true }) }, problems);
-    } else if (placeholder === undefined) {
-      addAssumption(place, field ?? entryPath, text, problems, { ...marksOf(entry), ...fact });
-    } else if (field === undefined) {
+    } else if (placeholder !== undefined && field === undefined) {
       addProblem(place, entryPath, { message: "expected the field that has the placeholder" }, problems);
     } else {
-      const unchangedPath = placeholderPath(spec, field, placeholder);
+      const [unchangedPath] = inventedPaths(spec, entry);
       if (unchangedPath !== undefined)
-        addAssumption(place, unchangedPath, text, problems, { field, ...KEY, ...fact, isPlaceholder: true });
+        addAssumption(place, unchangedPath, text, problems, { ...(field && { field }), ...PLACEHOLDER, ...fact });
+      else if (placeholder === undefined)
+        addAssumption(place, field ?? entryPath, text, problems, { ...marksOf(entry), ...fact });
     }
   }
 }
@@ -88,7 +91,21 @@ export function placeholderPath(spec: object, field: string, placeholder: unknow
   return placeholderPaths(spec, field, placeholder)[0];
 }
 
-export function placeholderPaths(spec: object, field: string, placeholder: unknown): YamlPath[] {
+/** Returns the paths that still have the value which the assumption says is invented. */
+export function inventedPaths(
+  spec: ScenarioSpec,
+  { text, field = "", placeholder }: DeclaredAssumption,
+): YamlPath[] {
+  return placeholder === undefined ? inventedRates(spec, text) : placeholderPaths(spec, field, placeholder);
+}
+
+/** A placeholder is an entry of `spec.assumptions`, however many values it has left. Every count of them is a count of these texts. */
+export function placeholderTexts(spec: ScenarioSpec): Set<string> {
+  const entries = (spec.assumptions ?? []).filter((entry) => inventedPaths(spec, entry).length > 0);
+  return new Set(entries.map(({ text }) => text));
+}
+
+function placeholderPaths(spec: object, field: string, placeholder: unknown): YamlPath[] {
   return matchingPaths(spec, field).filter((path) => isDeepEqual(valueAt(spec, path), placeholder));
 }
 
@@ -105,13 +122,16 @@ export function matchingPaths(spec: object, field: string): YamlPath[] {
   return paths;
 }
 
-/** An empty selector matches every item. Any other is an item's index, its `name`, its `of`, or a key that it has. */
+/** An empty selector matches every item. Any other is an item's index, its `name`, its `of`, or a key that it has, or several with `|`. */
 function selectedItems(spec: object, listPath: YamlPath, selector: string): YamlPath[] {
   const list = valueAt(spec, listPath);
   if (!Array.isArray(list)) return [];
+  const words = selector.split("|");
   return list.flatMap((item: unknown, index) => {
     const identifiers = ["", String(index), valueAt(item, ["name"]), valueAt(item, ["of"])];
-    const isSelected = identifiers.includes(selector) || valueAt(item, [selector]) !== undefined;
+    const isSelected = words.some(
+      (word) => identifiers.includes(word) || valueAt(item, [word]) !== undefined,
+    );
     return isSelected ? [[...listPath, index]] : [];
   });
 }

@@ -14,7 +14,7 @@ import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { FailureOutcome, StoreOutcome } from "../../outages/types.js";
-import { placeholderPaths } from "../../scenario/assumptions.js";
+import { inventedPaths } from "../../scenario/assumptions.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
@@ -94,10 +94,8 @@ export function placeholdersOf(
 
 /** Lists the values that the entries of `spec.assumptions` mark, as far as they are unchanged. */
 export function placeholderValuesOf(spec: ScenarioSpec): PlaceholderValue[] {
-  return (spec.assumptions ?? []).flatMap(({ text, field, placeholder }) =>
-    field === undefined || placeholder === undefined
-      ? []
-      : placeholderPaths(spec, field, placeholder).map((path) => ({ text, ...placeOf(spec, path) })),
+  return (spec.assumptions ?? []).flatMap((entry) =>
+    inventedPaths(spec, entry).map((path) => ({ text: entry.text, ...placeOf(spec, path) })),
   );
 }
 

@@ -157,7 +157,7 @@ const assumption = z.strictObject({
   ),
   placeholder: optional(
     z.union([z.string(), z.number(), z.boolean(), z.record(z.string(), z.unknown())]),
-    "A value to replace. The entry counts only while `field` has it, and the verdict says so. In `field`, `[]` is any item of a list, and `[WORD]` any with that name, `of` or key.",
+    "A value to replace. The entry counts only while `field` has it, and the verdict says so. In `field`, `[]` is any item of a list, and `[WORD]` any with that name, `of` or key. `[A|B]` selects both.",
   ),
   proposed: optional(
     z.array(proposedValue).min(1),

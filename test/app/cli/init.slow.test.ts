@@ -164,7 +164,7 @@ spec:
       ...short,
       "sites/run",
     );
-    expect(run.stdout).toMatch(/^MET .*\b13 unchanged placeholders/s);
+    expect(run.stdout).toMatch(/^MET .*\b14 unchanged placeholders/s);
     // One failure is enough for a comparison of the layouts.
     const layouts = ["scenario", "etcd-2-1-0"].map((name) =>
       workspace.write(

@@ -193,6 +193,25 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     expect(textOf(standby)).toContain("relaxReplication:");
   });
 
+  it("counts the placeholders as the result does, and no more after a value is entered", () => {
+    const countsAfter = (folder: Folder, entries: ValueEntries) => {
+      const { assumptions = [] } =
+        new ScenarioText(entered(folder, entries).folder).compiled().scenario ?? {};
+      return [
+        enterValues(folder, entries).placeholders?.study,
+        assumptions.filter((entry) => entry.isPlaceholder).length,
+      ];
+    };
+    const folder = folderOf(THREE_CENTRES, tableWith("redis-sentinel", "patroni", "mysql-replication"));
+    const [count = 0] = countsAfter(folder, {});
+    expect(count).toBeGreaterThan(20);
+    const some = { "Data/writes/patroni": "5", "Nodes/cpu/remote: far": "8", "People/decide": "10" };
+    expect([countsAfter(folder, {}), countsAfter(folder, some)]).toEqual([
+      [count, count],
+      [count - 1, count - 1],
+    ]);
+  });
+
   it("keeps the placeholder of one store or pool in a file that extends the study", () => {
     const before = folderOf(THREE_CENTRES, tableWith("redis-sentinel", "patroni", "mysql-replication"));
     const { folder } = entered(before, {
@@ -204,7 +223,9 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     expect(all.filter((text) => text.includes("not protected"))).toEqual([
       expect.stringMatching(/\(patroni\)$/),
     ]);
-    expect(new Set(all.filter((text) => text.includes("1Gbit/s"))).size).toBe(2);
+    expect([...new Set(all.filter((text) => text.includes("1Gbit/s")))]).toEqual([
+      expect.stringMatching(/\(redis-sentinel, mysql-replication\)$/),
+    ]);
     expect(all).toContain("4 cores on each stores node (city, b)");
   });
 

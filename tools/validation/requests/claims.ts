@@ -1,7 +1,7 @@
 /** Reads from the findings of `check` what they say about one Service in one recorded incident. */
 import type { CheckResult, Finding, Trial, TrialOutcome } from "../../../src/base/check/result.js";
 import { parseSubject } from "../../../src/base/metrics/subject.js";
-import { DEFAULT_RATE } from "../../../src/scenario/init/parts/traffic.js";
+import { DEFAULT_RATE } from "../../../src/scenario/invented-rates.js";
 import { type Harm, withCallees } from "./recorded.js";
 import type { Recording } from "./recording.js";
 

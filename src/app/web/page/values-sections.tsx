@@ -114,7 +114,7 @@ function Fold({ heading, fields, state, children }: FrameProps) {
       <summary>
         <b>{heading.title}</b>
         <span class="values-summary muted">{summaryOf(fields, state.entries, state.currency)}</span>
-        {left > 0 && <span class="values-count">{countText(left, "placeholder")}</span>}
+        {left > 0 && <span class="values-count">{`${left} to confirm`}</span>}
       </summary>
       <div class="values-section">
         <div class="values-aside">{heading.note && <p class="muted">{heading.note}</p>}</div>

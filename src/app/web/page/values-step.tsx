@@ -5,8 +5,8 @@ import { capitalised, countText, listText } from "../../../base/words.js";
 import { Button } from "../../../report/ui/common/controls.js";
 import type { Folder } from "../messages.js";
 import { currencyOf, isInvented, shownFields } from "../values/entries.js";
-import type { Section, ValueField } from "../values/fields.js";
-import type { ValueEntries, ValuesForm } from "../values/messages.js";
+import type { ValueField } from "../values/fields.js";
+import type { Entered, ValueEntries, ValuesForm } from "../values/messages.js";
 import { STEP_FORM, type StepProps } from "./step.js";
 import { useChecks } from "./values-checks.js";
 import type { FormState } from "./values-field.js";
@@ -83,7 +83,7 @@ export function ValuesStep({ folder, entries, engine, onEntries, onDone }: Value
           Run the study
         </Button>
         <span class="muted" role="status">
-          {remainingText(fields, state)}
+          {remainingText(fields, state, checked?.placeholders)}
         </span>
         {problems.map((problem) => (
           <p key={problem} class="values-error" role="alert" translate={false}>
@@ -107,17 +107,19 @@ function introductionOf({ fields, bases }: ValuesForm): string {
   return sentences.filter(Boolean).join(" ");
 }
 
-/** Only the scenarios that extend the study use their values. */
-const LATER_SECTIONS: readonly Section[] = ["Damage", "Slowness", "Layouts"];
-
-function remainingText(fields: readonly ValueField[], { entries, errorOf }: FormState): string {
+/** One placeholder can fill several fields, so the counts are the engine's, like those of the result. */
+function remainingText(
+  fields: readonly ValueField[],
+  { entries, errorOf }: FormState,
+  counts: Entered["placeholders"],
+): string {
   const invalid = fields.filter((field) => errorOf(field) !== undefined);
   if (invalid.length > 0) return `Correct ${countText(invalid.length, "value")} first.`;
   const left = fields.filter((field) => isInvented(field, entries));
   if (left.length === 0)
     return fields.some(({ isPlaceholder }) => isPlaceholder) ? "No placeholder is left." : "";
-  const later = left.filter(({ section }) => LATER_SECTIONS.includes(section)).length;
-  const use = later === 0 ? "" : ", including those that only the dossier uses";
+  if (counts === undefined) return "";
+  const further = counts.further === 0 ? "" : `, and ${counts.further} more in the further scenarios`;
   const where = left.every(isFolded) ? " Open a closed section to see its values." : "";
-  return `${countText(left.length, "placeholder")} left${use}.${where} A result lists those that it uses among its assumptions.`;
+  return `${countText(counts.study, "placeholder")} left${further}.${where} A placeholder can fill several fields.`;
 }

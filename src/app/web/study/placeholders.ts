@@ -15,9 +15,8 @@ import {
   withValue,
 } from "../../../base/units/plain-data.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import { type DeclaredAssumption, inventedPaths } from "../../../scenario/assumptions.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { inventedPaths } from "../values/fields.js";
-import type { Assumption } from "../values/rates.js";
 import { fieldText, remainingAssumptions } from "../values/remaining.js";
 
 export class Placeholder {
@@ -57,7 +56,7 @@ export function withAssumptions(marked: unknown, like: unknown): unknown {
       // The pattern must not match a value of the user that happens to be the same.
       const entered = matched.filter((path) => !paths.some((one) => isDeepEqual(one, path)));
       return remainingAssumptions(
-        assumption as Assumption,
+        assumption as DeclaredAssumption,
         specOf(data),
         entered.map((path) => path.slice(1)),
       );
@@ -93,7 +92,7 @@ function isPlaceholderEntry(data: unknown, entry: unknown): boolean {
 }
 
 function placeholderPaths(data: unknown, entry: unknown): YamlPath[] {
-  return inventedPaths(specOf(data), entry as Assumption).map((path) => ["spec", ...path]);
+  return inventedPaths(specOf(data), entry as DeclaredAssumption).map((path) => ["spec", ...path]);
 }
 
 /** Returns an entry that matches only this path. */

@@ -54,7 +54,8 @@ export class Renames {
 
   #inScenario(text: string, field: string): string {
     if (PROSE.includes(field)) return text;
-    if (field === "field") return text.replace(/(?<=\[)[^\]]+(?=\])/g, (name) => this.#inScenario(name, ""));
+    if (field === "field")
+      return text.replace(/(?<=[[|])[^\]|]+(?=[\]|])/g, (name) => this.#inScenario(name, ""));
     const [, prefix = "", name = text] = /^((?:site|centre)\/)?(.*)$/s.exec(text) ?? [];
     if (!name.includes("/")) return prefix + this.#withPlaces(name);
     const [old, renamed] = [...this.#services].find(([one]) => refersTo(text, one)) ?? [];

@@ -15,12 +15,11 @@ import {
 } from "../../../base/units/plain-data.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { matchingPaths } from "../../../scenario/assumptions.js";
+import { inventedPaths, matchingPaths } from "../../../scenario/assumptions.js";
 import { manifestsIn } from "../../../scenario/proposals.js";
 import type { ProposedValue, ScenarioSpec } from "../../../scenario/schema/scenario.js";
 import { pathAsWritten } from "../../../scenario/spellings.js";
 import { scenariosFollowing } from "../values/consequences.js";
-import { inventedPaths } from "../values/fields.js";
 import { ScenarioText } from "../values/scenario-text.js";
 import { withObject } from "./documents.js";
 import type { TakeBack } from "./messages.js";

@@ -5,12 +5,13 @@ import { mappingAt, valueAt, withValue } from "../../../base/units/plain-data.js
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
 import { scalarSpans } from "../../../kube/read/yaml-spans.js";
 import { textDiff } from "../../../remedies/patch/unified-diff.js";
+import { inventedPaths, placeholderTexts } from "../../../scenario/assumptions.js";
 import { MARK } from "../../../scenario/init/study/placeholder.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
 import { pathAsWritten } from "../../../scenario/spellings.js";
 import type { Folder } from "../messages.js";
 import { changedModes, withInheritedModes, withStepsFor, withTimeToRecover } from "./consequences.js";
-import { inventedPaths, isWithin, type ValueField } from "./fields.js";
+import { isWithin, type ValueField } from "./fields.js";
 import { formOf, openedStudy } from "./form.js";
 import { withLabels } from "./labels.js";
 import type { Entered, ValueEntries } from "./messages.js";
@@ -53,18 +54,28 @@ export function enterValues(folder: Folder, typed: ValueEntries): Entered {
   }
   const { edited: editedMain } = present(edits[0], "the study comes first");
   const modes = changedModes(main.written, editedMain.written);
-  const diffs = edits.map(({ file, edited, isChanged }) => {
+  const finals = edits.map(({ file, edited, isChanged }) => {
     const whole = isChanged ? withConsequences(file, edited) : edited;
-    const final = file === main ? whole : withInheritedModes(modes, whole);
-    return final === file ? "" : textDiff(file.folder.path, file.text, withoutOldMarks(final));
+    return { file, final: file === main ? whole : withInheritedModes(modes, whole) };
   });
+  const diffs = finals.map(({ file, final }) =>
+    final === file ? "" : textDiff(file.folder.path, file.text, withoutOldMarks(final)),
+  );
   const { scenario } = editedMain.compiled();
   const asksForNodes = form.fields.some(({ section }) => section === "Nodes");
   return {
     ...UNCHANGED,
     patch: diffs.join(""),
     shortage: scenario && asksForNodes ? shortageOf(scenario) : "",
+    placeholders: placeholderCounts(finals.map(({ final }) => final)),
   };
+}
+
+function placeholderCounts(files: readonly ScenarioText[]): NonNullable<Entered["placeholders"]> {
+  const [study, ...others] = files.map((file) => placeholderTexts(file.spec()));
+  const ofStudy = present(study, "the study comes first");
+  const all = new Set([ofStudy, ...others].flatMap((texts) => [...texts]));
+  return { study: ofStudy.size, further: all.size - ofStudy.size };
 }
 
 /** An entry whose field the study no longer has is left out. */

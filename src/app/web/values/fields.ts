@@ -3,16 +3,15 @@
 import { present } from "../../../base/assert.js";
 import type { DisplayNames } from "../../../base/display-names.js";
 import { groupedBy } from "../../../base/units/lists.js";
-import { isDeepEqual, isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { matchingPaths } from "../../../scenario/assumptions.js";
+import { inventedPaths, matchingPaths } from "../../../scenario/assumptions.js";
 import { INHERIT } from "../../../scenario/extends/inherited-times.js";
 import { PLACEHOLDERS, type Placeholder } from "../../../scenario/init/study/placeholder-table.js";
 import { fullReference } from "../../../scenario/scalars.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { type Assumption, inventedRates } from "./rates.js";
 import { ownerOf, type Row, rowOf } from "./subjects.js";
 import { shownText } from "./units.js";
 
@@ -92,13 +91,6 @@ export function valueFields(sources: readonly FieldSource[], { stores, names }: 
       });
     });
   });
-}
-
-/** Returns the paths that still have the value which the assumption says is invented. */
-export function inventedPaths(spec: ScenarioSpec, assumption: Assumption): YamlPath[] {
-  const { field = "", placeholder } = assumption;
-  if (placeholder === undefined) return inventedRates(spec, assumption);
-  return matchingPaths(spec, field).filter((path) => isDeepEqual(valueAt(spec, path), placeholder));
 }
 
 export function isWithin(path: YamlPath, outer: YamlPath): boolean {

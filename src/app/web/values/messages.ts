@@ -49,4 +49,6 @@ export interface Entered {
   readonly otherErrors: readonly string[];
   /** Says which pods find no node even without a failure. It is "" if all do. */
   readonly shortage: string;
+  /** How many the study has left, as its result counts them, and how many its further scenarios add. It is absent if a value is invalid. */
+  readonly placeholders?: { readonly study: number; readonly further: number };
 }

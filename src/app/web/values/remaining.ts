@@ -1,41 +1,62 @@
 /** Narrows an assumption to the values that the user has not entered, because its pattern would still match a confirmed one. */
 
-import { listAt, textAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, listAt, textAt } from "../../../base/units/plain-data.js";
 import { nameText } from "../../../base/words.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import { type DeclaredAssumption, inventedPaths } from "../../../scenario/assumptions.js";
+import { ABOUT_ENTRIES, ABOUT_REQUESTS, WRITES } from "../../../scenario/invented-rates.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
-import { inventedPaths, isExtending, isWithin } from "./fields.js";
-import { type Assumption, remainingGuesses } from "./rates.js";
+import { isExtending, isWithin } from "./fields.js";
 
 export function remainingAssumptions(
-  assumption: Assumption,
+  assumption: DeclaredAssumption,
   spec: ScenarioSpec,
   entered: readonly YamlPath[],
-): Assumption[] {
+): DeclaredAssumption[] {
   const paths = inventedPaths(spec, assumption);
   const left = paths.filter((outer) => !entered.some((path) => isWithin(path, outer)));
   if (left.length === paths.length) return [assumption];
-  if (assumption.placeholder === undefined) return remainingGuesses(spec, assumption, left);
+  if (assumption.text === ABOUT_REQUESTS) return [{ ...assumption, text: ABOUT_ENTRIES }];
+  if (left.length === 0) return [];
   const hasIndex = (path: YamlPath): boolean =>
     path.some((step, depth) => typeof step === "number" && itemName(spec, path, depth) === undefined);
   // The merge with the extended file would give an index to another item, and the placeholder would pass as the user's value.
   if (isExtending(spec) && left.some(hasIndex)) return [assumption];
-  return left.map((path) => {
+
+  const entry =
+    assumption.placeholder === undefined ? { text: `writes at ${WRITES}`, placeholder: WRITES } : assumption;
+  // An entry that was narrowed before ends with its items.
+  const subject = assumption.field?.includes("|") ? entry.text.replace(/ \([^()]*\)$/, "") : entry.text;
+  const narrowed = (some: readonly YamlPath[]): DeclaredAssumption => ({
+    ...entry,
     // Assumptions merge by their text, so a file that extends this one could not repeat a text that two of them have.
-    const items = path.flatMap((step, depth) => {
-      if (typeof step === "string" || paths.every((other) => other[depth] === step)) return [];
-      const name = itemName(spec, path, depth);
-      return name === undefined ? `entry ${step + 1}` : nameText(name);
-    });
-    return { ...assumption, text: `${assumption.text} (${items.join(", ")})`, field: fieldText(spec, path) };
+    text: `${subject} (${distinctItems(spec, some, paths).join(", ")})`,
+    field: fieldText(spec, ...some),
   });
+  // One entry keeps the count of the placeholders from rising, but its pattern can match more than its paths.
+  const joined = narrowed(left);
+  return isDeepEqual(inventedPaths(spec, joined), left) ? [joined] : left.map((path) => narrowed([path]));
 }
 
-/** Selects an item by its name where it can, which also finds it in a scenario that extends this one. */
-export function fieldText(spec: ScenarioSpec, path: YamlPath): string {
-  return path
+/** Names the items that tell `some` apart from the rest of `all`. */
+function distinctItems(spec: ScenarioSpec, some: readonly YamlPath[], all: readonly YamlPath[]): string[] {
+  const names = some.flatMap((path) =>
+    path.flatMap((step, depth) => {
+      if (typeof step === "string" || all.every((other) => other[depth] === step)) return [];
+      const name = itemName(spec, path, depth);
+      return name === undefined ? `entry ${step + 1}` : nameText(name);
+    }),
+  );
+  return [...new Set(names)];
+}
+
+/** The paths have the same keys. It selects an item by its name where it can, which also finds it in a scenario that extends this one. */
+export function fieldText(spec: ScenarioSpec, ...paths: readonly YamlPath[]): string {
+  const selectorAt = (depth: number): string =>
+    [...new Set(paths.map((path) => itemName(spec, path, depth) ?? path[depth]))].join("|");
+  return (paths[0] ?? [])
     .map((step, depth) =>
-      typeof step === "number" ? `[${itemName(spec, path, depth) ?? step}]` : depth > 0 ? `.${step}` : step,
+      typeof step === "number" ? `[${selectorAt(depth)}]` : depth > 0 ? `.${step}` : step,
     )
     .join("");
 }

@@ -113,6 +113,6 @@ function placeholdersText(base: PrintedRun, others: readonly PrintedRun[]): stri
     others.flatMap(({ printed }) => printed.placeholders.all).filter((text) => !all.includes(text)),
   );
   if (all.length + further.size === 0) return "No input is a placeholder.";
-  const more = further.size > 0 ? `, and its further scenarios add ${further.size}` : "";
+  const more = further.size > 0 ? `, and the further scenarios that were judged add ${further.size}` : "";
   return `The study has ${countText(all.length, "placeholder")}${more}. A placeholder is a value that nobody has confirmed for the real system. "The inputs" lists them.`;
 }

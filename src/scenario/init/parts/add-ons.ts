@@ -5,9 +5,10 @@ import { serviceClients } from "../../../kube/rules/service-clients.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { firstNames } from "../../applications/unrecognised.js";
 import { nameOf } from "../../evidence/service-graph.js";
+import { DEFAULT_RATE } from "../../invented-rates.js";
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
-import { DEFAULT_RATE, trafficPart } from "./traffic.js";
+import { trafficPart } from "./traffic.js";
 
 export function trafficWithoutAddOnsPart(facts: ClusterFacts): Contribution {
   const except = addOnServices(facts);

@@ -7,12 +7,12 @@ import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { keyOfAny } from "../../applications/workloads.js";
 import { nameOf, serviceGraph } from "../../evidence/service-graph.js";
+import { DEFAULT_RATE } from "../../invented-rates.js";
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined, type Guess } from "../part.js";
 import { DEFAULT_TARGET_PERCENT } from "../table/replicas.js";
 import type { TableService } from "../table/table.js";
 import { displayNamesPart } from "./display-names.js";
-import { DEFAULT_RATE } from "./traffic.js";
 
 export function tablePart(facts: ClusterFacts): Contribution {
   const { table } = facts;

@@ -1,10 +1,10 @@
 /** The requests that the Services receive, and the objective for their recovery. */
+
 import { isDeepEqual } from "../../../base/units/plain-data.js";
+import { DEFAULT_RATE } from "../../invented-rates.js";
 import type { ScenarioSpec } from "../../schema/scenario.js";
 import type { ClusterFacts } from "../facts.js";
 import type { Contribution } from "../part.js";
-
-export const DEFAULT_RATE = "10/s";
 
 export function trafficPart(): Contribution {
   return {

@@ -9,6 +9,7 @@ import {
   type ShownBackup,
   type ShownCopies,
 } from "../../evidence/cloudnativepg-copies.js";
+import { WRITES } from "../../invented-rates.js";
 import type { StepInput } from "../../schema/actors.js";
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
@@ -16,7 +17,7 @@ import type { Study } from "./alternatives.js";
 import { itemPaths, marked } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import { centresOf } from "./sites.js";
-import { BACKUP, COPY, copyMarks, WRITES } from "./stores.js";
+import { BACKUP, COPY, copyMarks } from "./stores.js";
 
 const RETENTION = "10d";
 const REPLAY = "20m";

@@ -9,6 +9,7 @@ import { settingsOf } from "../../applications/detect.js";
 import { standaloneApplication } from "../../applications/single-stores.js";
 import { unrecognised } from "../../applications/unrecognised.js";
 import { designStoreOf } from "../../designs/stores.js";
+import { ABOUT_WRITES, WRITES } from "../../invented-rates.js";
 import type { StepInput } from "../../schema/actors.js";
 import type { ApplicationSettings, ApplicationsInput } from "../../schema/applications.js";
 import type { ClusterFacts } from "../facts.js";
@@ -38,8 +39,7 @@ export interface Store {
 }
 
 export const LAG = "2s";
-export const WRITES = "100/s";
-export const ABOUT_WRITES = `each store gets writes at ${WRITES}`;
+
 export const COPY = { size: "10GB", copyRate: "1Gbit/s" };
 export const BACKUP = { every: "1h", restore: "30m" };
 
@@ -222,7 +222,10 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
   return combined([
     {
       spec: data.length === 0 ? {} : { data },
-      comments: { data: "the rates give the number of lost writes; a cache is exempt from the RPO" },
+      comments: {
+        data: "the rates give the number of lost writes; a cache is exempt from the RPO",
+        ...Object.fromEntries(itemPaths("data", data).map((line) => [line, `${MARK}the writes`])),
+      },
       assumptions: [
         ...(caches.length === 0 ? [] : [`${listText(caches)} may lose data, as a cache`]),
         ...(data.length === 0 ? [] : [ABOUT_WRITES]),

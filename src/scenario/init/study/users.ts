@@ -6,12 +6,12 @@ import type { Model } from "../../../cluster/model/model.js";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { nameOf, serviceGraph } from "../../evidence/service-graph.js";
+import { ABOUT_REQUESTS, DEFAULT_RATE } from "../../invented-rates.js";
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
 import { entryPointsPart } from "../parts/entry-points.js";
-import { DEFAULT_RATE } from "../parts/traffic.js";
 import type { Callees } from "./own-objectives.js";
-import { itemPaths, marked } from "./placeholder.js";
+import { itemPaths, MARK, marked } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import type { Site } from "./sites.js";
 
@@ -19,8 +19,6 @@ const DNS_NAME = "global-dns";
 const TTL = "45s";
 const CHECK = { every: "10s", failures: 3 } as const;
 const BUSY = "30%";
-export const ABOUT_ENTRIES = "users call the Services that are exposed or have no caller";
-export const ABOUT_REQUESTS = `${ABOUT_ENTRIES}, at ${DEFAULT_RATE} from each site`;
 
 /** `model` has the default traffic, which this replaces: its clients are mostly pods, which no DNS failover helps. */
 export function users(facts: ClusterFacts, model: Model, sites: readonly Site[]): Contribution {
@@ -39,6 +37,7 @@ export function users(facts: ClusterFacts, model: Model, sites: readonly Site[])
     {
       spec: { workload: { traffic: services.map((service) => ({ service, from })) } },
       comments: {
+        "workload.traffic[0]": `${MARK}the requests ${PLACEHOLDERS.requests.help}`,
         "workload.traffic": `the users near each site; add \`timeout: 3s\` if they give up on slow responses${facts.zones.length > 1 ? ", as slow-centre.yaml does with its own value" : ""}`,
       },
       formats: Object.fromEntries(shared.map((path) => [`${path}.from`, { anchor: "users" }])),
