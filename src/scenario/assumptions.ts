@@ -73,7 +73,11 @@ export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problem
     } else {
       const [unchangedPath] = inventedPaths(spec, entry);
       if (unchangedPath !== undefined)
-        addAssumption(place, unchangedPath, text, problems, { ...(field && { field }), ...PLACEHOLDER, ...fact });
+        addAssumption(place, unchangedPath, text, problems, {
+          ...(field && { field }),
+          ...PLACEHOLDER,
+          ...fact,
+        });
       else if (placeholder === undefined)
         addAssumption(place, field ?? entryPath, text, problems, { ...marksOf(entry), ...fact });
     }

@@ -120,15 +120,26 @@ export async function printedPages(page: Page, format = "A4"): Promise<number | 
   return (await page.pdf({ format })).toString("latin1").match(/\/Type \/Page\b/g)?.length;
 }
 
-/** Returns all that is visible on paper, at the width of A4 within its margins. */
+/** Returns all that is visible on paper. */
 export async function printedText(page: Page): Promise<string> {
+  return (await onPaper(page, () => page.innerText("body"))).replace(/\s+/g, " ").trim();
+}
+
+/** Returns how many pixels below the top of the document an element ends on paper. */
+export function printedBottom(page: Page, selector: string): Promise<number> {
+  const bottom = `document.querySelector(${JSON.stringify(selector)}).getBoundingClientRect().bottom + scrollY`;
+  return onPaper(page, () => page.evaluate<number>(bottom));
+}
+
+/** The page has the width of A4 within its margins. */
+async function onPaper<Value>(page: Page, read: () => Promise<Value>): Promise<Value> {
   await page.setViewportSize({ width: 672, height: 900 });
   await page.emulateMedia({ media: "print" });
   await page.evaluate("dispatchEvent(new Event('beforeprint'))");
   await page.waitForSelector(".printed");
   expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(672);
-  const text = await page.innerText("body");
+  const value = await read();
   await page.evaluate("dispatchEvent(new Event('afterprint'))");
   await page.emulateMedia({ media: null });
-  return text.replace(/\s+/g, " ").trim();
+  return value;
 }

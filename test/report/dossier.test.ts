@@ -104,8 +104,8 @@ describe("the table on the first page", () => {
   });
 
   it("shortens many objectives, and counts those of the last part that have no line", () => {
-    const [study, damage] = summaryParts(withObjectives(20), [ran("damage", withObjectives(9))]);
-    expect([study?.rows.length, study?.rows[0]?.[1], study?.isInFull]).toEqual([20, "5s", false]);
+    const [study, damage] = summaryParts(withObjectives(18), [ran("damage", withObjectives(9))]);
+    expect([study?.rows.length, study?.rows[0]?.[1], study?.isInFull]).toEqual([18, "5s", false]);
     expect(damage?.omitted).toContain(`${9 - Number(damage?.rows.length)} met`);
   });
 });

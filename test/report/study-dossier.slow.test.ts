@@ -22,6 +22,16 @@ api,1,500m,1Gi,db,stateless,
 db,3,1,2Gi,,patroni,
 `;
 
+const ONE_NODE = `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: one-node }
+spec:
+  extends: scenario.yaml
+  horizon: 6m
+  objectives: []
+  failures: [{ $patch: replace }, { kind: power, scope: { node: north-nodes-0 }, at: 5m }]
+`;
+
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 const study = studyOf("Frankfurt=North,South,West", TABLE);
@@ -41,6 +51,21 @@ describe("a generated study", { timeout: 300_000 }, () => {
   beforeAll(async () => {
     report = await reportOf("scenario.yaml");
   }, 300_000);
+
+  it("has the worst of all nodes under Node lost, also for api, which has no objective", () => {
+    // The only replica of api is evicted after 50s and 5m. The primary of db loses the writes of its lag.
+    expect(["web", "api", "db"].map((name) => cellOf(name, "Node lost").text)).toEqual([
+      expect.stringMatching(/^(?:5m 5\d|6m [01]\d)s$/),
+      expect.stringMatching(/^(?:5m 5\d|6m [01]\d)s$/),
+      "2s",
+    ]);
+    expect([report.serviceTable?.limit, report.printed.untried.nodes]).toEqual([undefined, []]);
+  });
+
+  it("says so if it has lost only one of the nodes, because no objective names the others", async () => {
+    workspace.write("one-node.yaml", ONE_NODE);
+    expect((await reportOf("one-node.yaml")).serviceTable?.limit).toContain("1 of the 6");
+  });
 
   it("calls no objective met that has no Service, and says that api has none", () => {
     const others = present(report.printed.objectives.at(-1), "the study has objectives");
@@ -92,6 +117,14 @@ describe("a generated study", { timeout: 300_000 }, () => {
       "ransomware: yes",
       "placeholder",
     ]);
+  });
+
+  it("names the objectives of damaged data once the backup is protected", async () => {
+    const text = workspace.read("damaged-data.yaml").replace("protected: false", "protected: true");
+    workspace.write("protected.yaml", text.replace("horizon: 1d", "horizon: 80m"));
+    const { deciding } = (await reportOf("protected.yaml")).printed.placeholders;
+    expect(deciding.join("; ")).toMatch(/RTO.* 6h.*RPO.* 2h.*30m to restore/);
+    expect(deciding.join("; ")).not.toContain("ransomware");
   });
 
   function cellOf(name: string, column: string) {

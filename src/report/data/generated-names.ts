@@ -18,11 +18,16 @@ import { classifyFailure } from "../../scenario/failure-classes.js";
 
 type Entry = readonly [word: string, text: string];
 
+/** No layout of a study has more members of etcd in one centre. */
+const MEMBERS_MAX = 5;
+
 export function generatedNames(model: Model): DisplayNames {
+  const machines = new Map(machineNames(model));
   const entries = [
     ...placeNames(model),
+    ...machines,
     ...linkNames(model),
-    ...nodeFailureNames(model),
+    ...nodeFailureNames(model, machines),
     ...storeNames(model),
     ...defaultNames(model),
   ];
@@ -48,16 +53,31 @@ function placeNames({ topology, terms, failures, displayNames = {} }: Model): En
       ...(kind === "centre" ? ofCentre : []),
     ];
   };
-  const pools = topology.nodes.flatMap(({ centre, pool }): Entry[] => {
-    const name = topology.centres[centre]?.name;
-    const shown = displayNameOf(`centre/${name}`, displayNames);
-    return shown === "" || pool === "" ? [] : [[`${name}/${pool}`, `${shown}/${pool}`]];
-  });
   return [
     ...topology.sites.flatMap(({ name }) => ofPlace("site", name)),
     ...topology.centres.flatMap(({ name }) => ofPlace("centre", name)),
-    ...pools,
   ];
+}
+
+/** A pool, its nodes and the members of etcd are named after their centre. */
+function machineNames({ topology: { nodes, centres }, displayNames = {} }: Model): Entry[] {
+  return centres.flatMap(({ id, name: centre }) => {
+    const shown = displayNameOf(`centre/${centre}`, displayNames);
+    if (shown === "") return [];
+    const pooled = nodes.filter(
+      (node) => node.centre === id && node.name.startsWith(`${centre}-${node.pool}-`),
+    );
+    return [
+      ...pooled.flatMap(({ name, pool }): Entry[] => [
+        [`${centre}/${pool}`, `${shown}/${pool}`],
+        [name, `${shown}/${name.slice(centre.length + 1)}`],
+      ]),
+      ...Array.from(
+        { length: MEMBERS_MAX },
+        (_, index): Entry => [`etcd-${centre}-${index}`, `${shown}/etcd-${index}`],
+      ),
+    ];
+  });
 }
 
 function linkNames({ topology: { centres }, displayNames = {} }: Model): Entry[] {
@@ -75,7 +95,11 @@ function linkNames({ topology: { centres }, displayNames = {} }: Model): Entry[]
 }
 
 /** A study lists each node, or that of one Deployment. A stored one can also list those of the members of its stores. */
-function nodeFailureNames({ failures, objects, displayNames = {} }: Model): Entry[] {
+function nodeFailureNames(
+  { failures, objects, displayNames = {} }: Model,
+  machines: ReadonlyMap<string, string>,
+): Entry[] {
+  const nodeName = (name: string): string => machines.get(name) ?? name;
   const names = failures.map(({ name }) => name);
   const ofWorkloads = objects.flatMap((object) => {
     if (object.kind !== "Deployment" && object.kind !== "StatefulSet") return [];
@@ -89,7 +113,7 @@ function nodeFailureNames({ failures, objects, displayNames = {} }: Model): Entr
     });
   });
   const ofNodes = names.flatMap((name): Entry[] =>
-    name.startsWith("node-lost/") ? [[name, `node ${name.slice("node-lost/".length)} lost`]] : [],
+    name.startsWith("node-lost/") ? [[name, `node ${nodeName(name.slice("node-lost/".length))} lost`]] : [],
   );
   return [...ofWorkloads, ...ofNodes];
 }

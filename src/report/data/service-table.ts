@@ -18,6 +18,7 @@ import { capitalised } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { classNoun } from "../failure-groups.js";
+import { partialNodeLosses } from "../print/untried.js";
 import { statedObjectives } from "../summary/objectives.js";
 import type { ObjectiveResult, Summary } from "../summary/types.js";
 import { type CellEvidence, evidenceOf } from "./service-causes.js";
@@ -32,6 +33,8 @@ export interface ServiceTable {
   readonly rows: readonly ServiceTableRow[];
   /** The cell that the verdict is about. It is null if that is about something else, such as a success rate. */
   readonly opening: CellPosition | null;
+  /** Set if the column of a lost node does not stand for every node. */
+  readonly limit?: string;
 }
 
 export interface CellPosition {
@@ -75,6 +78,7 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
     .sort((a, b) => byKindAndName(a.subject, b.subject));
   if (!rows.some(({ hasValue }) => hasValue)) return null;
 
+  const partial = partialNodeLosses(model, outcomes);
   const placed = rows.flatMap(({ values }, row) =>
     values.flatMap((value, column) => (value ? { value, position: { row, column } } : [])),
   );
@@ -92,6 +96,7 @@ export function serviceTableOf(input: ScenarioResults, summary: Summary, model: 
       cells: values.map((value) => (value ? cellOf(value, input, summary) : null)),
     })),
     opening: openingOf(placed, named),
+    ...(partial && { limit: `Only ${partial} failed, and the loss of another can be worse.` }),
   };
 }
 

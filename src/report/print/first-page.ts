@@ -5,13 +5,15 @@
  * the failure of its worst value if they all fit, and otherwise only that value. If even those do not fit, the study's objectives
  * come before those of its further scenarios, and the missed ones before the others. The results of the rest are counted.
  */
+import { present } from "../../base/assert.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
-import { countText } from "../../base/words.js";
 import {
   ABSENCES,
   type Alternative,
-  BASE_TITLE,
+  dataCaveats,
+  type JudgedPart,
   judgedParts,
+  notCovered,
   type OverallVerdict,
   type PrintedRun,
 } from "./dossier.js";
@@ -30,26 +32,29 @@ export interface SummaryPart {
 
 type PrintedObjective = PrintedRun["printed"]["objectives"][number];
 
-const LINES_MAX = 26;
-/** The heading of a part, and an objective in full, often take a second line. */
-const LINES_EACH = { part: 1.5, fullObjective: 2 };
+/** The table shares them with the lists of the page. They fit on A4. */
+const LINES_MAX = 32;
+/** The objectives get these even if the lists then push the approval to another page. */
+const LINES_MIN = 8;
+/** These often take a second line, as does the heading of a judged part. */
+const LINES_EACH = { listItem: 1.5, fullObjective: 2 };
 
 export function summaryParts(base: PrintedRun, alternatives: readonly Alternative[]): SummaryPart[] {
   const judged = judgedParts(base, alternatives);
-  const { proposals, dataCaveats } = base.printed;
-  const otherLines = (1 + alternatives.length) * LINES_EACH.part + proposals.length + dataCaveats.length;
-  let freeLines = Math.max(0, Math.floor(LINES_MAX - otherLines));
+  const lists = [base.printed.proposals, dataCaveats(base, alternatives), notCovered(base, alternatives)];
+  const otherLines = 1 + alternatives.length + judged.length + lists.flat().length * LINES_EACH.listItem;
+  let freeLines = Math.max(LINES_MIN, Math.floor(LINES_MAX - otherLines));
   const isInFull =
     sumOf(judged, ({ run }) => run.printed.objectives.length) * LINES_EACH.fullObjective <= freeLines;
 
-  const judgedPart = (title: string, { verdict, printed }: PrintedRun): SummaryPart => {
+  const judgedPart = ({ title, question, run: { verdict, printed } }: JudgedPart): SummaryPart => {
     const shown = printed.objectives.slice(0, freeLines);
     freeLines -= shown.length;
     return {
       title,
       verdict,
       // The verdict above the table has that of a single part.
-      finding: judged.length === 1 ? "" : printed.statement,
+      finding: judged.length === 1 ? question : printed.statement,
       rows: shown.map((objective) =>
         isInFull
           ? [objective.label, objective.reached, resultText(objective)]
@@ -60,13 +65,13 @@ export function summaryParts(base: PrintedRun, alternatives: readonly Alternativ
     };
   };
   return [
-    judgedPart(BASE_TITLE, base),
+    judgedPart(present(judged[0], "the study is the first part")),
     ...alternatives.map(({ title, question, outcome }): SummaryPart => {
-      if (outcome.kind === "run") return judgedPart(title, outcome.run);
+      if (outcome.kind === "run") return judgedPart({ title, question, run: outcome.run });
       const [verdict, finding] =
         outcome.kind === "layouts"
           ? ["For information", outcome.layouts.statement]
-          : ["Not covered", `${question} ${ABSENCES[outcome.reason]}`];
+          : ["Not covered", ABSENCES[outcome.reason]];
       return { title, verdict, finding, rows: [], omitted: "", isInFull: false };
     }),
   ];
@@ -82,5 +87,5 @@ function omittedText(objectives: readonly PrintedObjective[]): string {
     groupedBy(objectives, ({ result }) => result),
     ([result, same]) => `${same.length} ${result}`,
   );
-  return `The next pages have ${countText(objectives.length, "further objective")}: ${counts.join(", ")}.`;
+  return `Objectives on later pages: ${counts.join(", ")}.`;
 }

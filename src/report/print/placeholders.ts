@@ -9,7 +9,8 @@
  * that the backup is not protected. It rests neither on the time of a restore, nor on the objective, which any value would miss.
  */
 
-import { isDeepEqual, textAt } from "../../base/units/plain-data.js";
+import { selectorsText } from "../../base/failures/failure-selectors.js";
+import { textAt } from "../../base/units/plain-data.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
@@ -159,7 +160,12 @@ function isBound(decision: Decision, value: PlaceholderValue): boolean {
   const isEndless = isAboutData
     ? stores.some(({ rpo }) => rpo?.censored)
     : outcome?.rto?.course === "untilRepair";
-  return !isEndless && isDeepEqual(value.objective, objective);
+  return !isEndless && value.objective !== undefined && keyOf(value.objective) === keyOf(objective);
+}
+
+/** The selectors of an objective that was evaluated have more fields than those in the file. */
+function keyOf({ metric, of, atLeast, atMost, under = [] }: Objective): string {
+  return JSON.stringify([metric, of, atLeast, atMost, selectorsText(under)]);
 }
 
 function hasWaitedForRunbook({ outcome, isAboutData }: Decision, { owner }: PlaceholderValue): boolean {

@@ -196,6 +196,10 @@ function gapsOf({ summary, input }: RunReportInput): string[] {
   return [
     ...uncoveredNotes(summary.recovery, summary.terms),
     ...unmodelledSentences(unmodelledIn(summary)).slice(0, 1),
+    // What a table or a drill has and the model lacks is known to the reader. The advice follows a semicolon.
+    ...(input.unmodelled ?? []).flatMap(({ warning, isMiss, message }) =>
+      warning === "differentDrill" && !isMiss ? `${capitalised(message.replace(/; .*/s, ""))}.` : [],
+    ),
     input.omission !== undefined && "Other placements of the pods than those of the simulated runs.",
     input.runs.length < planned && `Only ${input.runs.length} of ${planned} runs have finished.`,
   ].filter((text) => text !== false);

@@ -30,7 +30,7 @@ export function untriedOf(
   { trialFacts, terms }: ScenarioResults,
   outcomes: readonly FailureOutcome[],
 ): Untried {
-  const { nodes, centres, sites } = model.topology;
+  const { centres, sites } = model.topology;
   const absent = outcomes.flatMap(({ failure, didNotOccur }) => (didNotOccur ? failure : []));
   const tried = (trialFacts?.failures ?? []).filter(
     ({ name }) => outcomes.length > 0 && !absent.includes(name),
@@ -66,8 +66,7 @@ export function untriedOf(
       outcomes.every(({ timeline }) => !timeline?.wayBack) &&
       "the way back to normal operation after a disaster",
   };
-  const lost = failureCount(outcomes.filter((one) => one.class === "anyNode"));
-  const count = nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length;
+  const partial = partialNodeLosses(model, outcomes);
   return {
     failures: Object.entries(untried).flatMap(([kind, text]) =>
       text ? { kind: kind as UntriedKind, text } : [],
@@ -75,11 +74,18 @@ export function untriedOf(
     damage: damageSentences(model, damages),
     hasDamage: damages.length > 0,
     hasAttack: damages.some(({ damage }) => damage?.destroysBackups),
-    nodes:
-      lost > 0 && lost < count
-        ? [`The loss of each node in turn. The simulated losses stand for ${lost} of the ${count} nodes.`]
-        : [],
+    nodes: partial ? [`The loss of each node in turn. The simulated losses stand for ${partial}.`] : [],
   };
+}
+
+/** For example `1 of the 6 nodes`. It is undefined if the lost nodes stand for all, or if none was lost. */
+export function partialNodeLosses(
+  { topology }: Model,
+  outcomes: readonly FailureOutcome[],
+): string | undefined {
+  const lost = failureCount(outcomes.filter((outcome) => outcome.class === "anyNode"));
+  const count = topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined).length;
+  return lost > 0 && lost < count ? `${lost} of the ${count} nodes` : undefined;
 }
 
 /** Damage counts for each store by itself. A wrong DELETE does not show that the backups survive ransomware. */

@@ -15,7 +15,7 @@ describe("advice on the page", () => {
   it.each([
     ["Add a node. See services.yaml:205.", "Add a node."],
     ["2 nodes (scenario.yaml:28)", "2 nodes"],
-    ["scenario.yaml:78: warning: rename it and run init again", "rename it"],
+    ["scenario.yaml:78:7: warning: spec.assumptions[2]: rename it and run init again", "rename it"],
   ])("leaves out the lines of a generated study, but not those of the user's files: %s", (text, shown) => {
     expect(pageText(text, true)).toBe(shown);
     expect(pageText(text, false)).toMatch(/\.yaml:\d/);

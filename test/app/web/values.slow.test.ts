@@ -226,7 +226,7 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     expect([...new Set(all.filter((text) => text.includes("1Gbit/s")))]).toEqual([
       expect.stringMatching(/\(redis-sentinel, mysql-replication\)$/),
     ]);
-    expect(all).toContain("4 cores on each stores node (city, b)");
+    expect(all).toContain("4 cores on each stores node (city, a, b)");
   });
 
   it("makes the users' timeout act in every scenario, and removes it if it is blank", () => {

@@ -3,7 +3,13 @@ import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { workbookParts, zipped } from "../../kube/hand-made-workbooks.js";
-import { accessibilityProblems, NO_BROWSER, printedText, useBrowser } from "../../report/browser.js";
+import {
+  accessibilityProblems,
+  NO_BROWSER,
+  printedBottom,
+  printedText,
+  useBrowser,
+} from "../../report/browser.js";
 import { Workspace } from "../cli/harness.js";
 import {
   button,
@@ -20,6 +26,8 @@ const HEADER = ["Service", "Replicas", "CPU", "Memory", "Calls", "Technology"];
 const MARKUP = "<img src=x onerror=console.log(1)> & Co";
 /** What the user has not typed: generated names, flags, commands and lines of files. */
 const INTERNAL = /\w-lost|centre-cut-off|link-down|node-of-|recover-|default\/|\s--[a-z]|\binit\b|\.yaml/;
+/** In pixels, within the margins. A4 is higher. */
+const LETTER_HEIGHT = 940;
 /** More than any step has controls. */
 const TAB_STOPS_MAX = 200;
 
@@ -80,7 +88,11 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 900_000 }, () 
     await type(page.locator("#step [name=displayName]"), MARKUP);
     await type(page.locator("#step [name=currency]"), "EUR");
     await type(page.locator('#step [name="People/decide"]'), "10");
+    // The engine counts after a pause in typing, and the time to decide is no placeholder any more.
+    const status = page.locator(".values-step footer [role=status]");
+    await expect.poll(() => status.innerText(), { timeout: 60_000 }).toMatch(/^27 placeholders/);
     await leaveBy("Run the study");
+    expect(await page.innerText(".result-caveats")).toMatch(/ 27 placeholders.*: an RTO objective of 4m/);
     await page.click("#fold-assumptions > summary");
     await page.waitForSelector(".result-assumptions");
     expect(await page.innerText(".result")).not.toMatch(INTERNAL);
@@ -125,6 +137,7 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 900_000 }, () 
       expect(text).toContain(expected);
     expect(text.slice(0, text.indexOf("How to repeat"))).not.toMatch(INTERNAL);
     expect(await page.locator("body img[src=x], b:text-is('coast')").count()).toBe(0);
+    expect(await printedBottom(page, ".printed-approval")).toBeLessThan(LETTER_HEIGHT);
     await page.setViewportSize({ width: 1440, height: 900 });
   });
 

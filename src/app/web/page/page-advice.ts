@@ -24,11 +24,11 @@ const FLAGS: readonly Rewording[] = [
   [/, which are marked REPLACE/g, ""],
 ];
 
-const LINE = String.raw`[\w./-]+\.yaml(?::\d+)?`;
+const LINE = String.raw`[\w./-]+\.yaml(?::\d+)*`;
 const LINES: readonly Rewording[] = [
   [new RegExp(String.raw` See ${LINE}\.(?= |$)`, "g"), ""],
   [new RegExp(String.raw` \(${LINE}\)`, "g"), ""],
-  [new RegExp(`^${LINE}: (?:warning: )?`), ""],
+  [new RegExp(String.raw`^${LINE}: (?:warning: )?(?:spec\.assumptions\[\d+\]: )?`), ""],
   [new RegExp(String.raw`(?<=\. )${LINE}: `, "g"), "In detail: "],
 ];
 

@@ -70,7 +70,7 @@ function SummaryTable({ parts }: { readonly parts: readonly SummaryPart[] }) {
           {parts.length > 1 && (
             <tr class="printed-part">
               <td colSpan={2}>
-                <b>{title}.</b> <Prose text={finding} />
+                <b>{title}.</b> <Prose text={finding} /> {omitted}
               </td>
               <td>{typeof verdict === "string" ? <b>{verdict}</b> : <StatusBadge {...verdict} />}</td>
             </tr>
@@ -84,7 +84,7 @@ function SummaryTable({ parts }: { readonly parts: readonly SummaryPart[] }) {
               ))}
             </tr>
           ))}
-          {omitted && (
+          {omitted && parts.length === 1 && (
             <tr>
               <td colSpan={3}>{omitted}</td>
             </tr>

@@ -98,7 +98,7 @@ export function ServiceGrid({ table, selected, onSelect }: ServiceGridProps) {
           {showsAll ? "Show fewer rows" : moreText(hidden)}
         </button>
       )}
-      <Key cells={rows.flatMap(({ cells }) => cells.filter((cell) => cell !== null))} />
+      <Key cells={rows.flatMap(({ cells }) => cells.filter((cell) => cell !== null))} limit={table.limit} />
     </>
   );
 }
@@ -108,11 +108,17 @@ function moreText(hidden: readonly ServiceTableRow[]): string {
   return `Show all rows (${countText(hidden.length, "more row")}${missed > 0 ? `, ${missed} with a miss` : ""})`;
 }
 
-function Key({ cells }: { readonly cells: readonly ServiceCell[] }) {
+function Key({
+  cells,
+  limit,
+}: {
+  readonly cells: readonly ServiceCell[];
+  readonly limit: string | undefined;
+}) {
   const states = CELL_STATES.filter((state) => cells.some((cell) => cell.state === state));
   return (
     <p class="services-key muted">
-      <span>The worst of all runs. Select a value to see its run.</span>
+      <span>The worst of all runs. {limit} Select a value to see its run.</span>
       {states.map((state) => (
         <span key={state} data-state={state} data-health={CELL_LOOKS[state].health}>
           <i aria-hidden="true">{CELL_LOOKS[state].mark || "grey:"}</i> {CELL_LOOKS[state].label}
