@@ -4,6 +4,7 @@
  */
 import type { Cell, Sheet } from "hucre/xlsx";
 import { listText } from "../../base/words.js";
+import type { Place, StrikingRule } from "./xlsx-conditions.js";
 
 export interface SheetProblem {
   readonly line: number;
@@ -11,17 +12,17 @@ export interface SheetProblem {
   readonly severity: "error" | "warning";
 }
 
-/** Both indices start at 0. */
-export interface PlacedCell extends Cell {
-  readonly row: number;
-  readonly column: number;
-}
+export type PlacedCell = Cell & Place;
 
 export interface SheetHeader {
   readonly line: number;
   readonly names: readonly string[];
   /** Returns what a column with this header holds, or "" if it is not known. */
   readonly meaningOf: (name: string) => string;
+  /** The meanings of the columns without which a row is nothing. By default, that is all known ones. */
+  readonly required?: readonly string[];
+  /** Finds the words that make a column hold something else than a header without them, as "limit" does in "CPU limit". */
+  readonly distinguishingWords?: RegExp;
 }
 
 /** The cells that remain, and what the user is told about the others. */
@@ -30,8 +31,8 @@ export interface SeenCells {
   readonly problems: readonly SheetProblem[];
 }
 
-export function withoutStruckText(all: readonly PlacedCell[]): SeenCells {
-  const seen = all.map(unstruck);
+export function withoutStruckText(all: readonly PlacedCell[], rules: readonly StrikingRule[]): SeenCells {
+  const seen = all.map((cell) => (rules.some(({ strikes }) => strikes(cell)) ? undefined : unstruck(cell)));
   const cells = seen.filter((cell) => cell !== undefined);
   const struck = all.filter((cell, index) => seen[index] !== cell);
   const keptRows = new Set(cells.map(({ row }) => row));
@@ -52,32 +53,60 @@ function unstruck(cell: PlacedCell): PlacedCell | undefined {
   return value.trim() === "" ? undefined : { ...cell, value };
 }
 
-/** The file does not say to which cells such a rule applies today. */
+/** People strike out the name and the amounts, and leave the row's number, its group or the reason as they are. */
+export function struckRows(
+  all: readonly PlacedCell[],
+  unstruckCells: readonly PlacedCell[],
+  header: SheetHeader,
+): Set<number> {
+  const isRequired = header.names
+    .map(header.meaningOf)
+    .map((meaning) => header.required?.includes(meaning) ?? meaning !== "");
+  const rowsOf = (cells: readonly PlacedCell[]): Set<number> =>
+    new Set(
+      cells.filter(({ row, column }) => row >= header.line && isRequired[column]).map(({ row }) => row),
+    );
+  const kept = rowsOf(unstruckCells);
+  return new Set([...rowsOf(all)].filter((row) => !kept.has(row)));
+}
+
+/** A rule that cannot be evaluated matters only for the cells that are read. */
 export function conditionalProblems(
   cells: readonly PlacedCell[],
-  { conditionalRules = [] }: Sheet,
+  rules: readonly StrikingRule[],
+  header: SheetHeader,
 ): SheetProblem[] {
-  const ranges = conditionalRules.filter(({ style }) => style?.font?.strikethrough).map(({ range }) => range);
-  if (ranges.length === 0) return [];
-  const message = `expected no conditional format that strikes out text, found one for ${listText(ranges)}: delete the rows that it strikes out, and then the rule`;
-  return problemAt(cells, message, "error");
+  const read = inReadColumns(cells, header);
+  return rules.flatMap(({ range, strikes }) => {
+    const undecided = read.filter((cell) => strikes(cell) === undefined);
+    const message = `the conditional format of ${range} strikes out text by a rule that cannot be evaluated: compare one cell with a constant, as in $G2="Retired", or delete the struck-out rows and the rule`;
+    return problemAt(undecided, message, "error");
+  });
+}
+
+function inReadColumns(cells: readonly PlacedCell[], { names, meaningOf }: SheetHeader): PlacedCell[] {
+  const isRead = names.map((name) => meaningOf(name) !== "");
+  return cells.filter(({ column }) => isRead[column]);
 }
 
 /** A hidden column gives way to a visible one of the same meaning. People also hide a column only to save space. */
 export function withoutReplacedColumns(
   cells: readonly PlacedCell[],
   { columns = [] }: Sheet,
-  { line, names, meaningOf }: SheetHeader,
+  { line, names, meaningOf, distinguishingWords }: SheetHeader,
 ): SeenCells {
   const isHidden = (column: number): boolean =>
     columns[column]?.hidden === true || columns[column]?.width === 0;
+  const wordsOf = (name: string): string[] =>
+    (distinguishingWords && name.toLowerCase().match(distinguishingWords)) ?? [];
   const visible = names.filter((_, column) => !isHidden(column));
   const replaced = new Set<number>();
   const problems = names.flatMap((name, column): SheetProblem | [] => {
     const meaning = isHidden(column) ? meaningOf(name) : "";
     if (meaning === "") return [];
     const hidden = `the hidden column ${columnLetters(column)} (${JSON.stringify(name)})`;
-    const same = visible.find((other) => meaningOf(other) === meaning);
+    const rivals = visible.filter((other) => wordsOf(other).every((word) => wordsOf(name).includes(word)));
+    const same = rivals.find((other) => meaningOf(other) === meaning);
     if (same !== undefined) {
       replaced.add(column);
       return {
@@ -86,7 +115,7 @@ export function withoutReplacedColumns(
         message: `${JSON.stringify(same)} is read in place of ${hidden}`,
       };
     }
-    const similar = visible.find((other) => resembles(other, name, meaningOf));
+    const similar = rivals.find((other) => resembles(other, name, meaningOf));
     if (similar === undefined)
       return {
         line,
@@ -114,10 +143,7 @@ export function lacksValue({ type, value }: Cell): boolean {
 const RECALCULATE = "open the workbook in a spreadsheet program, recalculate it and save it";
 
 /** A library that writes a workbook does not calculate. It leaves a formula without a value, or gives each the value 0. */
-export function formulaProblems(
-  cells: readonly PlacedCell[],
-  { names, meaningOf }: SheetHeader,
-): SheetProblem[] {
+export function formulaProblems(cells: readonly PlacedCell[], header: SheetHeader): SheetProblem[] {
   const formulas = cells.filter(({ type }) => type === "formula");
   const lacking = formulas.filter(lacksValue);
   if (lacking.length > 0) {
@@ -125,10 +151,18 @@ export function formulaProblems(
     return problemAt(lacking, message, "error");
   }
   if (!formulas.every(({ value }) => value === "" || isZero(value))) return [];
-  const isRead = names.map((name) => meaningOf(name) !== "");
-  const zeros = formulas.filter(({ value, column }) => isZero(value) && isRead[column]);
+  const zeros = inReadColumns(formulas, header).filter(
+    (cell) => isZero(cell.value) && !isColumnTotal(cell, cells),
+  );
   const message = `expected calculated formulas, but each has the saved value 0 (${listText(zeros.map(addressOf))}): ${RECALCULATE}, or type 0 where that is right`;
   return problemAt(zeros, message, "error");
+}
+
+/** A row of totals is left out, whatever its values are. */
+function isColumnTotal({ formula = "", row, column }: PlacedCell, cells: readonly PlacedCell[]): boolean {
+  const cell = `\\$?${columnLetters(column)}\\$?\\d+`;
+  const isSum = new RegExp(`^(?:SUM\\(${cell}:${cell}\\)|SUBTOTAL\\(.*)$`, "i").test(formula);
+  return isSum && !cells.some((other) => other.column === column && other.row > row);
 }
 
 /** With a format for times, 0 is the start of one of the two systems of dates. */
@@ -159,7 +193,7 @@ function rowsText(cells: readonly PlacedCell[]): string[] {
   return lines.length === 0 ? [] : [`${lines.length > 1 ? "rows" : "row"} ${listText(lines)}`];
 }
 
-export function addressOf({ row, column }: Pick<PlacedCell, "row" | "column">): string {
+export function addressOf({ row, column }: Place): string {
   return `${columnLetters(column)}${row + 1}`;
 }
 

@@ -6,6 +6,7 @@ import type { Cell, Sheet } from "hucre/xlsx";
 import { WORKBOOK_LIMITS } from "./size-limits.js";
 import { type ParsedWorkbook, SMALLER_WORKBOOK } from "./xlsx.js";
 import { cellText } from "./xlsx-cells.js";
+import { strikingRules } from "./xlsx-conditions.js";
 import {
   addressOf,
   conditionalProblems,
@@ -15,6 +16,7 @@ import {
   type PlacedCell,
   type SheetHeader,
   type SheetProblem,
+  struckRows,
   withoutReplacedColumns,
   withoutStruckText,
 } from "./xlsx-marks.js";
@@ -48,7 +50,7 @@ export function sheetTables({ sheets, dateSystem }: ParsedWorkbook, headerOf: He
       const message = `expected a sheet of at most ${WORKBOOK_LIMITS.cellsPerSheet} cells, but "${sheet.name}" reaches ${addressOf({ row: last.row, column: width - 1 })}: ${SMALLER_WORKBOOK}`;
       return { ...about, text: "", problems: [{ line: height, message, severity: "error" }] };
     }
-    const textOf = (cells: readonly PlacedCell[]): string => {
+    const textOf = (cells: readonly PlacedCell[], leftOut: ReadonlySet<number> = new Set()): string => {
       const rows: (string[] | undefined)[] = Array.from({ length: height });
       for (const cell of cells) {
         const row = rows[cell.row] ?? new Array<string>(width).fill("");
@@ -56,18 +58,21 @@ export function sheetTables({ sheets, dateSystem }: ParsedWorkbook, headerOf: He
         rows[cell.row] = row;
       }
       fillMergedCells(rows, sheet);
+      // Such a row may have had the text of a merged cell.
+      for (const row of leftOut) rows[row] = undefined;
       return rows.map((row = []) => `${row.map(quoted).join(",")}\n`).join("");
     };
-    const unstruck = withoutStruckText(filled);
-    const withHidden = textOf(unstruck.cells);
-    const header = headerOf(withHidden);
+    const rules = strikingRules(sheet);
+    const unstruck = withoutStruckText(filled, rules);
+    const header = headerOf(textOf(unstruck.cells));
     const { cells, problems } = withoutReplacedColumns(unstruck.cells, sheet, header);
+    const leftOut = struckRows(filled, unstruck.cells, header);
     return {
       ...about,
-      text: cells.length === unstruck.cells.length ? withHidden : textOf(cells),
+      text: textOf(cells, leftOut),
       problems: [
         ...formulaProblems(cells, header),
-        ...conditionalProblems(cells, sheet),
+        ...conditionalProblems(cells, rules, header),
         ...problems,
         ...unstruck.problems,
         ...hiddenRowProblems(cells, sheet),

@@ -163,6 +163,10 @@ describe("the unit or format in a header", () => {
     ]);
   });
 
+  it.each(["0:15", "00:15"])("does not say whether an RTO of %s has minutes or seconds", (cell) =>
+    expect(readCell("RTO (min)", cell).errors).toEqual([expect.stringContaining(`"${cell}"`)]),
+  );
+
   it.each(["RTO", "RTO (hh:mm:ss)"])(
     "does not explain 1:30 in %s, so a warning gives the reading",
     (header) => {

@@ -1,5 +1,5 @@
 /** Reads what a person sees in a workbook. The page's reader needs no thread, and shares all else with the command's. */
-import { type Cell, type WriteSheet, writeXlsx } from "hucre/xlsx";
+import { type Cell, type ConditionalRule, type WriteSheet, writeXlsx } from "hucre/xlsx";
 import { describe, expect, it } from "vitest";
 import { savedBytes } from "../../../src/app/web/saved-bytes.js";
 import { tableReadings } from "../../../src/app/web/table-readings.js";
@@ -60,6 +60,16 @@ describe("struck-out text", () => {
     expect(warnings).toEqual([expect.stringMatching(/row 3|A3/)]);
   });
 
+  it("leaves a row out that keeps several cells, of which a merged one applies to the next row", async () => {
+    const rows = [
+      ["Namespace", ...HEADER, "Status", "Since"],
+      ["shop", ...["crm", 20, 4, 8].map(struck), "retired", 2026],
+      ["", "web", 4, 1, 1],
+    ];
+    const { text } = await opened(rows, { merges: [{ startRow: 1, endRow: 2, startCol: 0, endCol: 0 }] });
+    expect(servicesIn(text)).toMatchObject({ rows: [{ key: "shop/web" }], errors: [] });
+  });
+
   it("leaves the rest of a cell, and an empty cell if that is all", async () => {
     const richText = [{ text: "4", font: STRUCK }, { text: " 6" }];
     // The first run has the font of its cell.
@@ -81,17 +91,54 @@ describe("struck-out text", () => {
     const { text } = await opened([HEADER, ["web", 4, 1, 1], row]);
     expect(servicesIn(text).errors).toEqual([expect.stringMatching(/^t:3: /)]);
   });
+});
 
-  it("is refused if a conditional format decides it", async () => {
-    const rule = {
+describe("a conditional format that strikes out text", () => {
+  const withRule = (rule: Partial<ConditionalRule>, ...others: ConditionalRule[]) =>
+    opened(
+      [
+        [...HEADER, "Status", "Checked"],
+        ["web", 4, 1, 1, "live", { value: false }],
+        ["crm", 0, 1, 1, "RETIRED", { value: true }],
+        ["api", 2, 1, 1],
+      ],
+      {
+        conditionalRules: [
+          ...others,
+          { type: "expression", priority: 2, range: "A2:F9", style: { font: STRUCK }, ...rule },
+        ],
+      },
+    );
+
+  it.each<[Partial<ConditionalRule>, string[]]>([
+    [{ formula: '$E2="Retired"' }, ["web", "api"]],
+    [{ formula: '$E1="Retired"', range: "A:F" }, ["web", "api"]],
+    [{ formula: '$E3<>""', range: "A3:D3 A4:D9" }, ["web", "api"]],
+    [{ formula: '$E2="Planned"' }, ["web", "crm", "api"]],
+    [{ formula: '$E$2="Retired"' }, ["web", "crm", "api"]],
+    [{ formula: "$B2=0" }, ["web", "api"]],
+    [{ formula: "$F2=FALSE" }, ["crm"]],
+    [{ type: "cellIs", operator: "equal", formula: '"Retired"' }, ["web", "crm", "api"]],
+    [{ formula: "$E2<TODAY()", range: "E2:F9" }, ["web", "crm", "api"]],
+  ])("by %j leaves %j", async (rule, names) => {
+    const { text, errors } = await withRule(rule);
+    expect([errors, servicesIn(text).rows.map(({ name }) => name)]).toEqual([[], names]);
+  });
+
+  it("is refused if its rule is no plain comparison", async () =>
+    expect((await withRule({ formula: "$E2<TODAY()" })).errors).toMatchSnapshot());
+
+  it("is refused if an earlier rule may stop it", async () => {
+    const earlier = {
       type: "expression",
       priority: 1,
-      formula: "$B2=0",
-      range: "A2:D9",
-      style: { font: STRUCK },
+      range: "A2:F9",
+      formula: "$C2=1",
+      stopIfTrue: true,
     } as const;
-    const { errors } = await opened([HEADER, ["web", 4, 1, 1]], { conditionalRules: [rule] });
-    expect(errors).toEqual([expect.stringContaining("A2:D9")]);
+    expect((await withRule({ formula: "$B2=0" }, earlier)).errors).toEqual([
+      expect.stringContaining("A2:F9"),
+    ]);
   });
 });
 
@@ -117,6 +164,22 @@ describe("a hidden column", () => {
 
   it.each(["Replicas 2027", "Pods (new)"])("is refused beside %s", async (header) =>
     expect((await beside(header)).errors).toEqual([expect.stringContaining(`"Replicas") and "${header}"`)]),
+  );
+
+  it.each([
+    ["RTO (min)", 15, "RTO class", "Gold", { objectives: { rto: 900e6 } }],
+    ["Technology", "Kafka", "Type", "Internal", { profile: "kafka" }],
+    ["CPU usage (%)", 50, "Total CPU usage (%)", 80, { busyPercent: 50 }],
+  ])(
+    "%s with %s is read beside %s, which holds something else",
+    async (hidden, value, header, other, row) => {
+      const rows = [
+        [...HEADER, hidden, header],
+        ["web", 3, 1, 1, value, other],
+      ];
+      const { text, errors } = await opened(rows, hiding(4));
+      expect([errors, servicesIn(text)]).toMatchObject([[], { rows: [row], errors: [] }]);
+    },
   );
 
   it("gives way in a price list, in which a row can be struck out too", async () => {
@@ -146,6 +209,14 @@ it.each([
     ["web", 4, ...cells],
   ]);
   expect([errors, warnings]).toEqual([expected, []]);
+});
+
+it.each([
+  ["SUM(B2:B2)", []],
+  ["SUM(C2:C2)", [expect.stringContaining("B3")]],
+])("needs the value of %s below the replicas only if it is not their total", async (text, expected) => {
+  const { errors } = await opened([HEADER, ["web", 4, 1, 1], ["Total", { formula: text, formulaResult: 0 }]]);
+  expect(errors).toEqual(expected);
 });
 
 it.each([

@@ -1,8 +1,8 @@
 /** Reads the RTOs and RPOs of a row in a table of services. */
 
-import { HOUR, type Micros, SECOND } from "../../../base/units/time.js";
+import { HOUR, MINUTE, type Micros, SECOND } from "../../../base/units/time.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
-import { formatExpected } from "../../../kube/read/time-formats.js";
+import { formatExpected, type TimeFormat } from "../../../kube/read/time-formats.js";
 import type { WarnOfRow } from "./cells.js";
 import { statesNoObjective } from "./classes.js";
 import { OBJECTIVE_COLUMNS, type ObjectiveColumn, timeFormatOf } from "./columns.js";
@@ -32,7 +32,8 @@ export function objectivesIn(cells: CsvRow, warn: WarnOfRow): RowObjectives {
     const text = cells.textAt(index);
     if (column === undefined || statesNoObjective(text)) continue;
     const plain = plainCell(column, text);
-    let seconds = durationIn(plain, timeFormatOf(header, column));
+    const format = timeFormatOf(header, column);
+    let seconds = isMinutesOrSeconds(plain, format) ? "contradictory" : durationIn(plain, format);
     if (seconds === "unstated") {
       // A spreadsheet shows four hours as 4:00.
       seconds = durationIn(plain, { unit: HOUR / SECOND });
@@ -53,4 +54,9 @@ export function objectivesIn(cells: CsvRow, warn: WarnOfRow): RowObjectives {
     warn(column, `${JSON.stringify(text)} in the column "${header}" ${problem}`);
   }
   return { objectives, unreadObjectives };
+}
+
+/** People write a quarter of an hour as 0:15, also under "RTO (min)", where it would be 15 seconds. */
+function isMinutesOrSeconds(text: string, { unit, fields }: TimeFormat): boolean {
+  return unit === MINUTE / SECOND && fields === undefined && /^0+:(?!00)\d\d$/.test(text);
 }

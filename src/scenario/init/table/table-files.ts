@@ -15,12 +15,18 @@ import { columnNames, columnOf, isTechnologyHeader, REQUIRED_COLUMNS } from "./c
 import { environmentsIn, withOneEnvironment } from "./environments.js";
 import { withJoinedHeader } from "./two-row-header.js";
 
+/** They name another quantity, as in "Total CPU", or a coarser one, as "Type" beside "Technology" and "Site" beside "DC" do. */
+const DISTINGUISHING_WORDS =
+  /\b(?:limit|total|owner|team|class|tier|level|description|note|comment|type|kind|product|application|site|region)(?=s?\b)|上限|限制|总|合计|负责人|等级|描述|备注|类型|站点/g;
+
 export const SERVICES: TableKind = {
   content: "the columns name, replicas, cpu and memory",
   missingCount: (text) => serviceHeaderOf(withJoinedHeader(text.slice(0, HEAD_LENGTH))).missing.length,
   headerOf: (text) => ({
     ...serviceHeaderOf(withJoinedHeader(text.slice(0, HEAD_LENGTH))),
     meaningOf: (header) => columnOf(header) || (isTechnologyHeader(header) ? "profile" : ""),
+    required: REQUIRED_COLUMNS,
+    distinguishingWords: DISTINGUISHING_WORDS,
   }),
 };
 
