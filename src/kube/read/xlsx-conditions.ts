@@ -46,7 +46,7 @@ export function strikingRules({ conditionalRules = [], cells }: Sheet): Striking
     });
 }
 
-interface Comparison {
+interface CellComparison {
   /** Such as `$G2`. */
   readonly reference: string;
   readonly wantsEqual: boolean;
@@ -55,7 +55,7 @@ interface Comparison {
 
 const COMPARISON = /^(\$?[A-Z]+\$?\d+)\s*(=|<>)\s*(?:"([^"]*)"|(-?\d+(?:\.\d+)?)|(TRUE|FALSE)(?:\(\))?)$/i;
 
-function comparisonOf({ type, operator, formula = "", range }: ConditionalRule): Comparison | undefined {
+function comparisonOf({ type, operator, formula = "", range }: ConditionalRule): CellComparison | undefined {
   const [first = ""] = [formula].flat();
   const isOfOwnValue = type === "cellIs" && (operator === "equal" || operator === "notEqual");
   if (type !== "expression" && !isOfOwnValue) return undefined;
@@ -68,7 +68,7 @@ function comparisonOf({ type, operator, formula = "", range }: ConditionalRule):
 }
 
 /** In a spreadsheet, an empty cell equals "", 0 and FALSE. */
-function isEqual(value: Cell["value"], constant: Comparison["constant"]): boolean {
+function isEqual(value: Cell["value"], constant: CellComparison["constant"]): boolean {
   if (value === null) return !constant;
   if (typeof value === "string" && typeof constant === "string")
     return value.toLowerCase() === constant.toLowerCase();

@@ -435,3 +435,11 @@ describe("a column of environments", () => {
     });
   });
 });
+
+it.each(["Calls (comma separated)", "Depends on (one per line)", "依赖（多个用逗号分隔）"])(
+  "reads the calls under %s",
+  (header) => {
+    const { rows } = read(withAmounts(`name,${header}`, "web,api", "api,"));
+    expect(rows[0]?.calls).toMatchObject([{ to: "default/api" }]);
+  },
+);

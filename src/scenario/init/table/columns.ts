@@ -237,9 +237,13 @@ const SPELLED_RTO = /recovery[\s_-]*time|wiederanlaufzeit|(?:目標)?復旧時�
 const SPELLED_RPO =
   /recovery[\s_-]*point|max(?:imum)?[\s._-]*data[\s_-]*loss|(?:maximaler )?datenverlust|(?:目標)?復旧[時地]点|\bpdma\b/gi;
 
+/** As in "Calls (comma separated)", which says only how the items of a cell are written. */
+const LIST_FORMAT = /\([^()]*(?:separated|delimited|one per line|getrennt|分隔|隔开)[^()]*\)|\(list\)/i;
+
 /** Splits "memoryGiB" like "Memory (GiB)", and reads "p.a." as one word. */
 function wordsOf(text: string): string[] {
   const abbreviated = halfWidth(text)
+    .replace(LIST_FORMAT, " ")
     .replace(REQUEST_AND_LIMIT, " request ")
     .replace(SPELLED_RTO, " rto ")
     .replace(SPELLED_RPO, " rpo ");
