@@ -290,6 +290,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "hucre/xlsx": [
     "kube/read/xlsx.ts",
     "kube/read/xlsx-cells.ts",
+    "kube/read/xlsx-conditions.ts",
     "kube/read/xlsx-marks.ts",
     "kube/read/xlsx-sheets.ts",
     "app/web/table-readings.ts",
