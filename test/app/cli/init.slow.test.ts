@@ -179,7 +179,7 @@ spec:
       ),
     );
     const both = await workspace.inProcess("compare", ...layouts, ...short, "sites/both");
-    expect(both.stdout).toContain("13 unchanged placeholders");
+    expect(both.stdout).toContain("14 unchanged placeholders");
   });
 
   it("creates a sample shop if there are no manifests", async () => {
