@@ -69,6 +69,15 @@ export function withLoadComments(file: EditedFile): EditedFile {
   return { ...file, bytes: encodeLike(file.original, commented) ?? file.bytes };
 }
 
+/** Removes those comments if no entry has its CPU time any more. */
+export function withoutOldLoadComments(text: string): string {
+  if (itemsAt(readFullYaml(text).data, LOAD).some(({ cpu }) => cpu !== undefined)) return text;
+  return text
+    .split("\n")
+    .filter((line) => line.trim() !== COMMENT)
+    .join("\n");
+}
+
 /** An adjusted entry replaces the one that names its workload. An entry for several workloads stays for the others. */
 function withEntries(
   written: readonly RequestCostInput[],

@@ -149,13 +149,16 @@ describe.skipIf(NO_BROWSER)("the work on a study", { timeout: 600_000 }, () => {
   });
 
   it("has its fixes taken back after it was reopened", async () => {
+    await saveFiles(page, "Download", workspace, "before");
     await press(page, "Apply 1 change");
     expect(await verdict()).toMatch(/^PASS/);
     await downloadTo(page, archive);
     await reopen(archive);
     await press(page, "Take the fixes back");
     expect(await verdict()).toMatch(/^FAIL/);
-    expect(await page.locator(".fixes-applied").count()).toBe(0);
+    await saveFiles(page, "Download", workspace, "unfixed");
+    for (const file of ["scenario.yaml", "services.yaml"])
+      expect(workspace.read(`unfixed/${file}`)).toBe(workspace.read(`before/${file}`));
     await press(page, "Undo");
     expect(await verdict()).toMatch(/^PASS/);
   });

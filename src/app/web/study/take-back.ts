@@ -15,6 +15,7 @@ import {
 } from "../../../base/units/plain-data.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
+import { withoutOldLoadComments } from "../../../remedies/patch/same-work.js";
 import { inventedPaths, matchingPaths } from "../../../scenario/assumptions.js";
 import { manifestsIn } from "../../../scenario/proposals.js";
 import type { ProposedValue, ScenarioSpec } from "../../../scenario/schema/scenario.js";
@@ -67,7 +68,11 @@ function withoutFixesOf(scenario: ScenarioText, generated: TakeBack["generated"]
     assumptions.length > 0 ? { ...others, assumptions } : others,
   ).folder;
   const following = scenariosFollowing(folder, after);
-  return after.files.map((file) => following.find(({ path }) => path === file.path) ?? file);
+  return after.files.map((file) =>
+    file.path === folder.path
+      ? { ...file, text: withoutOldLoadComments(file.text) }
+      : (following.find(({ path }) => path === file.path) ?? file),
+  );
 }
 
 /** What a field had before a fix. `value` is undefined if the fix has added it. */
