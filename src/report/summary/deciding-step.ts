@@ -43,7 +43,7 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
       // Unless the run was narrowed, every failure of a class has been added.
       const isWhole = input !== undefined && (input.omission ?? input.onlyFailure) === undefined;
       return isWhole && failures.length > 0 && failures.every((selector) => typeof selector === "string")
-        ? `The scenario can have no failure for ${selectorsText(failures, input.terms)}; change its topology or the objective.`
+        ? "The scenario can have no such failure; change its topology or the objective."
         : injectingStep("such a failure", sources);
     }
     case "untriedRequirement":

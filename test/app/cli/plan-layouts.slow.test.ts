@@ -97,7 +97,7 @@ describe("a plan of layouts", () => {
       ).toBeLessThanOrEqual(2);
       expect(await cutTables(page)).toEqual([]);
       await page.getByRole("button", { name: "Replay: site city lost" }).click();
-      await page.getByText('by runbook "city-lost"').first().waitFor();
+      await page.getByText('by runbook "site city lost"').first().waitFor();
     });
   });
 });
