@@ -120,6 +120,10 @@ export function timeOf(change: Change): number | null {
   return change.kind === "edit" || change.kind === "patch" ? null : change.atSeconds;
 }
 
+export function changesFailures({ kind }: Change): boolean {
+  return kind === "fail" || kind === "restore";
+}
+
 /** Returns the edit that turns `before` into `after`, or undefined if they have the same lines. */
 export function editOf(path: string, before: string, after: string): Change | undefined {
   const [old, now] = [before.split(/\r?\n/), after.split(/\r?\n/)];

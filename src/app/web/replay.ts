@@ -14,17 +14,24 @@ import { type Side, whatIfDifference } from "../../report/data/what-if.js";
 import { openingSeconds } from "../../report/playback/moments.js";
 import { type Playback, playbackOf } from "../../report/playback/playback.js";
 import { poolPrices, type ScenarioDetails } from "../experiments/scenario.js";
+import { changesFailures } from "./changes.js";
 import { divergenceTime } from "./divergence.js";
-import { AFTER, BEFORE, type Replay, type WhatIf } from "./messages.js";
+import { AFTER, BEFORE, type Replay, type RunRequest, type WhatIf } from "./messages.js";
+import { continuedRun, counterpartOf, pairedRun, turnsOf } from "./turns.js";
 
-/** `wanted` is the replication to replay, or null for the one that the report opens with. */
 export function replayOf(
   now: ScenarioDetails,
   { screen }: RunReport,
-  wanted: number | null,
+  { replication: requested, continuesRun, changes }: RunRequest,
   before: ScenarioDetails | undefined,
 ): Replay {
   const runs = now.result.replications;
+  const [turns, earlierTurns] = [turnsOf(now.model.failures), turnsOf((before ?? now).model.failures)];
+  const hasOtherFailures = changes.slice(-1).some(changesFailures);
+  const wanted =
+    continuesRun && requested !== null
+      ? continuedRun(requested, earlierTurns, turns, hasOtherFailures)
+      : requested;
   // A change can lower the number of runs, so that the one that was replayed before it no longer exists.
   const isGone = before !== undefined && wanted !== null && wanted >= runs.length;
   // The report has the recording of a trial, which is none of the scenario's own runs.
@@ -39,15 +46,13 @@ export function replayOf(
     const known = screen.runs.find((one) => one.playback.replication === index);
     return { label: known?.label ?? runLabel(index, failure), failure };
   };
-  // A change can alter the list of the failures that take turns, and two different failures are no before and after.
-  const isSameFailure =
-    failureOfRun(replication, before?.report.separateFailures ?? []) === nameOf(replication).failure;
-  const earlier = before?.result.replications.find((one) => isSameFailure && one.replication === replication);
+  const paired = pairedRun(replication, turns, earlierTurns);
+  const earlier = before?.result.replications.find((other) => other.replication === paired);
   // The timeline draws policies side by side, so the two sides of a what-if pose as policies.
   const drawn =
     earlier === undefined
       ? runs
-      : [...runs.map((one) => ({ ...one, policy: AFTER })), { ...earlier, policy: BEFORE }];
+      : [...runs.map((one) => ({ ...one, policy: AFTER })), { ...earlier, replication, policy: BEFORE }];
   const timeline = timelineOf({
     ...now.report,
     runs: drawn,
@@ -64,7 +69,11 @@ export function replayOf(
     },
     timeline,
     runs: runs.map((one) => ({ replication: one.replication, ...nameOf(one.replication) })),
-    whatIf: before && earlier && whatIfOf(before, now, recorded(earlier), playback),
+    whatIf: before &&
+      earlier && {
+        difference: differenceBetween(before, now, hasOtherFailures),
+        divergesAtSeconds: divergenceTime(recorded(earlier), playback) ?? null,
+      },
   };
 }
 
@@ -77,28 +86,32 @@ function runTimeline(run: CompactRun, earlier: CompactRun | undefined, extent: T
   return { ...own, focus: { from: Math.min(from, other.from), to: Math.max(to, other.to) } };
 }
 
-function whatIfOf(
+function differenceBetween(
   before: ScenarioDetails,
   now: ScenarioDetails,
-  earlier: Playback,
-  playback: Playback,
-): WhatIf {
+  hasOtherFailures: boolean,
+): WhatIf["difference"] {
   const keyMetrics = [...now.answer.keyNumbers, ...before.answer.keyNumbers].map(({ metric, of }) => ({
     metric,
     of,
   }));
-  // The success rates of whole runs cannot be compared if the runs have different lengths.
-  const isComparable = ({ metric }: MetricRef): boolean =>
-    metric !== "availability" || before.model.horizonUs === now.model.horizonUs;
+  const isComparable = ({ metric }: MetricRef): boolean => {
+    // The success rates of whole runs cannot be compared if the runs have different lengths.
+    if (metric === "availability") return before.model.horizonUs === now.model.horizonUs;
+    // A node that is down is not in use, which is no saving.
+    return !(hasOtherFailures && metric.startsWith("nodesUsed"));
+  };
   const sideOf = (name: string, { result, report }: ScenarioDetails): Side => ({
     name,
     runs: result.replications.map((run) => ({ ...run, metrics: run.metrics.filter(isComparable) })),
     separateFailures: report.separateFailures ?? [],
   });
-  return {
-    difference: whatIfDifference(sideOf(BEFORE, before), sideOf(AFTER, now), keyMetrics),
-    divergesAtSeconds: divergenceTime(earlier, playback) ?? null,
-  };
+  const [turns, earlierTurns] = [turnsOf(now.model.failures), turnsOf(before.model.failures)];
+  const pairs = turns.flatMap((turn) => {
+    const earlier = counterpartOf(turn, turns, earlierTurns);
+    return earlier === undefined ? [] : { before: earlier.name, after: turn.name };
+  });
+  return whatIfDifference(sideOf(BEFORE, before), sideOf(AFTER, now), keyMetrics, pairs);
 }
 
 function recorded(run: CompactRun): Playback {

@@ -14,7 +14,7 @@ import { parseScenario } from "../../scenario/scenario.js";
 import { type ScenarioDetails, scenarioReport } from "../experiments/scenario.js";
 import { type Changeable, changeableOf } from "./changeable.js";
 import { changedFolder } from "./changed-scenario.js";
-import { changeText } from "./changes.js";
+import { changesFailures, changeText } from "./changes.js";
 import { commandOf, fileArgument } from "./command.js";
 import { type Evaluated, evaluate } from "./experiment.js";
 import { foundFixesOf } from "./fixes/found.js";
@@ -25,7 +25,7 @@ import { savedPrices } from "./saved-prices.js";
 import { setUserFiles } from "./shims/user-files.js";
 
 export async function runFolder(request: RunRequest, options: EngineOptions): Promise<RunResult> {
-  const { changes, replication } = request;
+  const { changes } = request;
   const isEachFailure = usesEachFailure(request);
   const choice = { ...request.choice, eachFailure: isEachFailure };
   const evaluated = await evaluate(request.folder, changes, choice, options);
@@ -55,14 +55,14 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
     searches: scenario ? searchesOf(scenario) : [],
     fixes: scenario && foundFixesOf(scenario),
     replay: isReplayed
-      ? replayOf(scenario, report, replication, before?.kind === "Scenario" ? before : undefined)
+      ? replayOf(scenario, report, request, before?.kind === "Scenario" ? before : undefined)
       : undefined,
   };
 }
 
 /** Throws {@link BadInput} if the standard failures would replace one that the user has added or restored. */
 function usesEachFailure({ folder, changes, choice }: RunRequest): boolean {
-  const replaced = changes.filter(({ kind }) => kind === "fail" || kind === "restore");
+  const replaced = changes.filter(changesFailures);
   if (choice.eachFailure === true && replaced.length > 0)
     throw new BadInput(
       replaced.map(

@@ -20,19 +20,37 @@ export interface Side {
   readonly separateFailures?: readonly string[];
 }
 
+/** The names of one turn before and after the change. A side whose failures take no turns gives all its runs. */
+export interface TurnPair {
+  readonly before: string;
+  readonly after: string;
+}
+
 const SIDES = ["before", "after"] as const;
 /** Each further comparison makes it harder for the others to be significant. */
 const CHANGED_MAX = 8;
 
-/** `declared` are the metrics that the scenario names, which are always shown. */
+/** `declared` are the metrics that the scenario names, which are always shown. Only the turns in `pairs` are compared. */
 export function whatIfDifference(
   before: Side,
   after: Side,
   declared: readonly MetricRef[] = [],
+  pairs: readonly TurnPair[] = (after.separateFailures ?? [""]).map((name) => ({
+    before: name,
+    after: name,
+  })),
 ): DifferenceData {
-  const { separateFailures: names = [] } = after;
-  const parts = (names.length > 1 ? names : [undefined]).map((failure) =>
-    differenceUnder(failure, [before, after], declared),
+  const hasTurns = (after.separateFailures ?? []).length > 1;
+  const parts = pairs.map((pair) =>
+    differenceUnder(
+      hasTurns ? pair.after : undefined,
+      [runsUnder(before, pair.before), runsUnder(after, pair.after)],
+      declared,
+    ),
+  );
+  const drains = drainRows(
+    pairs.flatMap((pair) => runsUnder(before, pair.before)),
+    pairs.flatMap((pair) => runsUnder(after, pair.after)),
   );
   const { data } = present(parts[0], "there is at least one group of runs");
   const rows = parts.flatMap((part) => part.rows).sort((a, b) => b.change - a.change);
@@ -40,13 +58,13 @@ export function whatIfDifference(
     ...data,
     before: before.name,
     after: after.name,
-    rows: [...drainRows(before, after), ...rows.map(({ row }) => row)],
+    rows: [...drains, ...rows.map(({ row }) => row)],
   };
 }
 
 /** No metric shows a blocked drain, because it fails no request. */
-function drainRows(...sides: readonly [Side, Side]): DifferenceRow[] {
-  const fractionOf = ({ runs }: Side): number =>
+function drainRows(...sides: readonly [Side["runs"], Side["runs"]]): DifferenceRow[] {
+  const fractionOf = (runs: Side["runs"]): number =>
     runs.filter(({ conditions }) => conditions?.some(isUnfinishedDrain)).length / runs.length;
   const [before, after] = [fractionOf(sides[0]), fractionOf(sides[1])];
   if (before === after) return [];
@@ -64,12 +82,10 @@ function drainRows(...sides: readonly [Side, Side]): DifferenceRow[] {
 
 function differenceUnder(
   failure: string | undefined,
-  sides: readonly Side[],
+  sides: readonly Side["runs"][],
   declared: readonly MetricRef[],
 ) {
-  const runs = sides.flatMap((side, index) =>
-    runsUnder(side, failure).map((run) => ({ ...run, policy: SIDES[index] ?? "" })),
-  );
+  const runs = sides.flatMap((side, index) => side.map((run) => ({ ...run, policy: SIDES[index] ?? "" })));
   const { rows: summary } = summarise(SIDES, runs);
   const candidates = summary.filter(
     (row) => isHarm(row) || declared.some((one) => keyOf(one) === keyOf(row)),
@@ -104,7 +120,7 @@ function isHarm({ metric, of }: MetricRef): boolean {
 }
 
 /** The runs of one round share their random numbers, so they are paired by their round. */
-function runsUnder({ runs, separateFailures = [] }: Side, failure: string | undefined): Side["runs"] {
+function runsUnder({ runs, separateFailures = [] }: Side, failure: string): Side["runs"] {
   if (separateFailures.length < 2) return runs;
   return runs
     .filter(({ replication }) => failureOfRun(replication, separateFailures) === failure)

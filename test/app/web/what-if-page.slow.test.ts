@@ -108,6 +108,19 @@ describe.skipIf(NO_BROWSER)("a what-if on seatrial.html", { timeout: 300_000 }, 
     expect(await page.innerText("h1")).toContain("without the later");
   });
 
+  it("shows a failure that is made in the run of an added one, and compares it with the file's run", async () => {
+    const objective = "{ metric: rto, of: deployment/default/web, atMost: 90s, under: anyZone }";
+    const scenario = SCENARIO.replace("replications: 3", "replications: 1");
+    workspace.write("class/scenario.yaml", `${scenario}  objectives: [${objective}]\n`);
+    workspace.write("class/web.yaml", `${deployment(3)}---\n${SERVICE}`);
+    await dropFile(page, join(workspace.folder, "class"));
+    await goTo("&run=1&select=centre/c&t=60", page.url());
+    await press(page, "Power off");
+    expect(await page.innerText(".screen-topology")).toMatch(/^c\s+No power/m);
+    expect(await differenceIn("Failed requests")).toMatch(/manual-1.*worse/s);
+    expect(await page.innerText(".difference")).not.toMatch(/one side|zone b|Nodes in use/);
+  });
+
   it("opens a comparison's map with the chosen policy and a whole legend, and saves its table", async () => {
     await goTo("#scenario=dns-zone-lost&runs=2", original.replace(/#.*/, ""));
     const [download] = await Promise.all([

@@ -31,6 +31,8 @@ export interface Address extends RunChoice {
   readonly changes: readonly Change[];
   /** The replication that is replayed, or null for the worst one. */
   readonly run: number | null;
+  /** Whether `run` is the one in which the last change was made. It may have another number since. */
+  readonly continuesRun: boolean;
   readonly seconds: number | null;
   /** The part of the run that the timeline shows, or null for the incident. */
   readonly zoom: TimeRange | null;
@@ -55,6 +57,7 @@ export const HOME: Address = {
   runs: "",
   changes: [],
   run: null,
+  continuesRun: false,
   seconds: null,
   zoom: null,
   select: "",
@@ -90,6 +93,7 @@ const PARAMETERS: readonly string[] = [
   "policy",
   "change",
   "run",
+  "continued",
   "t",
   "zoom",
 ];
@@ -108,6 +112,7 @@ export function formatAddress(address: Address): string {
     ...policies.map((policy) => ["policy", escaped(policy)]),
     ...changes.map((change) => ["change", formatChange(change)]),
     ["run", String(run ?? "")],
+    ["continued", address.continuesRun ? "1" : ""],
     ["t", String(seconds ?? "")],
     ["zoom", zoom === null ? "" : RANGE.format(zoom)],
   ];
@@ -145,6 +150,7 @@ export function parseAddress(fragment: string): { readonly address: Address; rea
     policies: all("policy", "text", unescaped),
     changes: all("change", "a change that was made on this page", parseChange),
     run: all("run", "a whole number", WHOLE.parse)[0] ?? null,
+    continuesRun: all("continued", "1 or 0", FLAG.parse)[0] ?? false,
     seconds: all("t", "a number of seconds", NUMBER.parse)[0] ?? null,
     zoom: all("zoom", "a range of seconds such as 590-700", RANGE.parse)[0] ?? null,
   };

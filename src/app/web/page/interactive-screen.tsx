@@ -56,6 +56,7 @@ export function InteractiveScreen({ page, isFolded = false, ...screen }: Interac
           changes: [...changes, change],
           search: null,
           run: replication,
+          continuesRun: true,
           seconds: timeOf(change),
           zoom: null,
           select: "",

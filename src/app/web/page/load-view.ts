@@ -135,9 +135,17 @@ async function loadExperiment(
   { address, run }: Loading,
   baseline?: Folder,
 ): Promise<ExperimentView> {
-  const { policies, horizon, runs, variant, eachFailure, search, changes } = address;
+  const { policies, horizon, runs, variant, eachFailure, search, changes, continuesRun } = address;
   const choice = { policies, horizon, runs, variant, eachFailure, search };
-  const result = await run({ kind: "run", folder, changes, choice, replication: address.run, baseline });
+  const result = await run({
+    kind: "run",
+    folder,
+    changes,
+    choice,
+    replication: address.run,
+    continuesRun,
+    baseline,
+  });
   const applied = { ...choice, eachFailure: result.isEachFailure };
   return { kind: "experiment", origin, choice: applied, result, warnings: result.warnings };
 }

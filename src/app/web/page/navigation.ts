@@ -44,8 +44,10 @@ export function navigationOf(
   const { files } = address;
   const scenario = files === "" ? address.scenario || MAIN_EXAMPLE : "";
   const { runs } = view.kind === "experiment" ? view.choice : address;
-  const go = (patch: Partial<Address>): void =>
-    navigate({ ...address, scenario, runs, ...(playback && cursor.current), ...patch });
+  const go = (patch: Partial<Address>): void => {
+    const continuesRun = address.continuesRun && patch.run === undefined && patch.changes === undefined;
+    navigate({ ...address, scenario, runs, continuesRun, ...(playback && cursor.current), ...patch });
+  };
   const replay = view.kind === "experiment" ? view.result.replay : undefined;
   const shownRun = replay?.run.playback.replication ?? address.run;
   // The worst run may be another one after a change, but the user wants to see this one continue differently. Without a
@@ -57,7 +59,7 @@ export function navigationOf(
       seconds,
       zoom: null,
       select: "",
-      run: added.some(({ kind }) => kind === "patch") ? null : shownRun,
+      ...(added.some(({ kind }) => kind === "patch") ? { run: null } : { run: shownRun, continuesRun: true }),
     });
   return {
     cursor,
