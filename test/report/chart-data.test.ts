@@ -164,6 +164,20 @@ describe("a what-if", () => {
     expect(whatIfDifference(drained(before), drained(after)).rows[0]?.outcome).toBe(outcome);
   });
 
+  it.each([
+    [40, "unclear", "unclear"],
+    [600, "worse", "better"],
+  ])("rates a full capacity at a repair after %d s, against 360 s unaided, as %s", (seconds, ...outcomes) => {
+    const sideOf = (metric: ReturnType<typeof measurement>) => ({
+      name: "side",
+      runs: [{ replication: 0, failures: [], metrics: [metric] }],
+    });
+    const unaided = sideOf(measurement("fullCapacity", WEB, 360));
+    const repaired = sideOf({ ...measurement("fullCapacity", WEB, seconds), untilRepair: true });
+    const differences = [whatIfDifference(unaided, repaired), whatIfDifference(repaired, unaided)];
+    expect(differences.map(({ rows }) => rows[0]?.outcome)).toEqual(outcomes);
+  });
+
   it("shows a recovery that never happened as a lower bound, and not as a mean", () => {
     const row = recovery(side("a", [900, 900], true), side("b", [60, 70]));
     expect(row).toMatchObject({ before: { mean: null }, difference: null, outcome: "better" });

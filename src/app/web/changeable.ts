@@ -75,7 +75,8 @@ export function changeableOf(parsed: ScenarioFile, model: Model): Changeable {
   const builtIn = POLICY_REGISTRY.filter(({ origin }) => origin === "research").map(({ name }) => name);
   return {
     replications: spec.replications ?? SCENARIO_DEFAULTS.replications,
-    horizonSeconds: model.horizonUs / SECOND,
+    // The runs of an added failure can be longer than the file says.
+    horizonSeconds: (model.earlyEnd?.writtenUs ?? model.horizonUs) / SECOND,
     clusters: clustersOf(model).map((cluster, index) => changeableCluster(spec, cluster.model, index)),
     ownPolicies,
     otherPolicies: [DEFAULT_POLICY, ...builtIn].filter((name) => !ownPolicies.includes(name)),

@@ -6,7 +6,7 @@ export function divergenceTime(before: Recording, now: Recording): number | unde
   const tables = Object.keys(now.changes) as (keyof States)[];
   const times = [
     firstDifference(eventsOf(before), eventsOf(now)),
-    ...tables.map((table) => firstDifference(stepsOf(before, table), stepsOf(now, table))),
+    ...tables.map((table) => firstDifference(byTime(stepsOf(before, table)), byTime(stepsOf(now, table)))),
   ].filter((time) => time !== undefined);
   return times.length === 0 ? undefined : Math.min(...times);
 }
@@ -43,15 +43,31 @@ function eventsOf({ failures, log }: Recording): Iterator<Step> {
     .values();
 }
 
+/** Joins the steps of one time. Their order means nothing, because the whole warm-up is recorded at its end. */
+function* byTime(steps: Iterable<Step>): Generator<Step, undefined> {
+  let [at, texts] = [0, [] as string[]];
+  for (const step of steps) {
+    if (step.at !== at && texts.length > 0) {
+      yield { at, what: texts.sort().join() };
+      texts = [];
+    }
+    at = step.at;
+    texts.push(step.what);
+  }
+  if (texts.length > 0) yield { at, what: texts.sort().join() };
+}
+
 /**
  * Nodes and pods are compared by name, because a node that is added to one run shifts the indices of others. The
  * state `absent` is skipped, so that such a node is a difference only once it joins the cluster.
  */
 function* stepsOf(recording: Recording, table: keyof States): Generator<Step, undefined> {
-  const { changes, nodes, pods } = recording;
+  const { changes, nodes, pods, startSeconds } = recording;
   const { seconds, subject, state, states } = tablesOf(recording)[table];
   for (const [row, at] of seconds.entries()) {
     const [id = -1, index = 0] = [subject[row], state[row]];
+    // A state that changed and returned within the warm-up leaves a row with the initial state.
+    if (at === startSeconds && index === 0) continue;
     if (table === "nodes" && changes.nodes.states[index]?.ready === "absent") continue;
     const isPlaced = table === "pods" && changes.pods.states[index]?.phase !== "pending";
     const name = table === "nodes" ? nodes.name[id] : table === "pods" ? pods.name[id] : id;

@@ -103,6 +103,8 @@ function outcomeFor(
       (side: Estimate) => side.censored + (side.untilRepair ?? 0) === side.runCount,
       (side: Estimate) => side.mean !== null,
     ];
+    if (isRepairedSooner(before, after) || isRepairedSooner(after, before))
+      return { outcome: "unclear", outcomeText: "not comparable, because a repair came first" };
     if (always(before) && never(after)) return { outcome: "better", outcomeText: "now reached" };
     if (never(before) && always(after)) return { outcome: "worse", outcomeText: "no longer reached" };
     return { outcome: "unclear", outcomeText: "cannot be compared" };
@@ -119,6 +121,11 @@ function outcomeFor(
   if (difference.margin !== null || !isClear) return { outcome, outcomeText: significanceText(difference) };
   const direction = directionOf(metric, difference.mean);
   return { outcome: direction, outcomeText: `${direction} in this run` };
+}
+
+/** A side that is repaired before the other one has recovered does not show that it needed the repair. */
+function isRepairedSooner({ untilRepair, runCount, runs }: Estimate, { mean }: Estimate): boolean {
+  return untilRepair === runCount && mean !== null && runs.every(({ value }) => value < mean);
 }
 
 /** A metric is shown for the cluster if it is measured there, and otherwise for the subjects with the highest values. */

@@ -83,10 +83,21 @@ describe.skipIf(NO_BROWSER)("a what-if on seatrial.html", { timeout: 300_000 }, 
   it("shows the timer, the policy and the length of the run in Settings", async () => {
     await goTo("&runs=1&change=timer:nodeMonitorGracePeriod:20:60&change=policy:BestFit:60&t=60");
     await click(page, "Settings");
-    expect(await page.getByLabel("node-monitor-grace-period").inputValue()).toBe("20");
+    expect(await page.getByLabel("node-monitor-grace-period").inputValue()).toBe("20s");
     expect(await page.getByLabel("kube-scheduler policy").locator(":checked").innerText()).toBe("BestFit");
     expect(await page.getByLabel("Duration").getAttribute("placeholder")).toBe("5m");
-    await button(page, "Close").click();
+  });
+
+  it("reads the durations that are typed into Settings", async () => {
+    await page.getByLabel("Duration").pressSequentially("1 hour 30 min");
+    expect(await page.getByLabel("Duration").inputValue()).toBe("1 hour 30 min");
+    const timer = page.getByLabel("node-monitor-grace-period");
+    await timer.fill("soon");
+    expect(await timer.and(page.locator(":invalid")).count()).toBe(1);
+    await timer.clear();
+    await timer.pressSequentially("1m 30s");
+    await press(page, "Apply at 1m");
+    expect(page.url()).toContain("nodeMonitorGracePeriod:90:60");
   });
 
   it("keeps the file's failure beside an added one, whose repair comes after the run", async () => {
@@ -119,6 +130,10 @@ describe.skipIf(NO_BROWSER)("a what-if on seatrial.html", { timeout: 300_000 }, 
     expect(await page.innerText(".screen-topology")).toMatch(/^c\s+No power/m);
     expect(await differenceIn("Failed requests")).toMatch(/manual-1.*worse/s);
     expect(await page.innerText(".difference")).not.toMatch(/one side|zone b|Nodes in use/);
+    expect(await page.innerText(".what-if-changes")).toContain("until 1m.");
+    await click(page, "Settings");
+    expect(await page.getByLabel("Duration").getAttribute("placeholder")).toBe("5m");
+    await button(page, "Close").click();
   });
 
   it("opens a comparison's map with the chosen policy and a whole legend, and saves its table", async () => {

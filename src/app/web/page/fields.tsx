@@ -1,9 +1,10 @@
 /** The form fields of the settings and of the inspector's actions. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { parseDuration, SECOND } from "../../../base/units/time.js";
 import { Button } from "../../../report/ui/common/controls.js";
 import type { ScalableWorkload } from "../changeable.js";
-import type { Change } from "../changes.js";
+import { type Change, secondsText } from "../changes.js";
 
 /** What a control needs to make a change at the selected time. */
 export interface ChangeProps {
@@ -16,7 +17,8 @@ interface NumberFormProps {
   readonly label: ComponentChildren;
   readonly initial: number;
   readonly min: number;
-  readonly unit?: string;
+  /** If true, the number is in seconds, and may be typed as any duration. */
+  readonly isDuration?: boolean;
   /** Each button submits the number. One without `onSubmit` is disabled. */
   readonly buttons: readonly {
     readonly text: string;
@@ -27,27 +29,25 @@ interface NumberFormProps {
 }
 
 /** A whole number that the browser validates before it is submitted. */
-export function NumberForm({ label, initial, min, unit, buttons, children }: NumberFormProps) {
-  const [text, setText] = useState(String(initial));
+export function NumberForm({ label, initial, min, isDuration, buttons, children }: NumberFormProps) {
+  const [text, setText] = useState(isDuration ? secondsText(initial) : String(initial));
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    buttons.find((button) => button.text === event.submitter?.textContent)?.onSubmit?.(Number(text));
+    buttons.find((button) => button.text === event.submitter?.textContent)?.onSubmit?.(numberIn(text));
   };
   return (
     <form class="row" onSubmit={submit}>
       <label class="field">
         {label}
-        <span>
-          <input
-            type="number"
-            required
-            min={min}
-            step={1}
-            value={text}
-            onInput={({ currentTarget }) => setText(currentTarget.value)}
-          />
-          {unit && ` ${unit}`}
-        </span>
+        <input
+          {...(!isDuration && { type: "number", min, step: 1 })}
+          required
+          value={text}
+          onInput={({ currentTarget }) => {
+            if (isDuration) currentTarget.setCustomValidity(durationError(currentTarget.value, min));
+            setText(currentTarget.value);
+          }}
+        />
       </label>
       {children}
       {buttons.map((button) => (
@@ -57,6 +57,20 @@ export function NumberForm({ label, initial, min, unit, buttons, children }: Num
       ))}
     </form>
   );
+}
+
+/** A duration gives its seconds. Returns NaN if the text is neither a number nor a duration. */
+function numberIn(text: string): number {
+  const us = parseDuration(text.trim());
+  return us === undefined ? Number(text) : us / SECOND;
+}
+
+/** Returns "" if the text is valid. */
+function durationError(text: string, minSeconds: number): string {
+  const seconds = numberIn(text);
+  return Number.isSafeInteger(seconds) && seconds >= minSeconds
+    ? ""
+    : `expected a duration of whole seconds, at least ${secondsText(minSeconds)}, got "${text}"`;
 }
 
 /** Returns the handler of a button that makes a change at the selected time, or undefined if it cannot. */

@@ -98,6 +98,12 @@ function Runs({ choice, changeable, onChoice }: SettingsProps) {
     runs: String(changeable.replications),
     horizon: secondsText(changeable.horizonSeconds),
   };
+  // A space at the end stays in the field, because the next word may follow.
+  const trimmed = (typed: RunChoice): RunChoice => ({
+    ...typed,
+    runs: typed.runs.trim(),
+    horizon: typed.horizon.trim(),
+  });
   const field = (label: string, key: "runs" | "horizon", hint: string) => (
     <label class="field">
       {label}
@@ -105,8 +111,8 @@ function Runs({ choice, changeable, onChoice }: SettingsProps) {
         value={draft[key]}
         placeholder={used && choice[key] === "" ? used[key] : hint}
         onInput={({ currentTarget }) => {
-          const edited = { ...draft, [key]: currentTarget.value.trim() };
-          currentTarget.setCustomValidity(choiceErrors(edited)[key] ?? "");
+          const edited = { ...draft, [key]: currentTarget.value };
+          currentTarget.setCustomValidity(choiceErrors(trimmed(edited))[key] ?? "");
           setDraft(edited);
         }}
       />
@@ -124,7 +130,7 @@ function Runs({ choice, changeable, onChoice }: SettingsProps) {
   );
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    onChoice(draft);
+    onChoice(trimmed(draft));
   };
   return (
     <Section title="Runs">
@@ -166,7 +172,7 @@ function Timer({ timer, cluster, ...props }: SectionProps & { readonly timer: Ti
         label={<code>{text}</code>}
         initial={cluster.timerSeconds[timer]}
         min={1}
-        unit="s"
+        isDuration
         buttons={[{ text: "Apply from the start", onSubmit: fromStart }, ...during]}
       />
       <p class="muted">{description}</p>
