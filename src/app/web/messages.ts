@@ -64,7 +64,7 @@ export interface RunRequest {
   /** The run to replay, or null for the worst one. */
   readonly replication: number | null;
   /** Whether that is the number which the run had before the last change. */
-  readonly continuesRun?: boolean;
+  readonly continuesRun: boolean;
   /** The scenario to compare with if there are no changes, such as the one without a fix. */
   readonly baseline: Folder | undefined;
 }

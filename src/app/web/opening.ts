@@ -19,6 +19,7 @@ export function openingRequest(shipped: readonly TextFile[]): RunRequest {
     changes: [],
     choice: { policies: [], horizon: "", runs: OPENING_RUNS, variant: "", eachFailure: null, search: null },
     replication: null,
+    continuesRun: false,
     baseline: undefined,
   };
 }

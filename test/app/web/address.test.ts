@@ -53,6 +53,7 @@ describe("the address of the web page", () => {
         },
       ],
       run: 0,
+      continuesRun: true,
       seconds: 0.25,
       zoom: { from: 0, to: 700.125 },
       select: "node/a-web-0",

@@ -89,6 +89,7 @@ function newEngine() {
       changes,
       choice: { policies: [], horizon: "", runs: "", variant: "", eachFailure: null, search },
       replication: null,
+      continuesRun: false,
       baseline: undefined,
     };
     [counts.workers, counts.jobs] = [0, 0];

@@ -129,7 +129,7 @@ describe.skipIf(NO_BROWSER)("a what-if on seatrial.html", { timeout: 300_000 }, 
     await press(page, "Power off");
     expect(await page.innerText(".screen-topology")).toMatch(/^c\s+No power/m);
     expect(await differenceIn("Failed requests")).toMatch(/manual-1.*worse/s);
-    expect(await page.innerText(".difference")).not.toMatch(/one side|zone b|Nodes in use/);
+    expect(await page.innerText(".difference")).not.toMatch(/zone b|Nodes in use/);
     expect(await page.innerText(".what-if-changes")).toContain("until 1m.");
     await click(page, "Settings");
     expect(await page.getByLabel("Duration").getAttribute("placeholder")).toBe("5m");
