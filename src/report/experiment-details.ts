@@ -1,6 +1,7 @@
 /** The results of the experiments that have variants, with their answers. Their reports are made from these. */
 
 import type { LayoutsView } from "../assessment/choice/layouts/layouts-view.js";
+import type { DisplayNames } from "../base/display-names.js";
 import type { VariantVerdict } from "../experiments/execution/kind.js";
 import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js";
 import type { RunRow } from "../experiments/results/study-runs.js";
@@ -40,6 +41,8 @@ export interface LayoutsDetails {
   readonly kind: "Layouts";
   readonly answer: Answer;
   readonly view: LayoutsView;
+  /** What a page shows for the generated names of failures, runbooks and nodes. */
+  readonly generatedNames?: DisplayNames;
   /** Set without `--objectives`. A FAIL of the runs then does not fail the command. */
   readonly isAdvisory?: boolean;
 }

@@ -30,7 +30,7 @@ describe("the cause below the table of services", () => {
     { label: "Try", text: "step" },
   ];
   it.each<[CellState, typeof OF_VERDICT, string[]]>([
-    ["atRisk", OF_VERDICT, ["cell", "step"]],
+    ["atRisk", OF_VERDICT, ["cell", "remedy"]],
     ["missed", OF_VERDICT, ["verdict", "step"]],
     ["missed", [], ["cell", "remedy"]],
     ["met", [], ["cell"]],

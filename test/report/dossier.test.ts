@@ -78,6 +78,15 @@ describe("the overall verdict", () => {
     expect(namesIn(base, ran("damage", resting("pass", "RTO", "BACKUP")))).toEqual(["RTO", "BACKUP"]);
   });
 
+  it("names none of many placeholders if none of them has decided, and all of a few", () => {
+    const detailWith = (...all: string[]): string =>
+      overallVerdict(withPrinted(runOf("fail"), { placeholders: { all, deciding: [] } }), [
+        ran("slow", runOf("pass")),
+      ]).detail;
+    expect(detailWith(..."ABCDE")).toBe("");
+    expect(detailWith("A", "B")).toContain("A; B");
+  });
+
   it("ignores a comparison, unless the study's own layout misses an objective in it", () => {
     expect(overallVerdict(runOf("pass"), [compared(false)])).toMatchObject({
       status: "pass",

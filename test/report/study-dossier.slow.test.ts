@@ -4,10 +4,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openLayoutsExperiment } from "../../src/app/experiments/layouts.js";
 import { runReport } from "../../src/app/experiments/scenario.js";
 import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
+import { layoutsOnPage, pageText } from "../../src/app/web/page/page-advice.js";
 import { present } from "../../src/base/assert.js";
 import { displayed, withDisplayNames } from "../../src/base/display-names.js";
 import { evaluateInMemory } from "../../src/experiments/execution/in-memory.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { layoutsReport } from "../../src/report/data/layouts.js";
 import type { RunReport } from "../../src/report/data/run.js";
 import { sourcedInputsOf } from "../../src/report/print/inputs.js";
 import { printedLayouts } from "../../src/report/print/layouts.js";
@@ -96,13 +98,19 @@ describe("a generated study", { timeout: 300_000 }, () => {
       replications: 1,
       challenge: false,
     });
-    const { rows } = printedLayouts((await evaluateInMemory(experiment, { workers: 0 })).details);
+    const { details, verdicts } = await evaluateInMemory(experiment, { workers: 0 });
+    const { rows } = printedLayouts(details);
     // No layout survives the loss of the only site, for which there is no objective.
     expect(JSON.stringify(rows)).not.toMatch(/until repair|no copy|Site lost/);
     expect(Object.keys(rows[0]?.cells ?? {})).toEqual(
       expect.arrayContaining(Object.keys(report.printed.layoutCells)),
     );
     expect(report.printed.layoutCells["Centre lost"]?.split("\n")[0]).toBe(cellOf("web", "Centre lost").text);
+
+    const { displayNames, matrix, comparison } = layoutsOnPage(layoutsReport(details, verdicts), true);
+    const shown = withDisplayNames(displayNames, () => matrix.columns.map(displayed));
+    expect(shown).toContain("node North/nodes-0 lost");
+    expect(JSON.stringify(comparison)).not.toMatch(/REPLACE|\.yaml:\d/);
   });
 
   it("says that ransomware destroys the backup only because of placeholders", async () => {
@@ -122,7 +130,9 @@ describe("a generated study", { timeout: 300_000 }, () => {
   it("names the objectives of damaged data once the backup is protected", async () => {
     const text = workspace.read("damaged-data.yaml").replace("protected: false", "protected: true");
     workspace.write("protected.yaml", text.replace("horizon: 1d", "horizon: 80m"));
-    const { deciding } = (await reportOf("protected.yaml")).printed.placeholders;
+    const { printed, brief } = await reportOf("protected.yaml");
+    const { deciding } = printed.placeholders;
+    expect(brief?.inputs[0]).toMatchObject({ place: "actors", source: "placeholder" });
     expect(deciding.join("; ")).toMatch(/RTO.* 6h.*RPO.* 2h.*30m to restore/);
     expect(deciding.join("; ")).not.toContain("ransomware");
   });
@@ -151,3 +161,39 @@ it.each(["patroni", "mongodb", "redis-sentinel"])(
     expect(stated).toEqual([]);
   },
 );
+
+describe("the printed inputs of a generated study", () => {
+  function opened(table: string, edit = (text: string) => text) {
+    const { inputs, files } = studyOf("city=a,b remote=far", table);
+    const edited = [...inputs, ...files].map(({ path, text }) => ({ path, text: edit(text) }));
+    const from = withTexts(NO_FILES, "", edited);
+    const parsed = present(parseScenario("scenario.yaml", from).scenario, "the scenario is valid");
+    const { model, assumptions } = present(compile(parsed, from).compiled, "the scenario compiles");
+    return { assumptions, rows: sourcedInputsOf({ parsed, from, read: new Set() }, model).rows };
+  }
+
+  it("name the field for the size of a write only off the page", () => {
+    const texts = opened(TABLE)
+      .assumptions?.map(({ text }) => text)
+      .join();
+    expect(texts).toContain("writeSize");
+    expect(pageText(String(texts), true)).not.toContain("writeSize");
+  });
+
+  it("call a timeout stated that the user has added", () => {
+    const { rows } = opened(TABLE, (text) => text.replace("service: default/web, from", "timeout: 7s, $&"));
+    expect(rows).toContainEqual([expect.any(String), "web: 7s", "stated"]);
+  });
+
+  it("have no failover for a store with one member", () => {
+    const labels = (table: string) => opened(table).rows.map(([label]) => label);
+    expect(labels(TABLE)).toContain("Time to fail over");
+    expect(labels(TABLE.replace("db,3", "db,1"))).not.toContain("Time to fail over");
+  });
+
+  it("do not deny the backups that only the scenario of damaged data has", () => {
+    expect(opened(TABLE).rows.find(([label]) => label.includes("backups"))?.[1]).toMatch(
+      /db: none .* failures/,
+    );
+  });
+});

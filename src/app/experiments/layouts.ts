@@ -30,7 +30,7 @@ import { SHARD_SETUP } from "../../assessment/released-reasons.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
-import { displayNamesIn } from "../../base/display-names.js";
+import { type DisplayNames, displayNamesIn } from "../../base/display-names.js";
 import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
 import type { Problem } from "../../base/problem.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
@@ -53,6 +53,7 @@ import type { SimulationOutputs } from "../../experiments/runner/task.js";
 import { distinctProblems, formatProblem } from "../../kube/read/problems.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { trialFactsOf } from "../../outages/trial-facts.js";
+import { generatedNames } from "../../report/data/generated-names.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
 import { sketchOf } from "../../report/layout-sketch.js";
@@ -70,6 +71,8 @@ interface Layout extends DescribedLayout {
   readonly policyFile: string | undefined;
   /** The sentence about its unchanged placeholders, if it has any. */
   readonly placeholders?: string | undefined;
+  /** Only pages show these. */
+  readonly generatedNames?: DisplayNames;
 }
 
 interface LayoutVariant {
@@ -120,7 +123,14 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       ...withLabel(withUnmodelled(layoutsAnswer(view, judgement, caveats), unmodelled), omission),
       ...(evidence && { placements: reportedFindings(evidence.findings) }),
     };
-    const details: LayoutsDetails = { kind: "Layouts", answer, view, isAdvisory };
+    const names = setup.layouts.flatMap((layout) => Object.entries(layout.generatedNames ?? {}));
+    const details: LayoutsDetails = {
+      kind: "Layouts",
+      answer,
+      view,
+      isAdvisory,
+      generatedNames: Object.fromEntries(names),
+    };
     return {
       details,
       verdicts,
@@ -198,6 +208,7 @@ export async function openLayoutsExperiment(
       ...(combinesFailures(scenario.model) && { combinesFailures: true }),
       unmodelled: scenario.unmodelled ?? [],
       placeholders: placeholderSentences(scenario.assumptions)[0],
+      generatedNames: generatedNames(scenario.model),
     });
   }
   checkNames(scenarios);

@@ -66,6 +66,7 @@ export function layoutsReport(details: LayoutsDetails, verdicts: readonly Varian
   return {
     kind: "layouts",
     name: "layouts",
+    displayNames: details.generatedNames,
     verdict: pageVerdictOf(comparison, numbersOf(ranking)),
     text: comparisonTexts(comparison),
     comparison,

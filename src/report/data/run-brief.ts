@@ -7,6 +7,7 @@ import type { FailureOutcome } from "../../outages/types.js";
 import { withCourses } from "../course-text.js";
 import { type MarginText, marginRows, marginsNote } from "../margin-text.js";
 import { type PlaceholderNames, restsOnSentences } from "../print/placeholder-text.js";
+import type { PlaceholderValue } from "../print/placeholders.js";
 import { assumedSentences } from "../summary/closing-text.js";
 import { decidingCauses, objectiveResultCell } from "../summary/prose.js";
 import type { ObjectiveResult, Summary } from "../summary/types.js";
@@ -54,6 +55,8 @@ interface DecidingInput {
   /** The field or the line that sets it. */
   readonly place: string;
   readonly source: "given" | "placeholder" | "assumed";
+  /** The setting that a cause blames, such as `spec.replicas`. */
+  readonly setting?: string;
 }
 
 /** With the limits on the failures, the stages and the remedies, this keeps the report short. */
@@ -66,6 +69,7 @@ export function briefOf(
   table: ServiceTable | null = null,
   runWarnings: readonly string[] = [],
   placeholders: PlaceholderNames = { all: [], deciding: [] },
+  placeholderValues: readonly PlaceholderValue[] = [],
 ): Brief | null {
   const { objectives, recovery } = summary;
   if (objectives.length === 0 && recovery === null) return null;
@@ -98,7 +102,7 @@ export function briefOf(
     inputs: [
       ...withCourses(failures)
         .filter(({ failure }) => failure === course?.failure)
-        .flatMap(runbookInputs),
+        .flatMap((outcome) => runbookInputs(outcome, placeholderValues)),
       ...settingInputs(summary),
       ...assumedInputs(summary),
     ].slice(0, INPUTS_MAX),
@@ -135,18 +139,27 @@ function marginChart(summary: Summary): Pick<Brief, "margins"> {
   return all.length === 0 ? {} : { margins: { title: "The objectives hold while", note, groups } };
 }
 
-function runbookInputs({ timeline }: FailureOutcome): DecidingInput[] {
-  const seconds = (timeline?.stages ?? [])
-    .filter(({ runbook }) => runbook !== undefined)
-    .reduce((sum, { fromSeconds, toSeconds }) => sum + toSeconds - fromSeconds, 0);
+/** The sum is a placeholder while one of its times is. */
+function runbookInputs(
+  { timeline }: FailureOutcome,
+  placeholders: readonly PlaceholderValue[],
+): DecidingInput[] {
+  const stages = (timeline?.stages ?? []).filter(({ runbook }) => runbook !== undefined);
+  const seconds = stages.reduce((sum, { fromSeconds, toSeconds }) => sum + toSeconds - fromSeconds, 0);
+  const isInvented = placeholders.some(({ owner }) => stages.some(({ runbook }) => runbook === owner));
   const text = `the runbook's trigger, decision and steps take ${secondsText(Math.round(seconds))}`;
-  return seconds === 0 ? [] : [{ text, place: "actors", source: "given" }];
+  return seconds === 0 ? [] : [{ text, place: "actors", source: isInvented ? "placeholder" : "given" }];
 }
 
 function settingInputs({ causes }: Summary): DecidingInput[] {
   return decidingCauses(causes)
     .filter(({ location }) => location !== "")
-    .map(({ setting, location }) => ({ text: `the setting ${setting}`, place: location, source: "given" }));
+    .map(({ setting, location }) => ({
+      text: `the setting ${setting}`,
+      place: location,
+      source: "given",
+      setting,
+    }));
 }
 
 function assumedInputs({ assumptions }: Summary): DecidingInput[] {

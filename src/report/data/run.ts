@@ -138,8 +138,9 @@ export function runReportOf(parts: RunReportInput): RunReport {
   const courses = coursesOf(summary.recovery?.failures ?? []);
   const serviceTable = serviceTableOf(input, summary, parts.model);
   const runWarnings = [...new Set(runs.flatMap((run) => run.warnings))];
-  const placeholders = placeholdersOf(summary, byFailure, parts.sourcedInputs?.placeholderValues ?? []);
-  const brief = briefOf(summary, byFailure, serviceTable, runWarnings, placeholders);
+  const placeholderValues = parts.sourcedInputs?.placeholderValues ?? [];
+  const placeholders = placeholdersOf(summary, byFailure, placeholderValues);
+  const brief = briefOf(summary, byFailure, serviceTable, runWarnings, placeholders, placeholderValues);
   return {
     kind: "run",
     name: input.name,

@@ -95,7 +95,8 @@ function placeholderSentences(parts: readonly JudgedPart[]): string[] {
   const named = new Set<string>();
   return parts.flatMap(({ title, run }) => {
     const { all, deciding } = run.printed.placeholders;
-    const names = (deciding.length > 0 ? deciding : all)
+    // The first few of many would be named as if they had decided something.
+    const names = (deciding.length === 0 && all.length <= NAMED_MAX ? all : deciding)
       .filter((name) => !named.has(name))
       .slice(0, NAMED_MAX);
     for (const name of names) named.add(name);

@@ -10,7 +10,7 @@ export type Source = "stated" | "measured" | "proposed" | "placeholder" | "assum
 export type Inputs = Pick<OpenedScenario, "parsed" | "from" | "read">;
 
 /** The assumptions that `init` attaches to these lists are about what they lack, and question none of their values. */
-const READINGS = ["data", "workload.load", "workload.timings"];
+const READINGS = ["data", "workload.load", "workload.timings", "workload.traffic"];
 
 export class InputSources {
   /** The texts of the placeholders that `of` has come across. */

@@ -20,7 +20,7 @@ import { gracePeriodsOf } from "../../cluster/results/grace-periods.js";
 import { mean } from "../../engine/variates.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
-import { meanFailoverUs } from "../../scenario/applications/describe.js";
+import { possibleFailoverUs } from "../../scenario/applications/describe.js";
 import { matchingPaths, stepsOf } from "../../scenario/assumptions.js";
 import type { CurrentValue, Leftover } from "../../scenario/proposals.js";
 import { fractionOf, fullReference } from "../../scenario/scalars.js";
@@ -216,7 +216,7 @@ function stores({ spec, model, add }: Context): void {
   const centresText = (ids: readonly number[]) => ids.map((id) => model.topology.centres[id]?.name);
   for (const store of storeRulesOf(model)) {
     const { name, serves, replication, acrossClusters, primaryIn, partitions, recovery, isPlaced } = store;
-    const [of, failoverUs] = [nameText(name), meanFailoverUs(store)];
+    const [of, failoverUs] = [nameText(name), possibleFailoverUs(store)];
     const at = (field: string) => storePath(spec, name, field);
     const origin = (isDefault: boolean | undefined): Source => (isDefault || isPlaced ? "assumed" : "stated");
     if (partitions) {
@@ -282,7 +282,8 @@ function stores({ spec, model, add }: Context): void {
         if (damages.some(({ destroysBackups }) => destroysBackups))
           addSetting("Backups are immutable or offline", isProtected === false ? "no" : "yes", "protected");
       }
-    } else if (!store.isCache) add("Interval of the backups", of, "no backup is described", undefined);
+    } else if (!store.isCache)
+      add("Interval of the backups", of, "none is simulated with these failures", undefined);
     if (recovery?.delayedReplica) {
       const { delayUs, restoreUs } = recovery.delayedReplica;
       add("Delay of the delayed replica", of, timeText(delayUs), at("delayedReplica.delay"));

@@ -20,6 +20,15 @@ export function meanFailoverUs(model: ApplicationModel): Micros | undefined {
   return model.election === "none" ? undefined : Math.round(leaderLossUs(model, mean));
 }
 
+/** Like `meanFailoverUs`, but also undefined if no other member could take over. */
+export function possibleFailoverUs(model: ApplicationModel): Micros | undefined {
+  return candidateCountOf(model) > (model.shards?.pods.length ?? 1) ? meanFailoverUs(model) : undefined;
+}
+
+function candidateCountOf({ members }: ApplicationModel): number {
+  return members.reduce((sum, { role, replicas }) => sum + (ROLES[role].canLead ? replicas : 0), 0);
+}
+
 /** Adds up the steps from the loss of a silent leader until its clients write again, each as `timeOf` gives it. */
 export function leaderLossUs(model: ApplicationModel, timeOf: (step: Variate) => Micros): Micros {
   const { members, detectionUs, promotionUs, removal, rediscoveryUs } = model;
@@ -51,11 +60,8 @@ export function describeRule(
   const { name, members, serves, election, operators, replication, shards } = model;
   const voters = members.reduce((sum, { role, replicas }) => sum + (ROLES[role].votes ? replicas : 0), 0);
   const quorum = model.quorum ?? majorityOf(voters);
-  const candidates = members.reduce(
-    (sum, { role, replicas }) => sum + (ROLES[role].canLead ? replicas : 0),
-    0,
-  );
-  const meanUs = candidates > (shards?.pods.length ?? 1) ? meanFailoverUs(model) : undefined;
+  const candidates = candidateCountOf(model);
+  const meanUs = possibleFailoverUs(model);
   const time = meanUs === undefined ? undefined : durationText(meanUs);
   const facts = [
     serves === "primary" &&

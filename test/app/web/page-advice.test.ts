@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { pageText } from "../../../src/app/web/page/page-advice.js";
+import { pageText, runOnPage } from "../../../src/app/web/page/page-advice.js";
+import type { PrintedRun } from "../../../src/report/print/dossier.js";
 import { horizonFlag } from "../../../src/report/recovery-text.js";
 
 const withoutFlags = (text: string): string => pageText(text, false);
@@ -19,6 +20,24 @@ describe("advice on the page", () => {
   ])("leaves out the lines of a generated study, but not those of the user's files: %s", (text, shown) => {
     expect(pageText(text, true)).toBe(shown);
     expect(pageText(text, false)).toMatch(/\.yaml:\d/);
+  });
+
+  it.each(["no size in spec.data", "none was `protected`"])(
+    "names no field of a generated study in: %s",
+    (text) => {
+      expect(pageText(text, true)).not.toMatch(/spec\.|`/);
+      expect(pageText(text, false)).toBe(text);
+    },
+  );
+
+  it("sends the user to the step that has an input, and to the files for any other", () => {
+    const inputs = [
+      { place: "actors" },
+      { place: "services.yaml:9", setting: "spec.replicas" },
+      { place: "services.yaml:40", setting: "trafficDistribution" },
+    ].map((input) => ({ ...input, text: "", source: "given" }));
+    const { brief } = runOnPage({ brief: { inputs }, printed: {} } as unknown as PrintedRun, true);
+    expect(brief?.inputs.map(({ place }) => place)).toEqual(["Values", "Services", "Edit files"]);
   });
 
   it("keeps the horizon to use, and the flags of Kubernetes", () => {

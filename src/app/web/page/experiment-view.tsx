@@ -15,7 +15,7 @@ import { OverallResult, PrintedResult } from "./dossier.js";
 import { FixList } from "./fix-list.js";
 import { InteractiveScreen } from "./interactive-screen.js";
 import { MarginSearch } from "./margin-search.js";
-import { withPageAdvice } from "./page-advice.js";
+import { layoutsOnPage, withPageAdvice } from "./page-advice.js";
 import { ReplayScreen } from "./replay-screen.js";
 import { Reproduce } from "./reproduce.js";
 import { filesOf, type Origin, shownPlayback, trialOf, type ExperimentView as View } from "./session.js";
@@ -27,10 +27,10 @@ type ExperimentProps = ViewProps & { readonly view: View };
 export function ExperimentView(props: ExperimentProps) {
   const { report } = props.view.result;
   const isGenerated = props.view.generated !== undefined;
-  const shown = useMemo(
-    () => (report.kind === "run" ? withPageAdvice(report, isGenerated) : report),
-    [report, isGenerated],
-  );
+  const shown = useMemo(() => {
+    if (report.kind === "layouts") return layoutsOnPage(report, isGenerated);
+    return report.kind === "run" ? withPageAdvice(report, isGenerated) : report;
+  }, [report, isGenerated]);
   const { replay } = props.view.result;
   return (
     <IsEmbedded.Provider value={true}>

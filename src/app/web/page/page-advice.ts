@@ -3,10 +3,10 @@
  * user of a generated study has never seen its files. Every text of a result passes through here, for the screen and for the paper.
  */
 import { isMapping } from "../../../base/units/plain-data.js";
+import type { LayoutsReport } from "../../../report/data/layouts.js";
 import type { RunReport } from "../../../report/data/run.js";
 import type { Brief } from "../../../report/data/run-brief.js";
 import type { PrintedRun } from "../../../report/print/dossier.js";
-import { GENERATED_FILE } from "../messages.js";
 
 type Rewording = readonly [RegExp, string];
 
@@ -32,9 +32,16 @@ const LINES: readonly Rewording[] = [
   [new RegExp(String.raw`(?<=\. )${LINE}: `, "g"), "In detail: "],
 ];
 
-/** `isGenerated` also removes the references to lines of files. */
+/** The sentences are complete without these fields of a scenario. */
+const FIELDS: readonly Rewording[] = [
+  [/(?<=no size) in spec\.data/g, ""],
+  [/, because it has no writeSize/g, ""],
+  [/`protected`/g, "protected"],
+];
+
+/** `isGenerated` also removes the references to lines and fields of files. */
 export function pageText(text: string, isGenerated: boolean): string {
-  const rewordings = isGenerated ? [...FLAGS, ...LINES] : FLAGS;
+  const rewordings = isGenerated ? [...FLAGS, ...LINES, ...FIELDS] : FLAGS;
   return rewordings.reduce((reworded, [found, words]) => reworded.replace(found, words), text);
 }
 
@@ -51,6 +58,11 @@ export function withPageAdvice(report: RunReport, isGenerated: boolean): RunRepo
   };
 }
 
+export function layoutsOnPage(report: LayoutsReport, isGenerated: boolean): LayoutsReport {
+  const { verdict, comparison, layouts } = report;
+  return { ...report, ...withPageTexts({ verdict, comparison, layouts }, isGenerated) };
+}
+
 /** The same for what the dossier has of a result. */
 export function runOnPage(run: PrintedRun, isGenerated: boolean): PrintedRun {
   const { verdict, brief, printed, recovery, serviceTable } = run;
@@ -61,13 +73,10 @@ export function runOnPage(run: PrintedRun, isGenerated: boolean): PrintedRun {
 
 /** Names the control that changes an input of a generated study. */
 function withStep(input: Brief["inputs"][number]): Brief["inputs"][number] {
-  const { source, place } = input;
-  if (source === "placeholder") return { ...input, place: "Values" };
+  const { source, place, setting } = input;
+  if (source === "placeholder" || place === "actors") return { ...input, place: "Values" };
   if (!new RegExp(`^${LINE}$`).test(place)) return input;
-  return {
-    ...input,
-    place: source === "given" && !place.startsWith(GENERATED_FILE) ? "Services" : "Edit files",
-  };
+  return { ...input, place: setting === "spec.replicas" ? "Services" : "Edit files" };
 }
 
 /** `data` is plain JSON, and keeps its shape. */

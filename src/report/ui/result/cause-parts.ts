@@ -27,11 +27,15 @@ export function causeParts({ row, cell, course, explanation }: Explained): Expla
   const [recovery] = course?.tables ?? [];
   // If a runbook ends an outage in time, its stages say more about the length than the cause of the failed requests does.
   if (recovery !== undefined && row.metric === "rto" && isInTime) return [stagesPart(recovery), ...steps];
+  // The verdict's advice can be for another risk than the cell's.
+  const isOfRisk = ({ label, isSolution }: ExplanationPart): boolean =>
+    label === "Try" && !isSolution && cell.state === "atRisk" && cell.remedy !== "";
+  const advice = steps.map((step) => (isOfRisk(step) ? { ...step, text: cell.remedy } : step));
   // The verdict's own step takes account of the fixes that were simulated.
   const isAdvised = parts.length === 0 && cell.remedy !== "" && !isInTime && cell.state !== "unjudged";
   return [
     { label: "Cause", text: cell.cause },
-    ...(isAdvised ? [{ label: "Try", text: cell.remedy }] : steps),
+    ...(isAdvised ? [{ label: "Try", text: cell.remedy }] : advice),
   ];
 }
 
