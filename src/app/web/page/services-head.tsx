@@ -4,7 +4,7 @@ import {
   isObjectiveColumn,
   OBJECTIVE_COLUMNS,
 } from "../../../scenario/init/table/columns.js";
-import { COLUMN_ORDER, COLUMN_WORDS, ownHeader } from "../services/headers.js";
+import { COLUMN_ORDER, COLUMN_WORDS, OFFERED_COLUMNS, ownHeader } from "../services/headers.js";
 import type { Sheet } from "../services/sheet.js";
 
 export interface ShownColumn {
@@ -15,12 +15,10 @@ export interface ShownColumn {
   readonly index: number;
 }
 
-const ALWAYS: readonly ColumnName[] = ["calls", "profile", ...OBJECTIVE_COLUMNS];
-
 export function shownColumns({ columns }: Sheet): ShownColumn[] {
   return COLUMN_ORDER.flatMap((column) => {
     const indexes = [...columns.keys()].filter((index) => columns[index] === column);
-    const shown = indexes.length === 0 && ALWAYS.includes(column) ? [-1] : indexes;
+    const shown = indexes.length === 0 && OFFERED_COLUMNS.includes(column) ? [-1] : indexes;
     return shown.map((index, count) => ({ key: `${column}-${count}`, column, index }));
   });
 }

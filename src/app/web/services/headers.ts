@@ -10,6 +10,7 @@ import {
   type ColumnName,
   columnNames,
   isTechnologyHeader,
+  OBJECTIVE_COLUMNS,
   unitIn,
 } from "../../../scenario/init/table/columns.js";
 import { type Sheet, withCell, withHeader, withNewColumn } from "./sheet.js";
@@ -52,6 +53,9 @@ export const COLUMN_WORDS: Readonly<Record<ColumnName, ColumnWords>> = {
 };
 
 export const COLUMN_ORDER = Object.keys(COLUMN_WORDS) as ColumnName[];
+
+/** The page shows these even if the table lacks them. */
+export const OFFERED_COLUMNS: readonly ColumnName[] = ["calls", "profile", ...OBJECTIVE_COLUMNS];
 
 const NOTES = "Notes: ";
 
