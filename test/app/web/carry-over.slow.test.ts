@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { generateFromManifests } from "../../../src/app/web/manifests.js";
 import { carryOver } from "../../../src/app/web/study/carry-over.js";
+import { displayNamesOf } from "../../../src/app/web/study/documents.js";
 import { keyedPath } from "../../../src/app/web/study/item-keys.js";
 import type { GeneratedStudy } from "../../../src/app/web/study/messages.js";
 import { overriddenRows } from "../../../src/app/web/study/overridden-rows.js";
@@ -130,7 +131,7 @@ describe("a study that is generated again", () => {
 
   it("lets the table win over a fix, keeps the general objective beside a row's own, and names what it replaces", () => {
     const { files, text, losses } = carried(generated(["shop,4,500m,1Gi,stateless,db,20m", DB]));
-    expect(losses).toEqual(["Deployment default/shop › replicas: 2 is now 4"]);
+    expect(losses).toEqual(["shop › replicas: 2 is now 4"]);
     expect(textOf(files, "services.yaml")).toContain("replicas: 4");
     expect(text).toMatch(/default\/shop, atMost: 20m.*\n.*except: .*atMost: 3h/);
   });
@@ -144,7 +145,7 @@ describe("a study that is generated again", () => {
     for (const part of [
       "2TB",
       "15m",
-      "count: 7",
+      "Workers, coast: far: 7",
       "40m",
       "3h",
       "night shift",
@@ -153,6 +154,26 @@ describe("a study that is generated again", () => {
       "rto shop",
     ])
       expect(losses.join("\n")).toContain(part);
+  });
+
+  it("names a value as the form does, and a row as the table does", () => {
+    const from = generated(["Web Shop,1,1,1Gi,stateless,,", DB.replace("db", "Orders DB")]);
+    const files = edited(from.files, {
+      "scenario.yaml": [
+        [/size: 10GB/, "size: 2TB"],
+        [/\*fence\b/, "7m"],
+      ],
+      "services.yaml": [[/replicas: 1/, "replicas: 2"]],
+    });
+    const after = generated(["Web Shop,4,1,1Gi,stateless,,"]);
+    const { losses } = carryOver({ kind: "carryOver", files, path: "scenario.yaml", before: from, after });
+    expect(losses.map((line) => line.split(":")[0]).toSorted()).toEqual([
+      "Size, Orders DB",
+      "Time to fence, Orders DB",
+      "Web Shop › replicas",
+    ]);
+    const names = displayNamesOf({ id: "", path: "scenario.yaml", files });
+    expect(overriddenRows(from.files, files, names)[0]?.text).toMatch(/^Web Shop,/);
   });
 
   it("can be generated again once more, as a stored study in a folder", () => {

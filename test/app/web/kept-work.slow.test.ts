@@ -110,6 +110,11 @@ describe.skipIf(NO_BROWSER)("the work on a study", { timeout: 600_000 }, () => {
     expect(await field("displayName").inputValue()).toBe("Web shop");
   });
 
+  it("is downloaded from a step under its name", async () => {
+    const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Download").click()]);
+    expect(download.suggestedFilename()).toBe("Web-shop.zip");
+  });
+
   it("is undone edit by edit, also after the study was generated again", async () => {
     await press(page, "Undo");
     expect([await currentStep(page), await cell("cpu").inputValue()]).toEqual(["Services", "500m"]);

@@ -27,7 +27,8 @@ export function DownloadButton({ session, work, result, label = "Download", onSa
     else {
       const study = present(session.studyOf(work.address), "only a study has this button");
       const writer = { inputs: session.inputs, ask: askerOf(session.fileEngine, () => {}) };
-      await saveFiles("study", await savedFiles(work.state, study, writer), { asArchive: true });
+      const { name, files } = await savedFiles(work.state, study, writer);
+      await saveFiles(name || "study", files, { asArchive: true });
     }
     work.markSaved(revision);
     onSaved?.();

@@ -23,22 +23,29 @@ export interface Reopened extends Unwritten {
   readonly step: FormStep | null;
 }
 
-export async function savedFiles(state: WorkState, study: Study, writer: Writer): Promise<TextFile[]> {
+interface Saved {
+  /** It is "" until the study has a scenario. */
+  readonly name: string;
+  readonly files: readonly TextFile[];
+}
+
+export async function savedFiles(state: WorkState, study: Study, writer: Writer): Promise<Saved> {
   // The sites that the form suggests are not the user's until they have gone on from there.
   if (!study.isWritten) {
     const { sources = study.recipe?.sources ?? [], sites } = state.typed;
     const { files, losses } = await unfinishedSources(sources, writer);
-    return [...files, recordOf({ step: study.step === "services" ? "services" : "sites", sites, losses })];
+    const step = study.step === "services" ? "services" : "sites";
+    return { name: "", files: [...files, recordOf({ step, sites, losses })] };
   }
   const written = await withRecipeWritten(state, writer).catch((error: unknown) => {
     if (error instanceof LoadFailure) return state;
     throw error;
   });
   const { address, typed, losses: unseen } = await withValidValues(written, writer);
-  const files = await writtenFiles(address, writer);
+  const { name, files } = await writtenFiles(address, writer);
   // Writing may have dropped a value, which the user has not been told yet.
   const losses = unseen.filter((loss) => !state.losses.includes(loss));
-  if (Object.keys(typed).length + losses.length === 0) return files;
+  if (Object.keys(typed).length + losses.length === 0) return { name, files };
   const { sources, ...others } = typed;
   const unfinished = await unfinishedSources(sources ?? [], writer);
   const edited = unfinished.files.filter((source) =>
@@ -49,17 +56,14 @@ export async function savedFiles(state: WorkState, study: Study, writer: Writer)
     sources: sources && unfinished.files.map(({ path }) => path),
     losses: [...losses, ...unfinished.losses],
   };
-  return [
-    ...files,
-    ...edited.map(({ path, text }) => ({ path: FOLDER + path, text })),
-    recordOf({ step: study.step, ...record }),
-  ];
+  const inFolder = edited.map(({ path, text }) => ({ path: FOLDER + path, text }));
+  return { name, files: [...files, ...inFolder, recordOf({ step: study.step, ...record })] };
 }
 
 /** As in the download of a result, only the files and the cells that the study reads are passed on. */
-async function writtenFiles(address: Address, writer: Writer): Promise<TextFile[]> {
+async function writtenFiles(address: Address, writer: Writer): Promise<Saved> {
   const folder = await folderAt(address, writer);
-  const { paths } = await writer.ask({ kind: "findRead", ...folder }, "foundRead");
+  const { name, paths } = await writer.ask({ kind: "findRead", ...folder }, "foundRead");
   const needed = [...paths, ...scenarioFiles(folder.files)];
   const { sources = [], sites = [] } = studyAt(address, writer).study.recipe ?? {};
   const isSource = ({ path }: TextFile): boolean => sources.some((source) => source.path === path);
@@ -67,7 +71,8 @@ async function writtenFiles(address: Address, writer: Writer): Promise<TextFile[
     { kind: "reduceSources", files: folder.files.filter(isSource), sites },
     "reducedSources",
   );
-  return [...folder.files.filter((file) => needed.includes(file.path) && !isSource(file)), ...reduced.files];
+  const others = folder.files.filter((file) => needed.includes(file.path) && !isSource(file));
+  return { name, files: [...others, ...reduced.files] };
 }
 
 /** A table that may have errors keeps all its rows. Its unused columns can hold anything, so they are left out, and named. */

@@ -7,6 +7,7 @@ import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { Folder, ShownError } from "../messages.js";
 import { errorsIn } from "../services/errors.js";
 import type { Recipe } from "../study/messages.js";
+import { fieldName } from "../values/entries.js";
 import type { ValueField } from "../values/fields.js";
 import type { ValueEntries } from "../values/messages.js";
 import { errorsOf, siteRowsOf, sitesOf } from "../values/site-rows.js";
@@ -59,7 +60,7 @@ export async function withValuesWritten(state: WorkState, writer: Writer): Promi
     return { ...state, address: withPatch(state.address, "values", patch), typed: {} };
   const { fields } = await writer.ask({ kind: "values", folder }, "valuesForm");
   const ofFields = fields.flatMap((field) =>
-    field.id in errors ? `${nameOf(field)}: ${errors[field.id]}` : [],
+    field.id in errors ? `${fieldName(field)}: ${errors[field.id]}` : [],
   );
   throw inputFailure([...ofFields, ...otherErrors].map((text) => ({ text, step: "values" })));
 }
@@ -113,7 +114,7 @@ async function withRecipe(before: WorkState, recipe: Recipe, writer: Writer): Pr
     typed: { values: Object.fromEntries(kept) },
     losses: [
       ...revised.losses,
-      ...gone.map((field) => `${nameOf(field)}: ${values[field.id]} has no field any more`),
+      ...gone.map((field) => `${fieldName(field)}: ${values[field.id]} has no field any more`),
     ],
   };
 }
@@ -143,10 +144,6 @@ async function revisedAddress(
 
 async function fieldsAt(address: Address, writer: Writer): Promise<readonly ValueField[]> {
   return (await writer.ask({ kind: "values", folder: await folderAt(address, writer) }, "valuesForm")).fields;
-}
-
-function nameOf({ label, subject, owner }: ValueField): string {
-  return [label, subject, owner].filter(Boolean).join(", ");
 }
 
 function withPatch(address: Address, source: "values" | "table", diff: string): Address {

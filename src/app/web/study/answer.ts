@@ -1,12 +1,15 @@
 /** Answers the requests of the frame of a study. */
 
+import { textAt } from "../../../base/units/plain-data.js";
 import { BadInput } from "../../../experiments/input/bad-input.js";
 import { textDiff } from "../../../remedies/patch/unified-diff.js";
 import { changedFolder } from "../changed-scenario.js";
 import { openFolder } from "../experiment.js";
 import type { RunChoice } from "../messages.js";
 import { normalize } from "../shims/path.js";
+import { ScenarioText } from "../values/scenario-text.js";
 import { carryOver } from "./carry-over.js";
+import { displayNamesOf } from "./documents.js";
 import type {
   ApplyChanges,
   Changed,
@@ -48,12 +51,14 @@ export function answerStudy(request: StudyRequest): StudyReply | Promise<StudyRe
 
 /** An invalid scenario may need any of the files once it is corrected. */
 async function findRead({ files, path }: FindRead): Promise<FoundRead> {
+  const { data } = new ScenarioText({ id: "", path, files });
+  const name = textAt(data, "metadata", "displayName") || textAt(data, "metadata", "name");
   try {
     const { source } = await openFolder({ id: "", path, files }, AS_WRITTEN);
-    return { kind: "foundRead", paths: source.files.map((file) => normalize(file)) };
+    return { kind: "foundRead", name, paths: source.files.map((file) => normalize(file)) };
   } catch (error) {
     if (!(error instanceof BadInput)) throw error;
-    return { kind: "foundRead", paths: files.map((file) => file.path) };
+    return { kind: "foundRead", name, paths: files.map((file) => file.path) };
   }
 }
 
@@ -74,5 +79,7 @@ async function applyChanges({
 }: ApplyChanges): Promise<Changed> {
   const folder = changedFolder({ id: "", path, files }, changes);
   if (validates !== undefined) await openFolder({ ...folder, path: validates }, AS_WRITTEN);
-  return { kind: "changed", files: folder.files, overrides: overriddenRows(generated, folder.files) };
+  const overrides =
+    generated.length === 0 ? [] : overriddenRows(generated, folder.files, displayNamesOf(folder));
+  return { kind: "changed", files: folder.files, overrides };
 }

@@ -14,18 +14,20 @@
 import { present } from "../../../base/assert.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { TextFile } from "../../../kube/read/texts.js";
-import { flowText } from "../../../kube/read/yaml-layout.js";
-import { GENERATED_FILE } from "../messages.js";
+import type { Folder } from "../messages.js";
 import { withTimeToRecover } from "../values/consequences.js";
 import { ScenarioText } from "../values/scenario-text.js";
-import { documentKey, documentsOf, isScenario, SEPARATOR, type StudyDocument } from "./documents.js";
+import { documentKey, documentsOf, SEPARATOR, type StudyDocument } from "./documents.js";
+import { documentName, lossText } from "./loss-text.js";
 import { withComments, withData } from "./merged-text.js";
 import type { Carried, CarryOver } from "./messages.js";
 import { withAssumptions, withMarkedValues } from "./placeholders.js";
 import { Renames } from "./renames.js";
-import { type Loss, mapVersions, merged, mergedEntries, type Versions } from "./three-way.js";
+import { mapVersions, merged, mergedEntries, type Versions } from "./three-way.js";
 
 interface Context {
+  /** As the user has it. */
+  readonly study: Folder;
   readonly path: string;
   readonly renames: Renames;
   readonly report: (sentence: string) => void;
@@ -34,13 +36,14 @@ interface Context {
 /** Throws `BadInput` if a file that must be merged is not well-formed. */
 export function carryOver({ files: current, path, before, after }: CarryOver): Carried {
   const renames = new Renames(before, after);
+  const study = { id: "", path, files: current };
   const losses = new Set<string>();
   const texts = mapVersions(
     { base: before.files, current, fresh: after.files },
     (files) => new Map(files.map((file) => [file.path, file.text])),
   );
   const files = mergedEntries(texts, (versions, file) =>
-    mergedFile(versions, { path: file, renames, report: (sentence) => losses.add(sentence) }),
+    mergedFile(versions, { study, path: file, renames, report: (sentence) => losses.add(sentence) }),
   ).map(([file, text]) => ({ path: file, text }));
   return { kind: "carried", files: withLongerRun(path, files, after.files), losses: [...losses] };
 }
@@ -59,19 +62,16 @@ function mergedFile(versions: Versions<string | undefined>, context: Context): s
     { base: renamed(base), current: renamed(current), fresh: read(fresh) },
     (all) => new Map(all.map((document) => [documentKey(document.data), document])),
   );
-  const texts = mergedEntries(documents, (one, key) => mergedDocument(one, key, context));
+  const texts = mergedEntries(documents, (document) => mergedDocument(document, context));
   return texts.length === 0 ? undefined : texts.map(([, text]) => text).join(SEPARATOR);
 }
 
 function mergedDocument(
   documents: Versions<StudyDocument | undefined>,
-  key: string,
-  { path, renames, report }: Context,
+  { study, path, renames, report }: Context,
 ): string | undefined {
   const { base, current, fresh } = documents;
-  // The form has the values of the main scenario, whose file the user need not know.
-  const isMain = path.split("/").at(-1) === GENERATED_FILE;
-  const place = isScenario((current ?? fresh)?.data) ? (isMain ? "Values" : path) : key;
+  const place = { study, file: path, data: (current ?? fresh)?.data };
   const marked = merged(
     mapVersions(documents, (document) => withMarkedValues(document?.data)),
     { isOrphan: (value) => renames.isOrphan(value), onLoss: (loss) => report(lossText(place, loss)) },
@@ -84,26 +84,8 @@ function mergedDocument(
   if (current === undefined || fresh === undefined) return written.text;
   if (current.text === base?.text && isDeepEqual(data, fresh.data)) return fresh.text;
   return withComments(written, { base: base?.text ?? "", current }, (comment) =>
-    report(`${place}: the comment "${comment}" has no place any more`),
+    report(`${documentName(place)}: the comment "${comment}" has no place any more`),
   );
-}
-
-const VALUE_LENGTH_MAX = 80;
-
-function lossText(place: string, { path, value, replacement }: Loss): string {
-  const shown = (data: unknown): string => {
-    const text = typeof data === "string" ? data : flowText(data);
-    return text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX)}…` : text;
-  };
-  // `spec.data[statefulset/default/db].size` becomes `data › db › size`.
-  const steps = [...path.replace(/^spec\./, "").matchAll(/\[([^\]]*)\]|[^.[\]]+/g)].map(
-    ([field, item]) => item?.replace(/\b[a-z]+\/[^/ ]+\//g, "") ?? field,
-  );
-  const subject = [place, ...steps.filter(Boolean)].join(" › ");
-  if (value === undefined) return `${subject}: you had deleted it, but it has changed and is back`;
-  if (replacement === undefined)
-    return `${subject}: ${path === "" ? "it" : shown(value)} has no place any more`;
-  return `${subject}: ${shown(value)} is now ${shown(replacement)}`;
 }
 
 /** The user's slower steps and the steps for a new store can together outlast both horizons. */

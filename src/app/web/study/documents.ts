@@ -1,6 +1,7 @@
 /** Reads the YAML documents of a study's files, each with its own text. */
 
-import { isDeepEqual, listAt, textAt, withValue } from "../../../base/units/plain-data.js";
+import { type DisplayNames, displayNameOf } from "../../../base/display-names.js";
+import { isDeepEqual, listAt, mappingAt, textAt, withValue } from "../../../base/units/plain-data.js";
 import { BadInput } from "../../../experiments/input/bad-input.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import { readFullYaml } from "../../../kube/read/yaml.js";
@@ -8,6 +9,8 @@ import { spliceYaml } from "../../../kube/read/yaml-splice.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { ROW_IMAGE, TABLE_FILES } from "../../../scenario/init/table/manifests.js";
 import { manifestsIn } from "../../../scenario/proposals.js";
+import type { Folder } from "../messages.js";
+import { ScenarioText } from "../values/scenario-text.js";
 
 export interface StudyDocument {
   /** It ends with a line feed. */
@@ -98,5 +101,20 @@ export function rowWorkloads(files: readonly TextFile[]): unknown[] {
     .filter(isFromTable)
     .flatMap(documentsOf)
     .map(({ data }) => data)
-    .filter((data) => ["Deployment", "StatefulSet"].includes(textAt(data, "kind")));
+    .filter(isWorkload);
+}
+
+export function isWorkload(data: unknown): boolean {
+  return ["Deployment", "StatefulSet"].includes(textAt(data, "kind"));
+}
+
+/** Returns the name of a workload as the user has typed it. */
+export function rowName(workload: unknown, names: DisplayNames): string {
+  return displayNameOf(objectSubject(workload), names) || textAt(workload, "metadata", "name");
+}
+
+/** The scenario need not be valid. */
+export function displayNamesOf(study: Folder): DisplayNames {
+  const names = mappingAt(new ScenarioText(study).data, "spec", "displayNames");
+  return Object.fromEntries(Object.keys(names).map((key) => [key, textAt(names, key)]));
 }

@@ -55,6 +55,8 @@ export interface FindRead {
 
 export interface FoundRead {
   readonly kind: "foundRead";
+  /** The scenario's name, as a result shows it. */
+  readonly name: string;
   readonly paths: readonly string[];
 }
 

@@ -1,6 +1,7 @@
 /** A fix changes the manifests of a study and not its table, so the table alone could mislead. */
 
-import { isDeepEqual, textAt, valueAt, withValue } from "../../../base/units/plain-data.js";
+import type { DisplayNames } from "../../../base/display-names.js";
+import { isDeepEqual, valueAt, withValue } from "../../../base/units/plain-data.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
 import {
@@ -9,6 +10,7 @@ import {
   isFromTable,
   objectName,
   objectSubject,
+  rowName,
   rowWorkloads,
   withObject,
 } from "./documents.js";
@@ -22,12 +24,16 @@ const COLUMNS: readonly { readonly column: string; readonly label: string; reado
 ];
 
 /** Describes each cell of the table for which `current` has another value than `generated`. */
-export function overriddenRows(generated: readonly TextFile[], current: readonly TextFile[]): Override[] {
+export function overriddenRows(
+  generated: readonly TextFile[],
+  current: readonly TextFile[],
+  names: DisplayNames = {},
+): Override[] {
   const paths = generated.filter(isFromTable).map(({ path }) => path);
   const documents = current.filter(({ path }) => paths.includes(path)).flatMap(documentsOf);
   const objects = new Map(documents.map(({ data }) => [documentKey(data), data]));
   return rowWorkloads(generated).flatMap((row): Override | Override[] => {
-    const name = textAt(row, "metadata", "name");
+    const name = rowName(row, names);
     const workload = objects.get(documentKey(row));
     if (workload === undefined) return { text: `${name} is in the table, but not in the study` };
     return COLUMNS.flatMap(({ column, label, path }) => {

@@ -17,6 +17,11 @@ export function textOf(field: ValueField, entries: ValueEntries): string {
   return entries[field.id] ?? field.text;
 }
 
+/** Names a field in a message. */
+export function fieldName({ label, subject, owner }: ValueField): string {
+  return [label, subject, owner].filter(Boolean).join(", ");
+}
+
 /** Leaves out each field that has the text of another. */
 export function shownFields(fields: readonly ValueField[], entries: ValueEntries): ValueField[] {
   return fields.filter(
