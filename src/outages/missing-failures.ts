@@ -97,7 +97,7 @@ function missingTest(
 /**
  * Whether a listed failure shows as much as the standard one would. A repair or the end of the run can hide its harm, so it must
  * last until the cluster has settled. A recovery time or a loss of data is the exception, because the judgement notices if that was
- * still open. The failure must then only outlast the bound. `longestUs` is the latest end that an added run could have.
+ * still open. Only a repair within the bound could hide a miss then. `longestUs` is the latest end that an added run could have.
  */
 function isConclusive(
   failure: FailureModel,
@@ -108,15 +108,16 @@ function isConclusive(
   const atUs = occurrence.kind === "at" ? occurrence.timesUs[0] : undefined;
   if (atUs === undefined || atUs >= model.horizonUs) return false;
   const duration = statedDuration(failure);
-  const lastsUs = Math.min(duration === undefined ? Infinity : mean(duration), model.horizonUs - atUs);
+  const untilRepairUs = duration === undefined ? Infinity : mean(duration);
 
   const classified = classifyFailure(failure, model.topology);
   const isNamedBy = (selectors: readonly FailureSelector[] = []): boolean =>
     selectors.some((selector) => !isName(selector) && selects(selector, classified));
   const naming = objectives.filter(({ under }) => isNamedBy(under));
-  const outlasts = ({ metric, atMost = Infinity }: Objective): boolean =>
-    DATA_METRICS.includes(metric) || (metric === "rto" && lastsUs > atMost * SECOND);
+  const outlasts = ({ metric, atMost = 0 }: Objective): boolean =>
+    DATA_METRICS.includes(metric) || (metric === "rto" && untilRepairUs > atMost * SECOND);
   if (!isNamedBy(model.requirements?.recoverFrom) && naming.every(outlasts)) return true;
+  const lastsUs = Math.min(untilRepairUs, model.horizonUs - atUs);
   return lastsUs >= Math.min(settlingUs(model, failure), longestUs - atUs);
 }
 

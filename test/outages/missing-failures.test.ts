@@ -111,9 +111,9 @@ describe("an objective that names failures", () => {
       ["outage, 60m", "centre a lost, 60m", "centre b lost, 60m"],
     ],
     [
-      "is not satisfied with a run that ends within its bound",
+      "leaves a run that ends within its bound to the judgement",
       { failures: [LOSS_OF_A], objectives: [{ ...rto({ centre: "a" }), atMost: "9m" }] },
-      ["outage, 10m", "centre a lost, 17m"],
+      ["outage, 10m"],
     ],
     [
       "can also be a requirement",
