@@ -90,7 +90,7 @@ export function readSchedulerConfiguration(
     }),
   );
   checkSchedulerNames(profileInputs, place, problems);
-  addRefusals(configurationRules(kubernetesVersion), input, place, problems);
+  addRefusals(configurationRules(kubernetesVersion), data, place, problems);
   warnOfIgnoredFields(input, place, problems);
   if ((input.extenders ?? []).length > 0) {
     const message = "extenders are not simulated, so this has no effect";
