@@ -1,8 +1,10 @@
 /** Tests which failures are added for the objectives that name them, without simulating the failures. */
 
+import { getHeapStatistics } from "node:v8";
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { modelForRun } from "../../src/cluster/under-policy.js";
+import { checkSeriesMemory } from "../../src/experiments/execution/size-limits.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../../src/experiments/input/options.js";
 import { compileWithFailures } from "../../src/outages/compile-failures.js";
@@ -135,6 +137,22 @@ describe("an objective that names failures", () => {
       "idle a node lost (5), 18m",
       expect.stringMatching(/^node a-web-\d lost/),
     ]);
+  });
+
+  it("does not count the long horizon of random failures against the memory of the added runs", async () => {
+    const random = { kind: "power", scope: { centre: "a" }, timeToFailure: "9d", timeToRepair: "1h" };
+    const spec = {
+      horizon: "10d",
+      metrics: { seriesInterval: "10s" },
+      failures: [random],
+      objectives: [rto("anyCentre")],
+    };
+    const file = writeScenario(workspace, POOLS, [workloadOf("web", 1)], spec);
+    const { model } = (await compileWithFailures(await openScenario(file, {}, "first"))).compiled;
+    // A row takes 400 bytes, and only one of three runs has 86,400 of them.
+    const longRuns = Math.floor(getHeapStatistics().heap_size_limit / 400 / 86_400);
+    expect(() => checkSeriesMemory(file, model, 2 * longRuns)).not.toThrow();
+    expect(() => checkSeriesMemory(file, model, 4 * longRuns)).toThrow("timeseries.csv");
   });
 
   it.each<[ScenarioOptions, string[]]>([

@@ -1,5 +1,6 @@
 /** Refuses an experiment whose results could not be held in memory, before its first run starts. */
 import { getHeapStatistics } from "node:v8";
+import { sum } from "d3-array";
 import type { Model } from "../../cluster/model/model.js";
 import { seriesRows } from "../../scenario/compile/size-limits.js";
 import { BadInput } from "../input/bad-input.js";
@@ -18,9 +19,22 @@ export function checkRunCount(file: string, runs: number): void {
 /** The time series of all runs of a scenario stay in memory until they are written. */
 export function checkSeriesMemory(file: string, model: Model, runs: number): void {
   const heapBytes = getHeapStatistics().heap_size_limit;
-  const [rows, rowsMax] = [runs * seriesRows(model), Math.floor(heapBytes / SERIES_ROW_BYTES)];
+  const [rows, rowsMax] = [
+    Math.round(runs * meanSeriesRows(model)),
+    Math.floor(heapBytes / SERIES_ROW_BYTES),
+  ];
   if (rows <= rowsMax) return;
   throw new BadInput([
     `${file}: expected at most ${rowsMax} rows of timeseries.csv for a heap of ${Math.round(heapBytes / 2 ** 20)} MiB, got ${rows}; raise metrics.seriesInterval, shorten the horizon, use fewer replications, or set NODE_OPTIONS=--max-old-space-size=MIB`,
   ]);
+}
+
+/** The run of an added failure ends once it has settled, however long the file's own runs are. */
+function meanSeriesRows(model: Model): number {
+  const { earlyEnd, failures } = model;
+  if (earlyEnd?.writtenUs === undefined) return seriesRows(model);
+  const { fromUs, writtenUs } = earlyEnd;
+  const turns = failures.filter(({ separateRuns }) => separateRuns);
+  const rows = turns.map(({ isAdded }) => seriesRows({ ...model, horizonUs: isAdded ? fromUs : writtenUs }));
+  return sum(rows) / turns.length;
 }
