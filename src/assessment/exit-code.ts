@@ -3,8 +3,8 @@
  *
  * A pipeline reads the exit code instead of the label, so the code is 1 for a FAIL and 0 for a PASS. A WARN is 0 as well,
  * unless `--fail-on-risk` makes a risk count as a miss. That option does not count a WARN for a doubt, whose worse reading
- * is a guess. The code is also 1 if no objective could be tested. The functions below have the exceptions. Errors come first: the command line exits with 3 if a run ended in
- * an error, and with 2 if a result could not be written.
+ * is a guess. The code is also 1 if no objective could be tested. The functions below have the exceptions. Errors come first:
+ * the command line exits with 3 if a run ended in an error, and with 2 if a result could not be written.
  *
  * For example, a scenario meets its objective in its own runs, and misses it on a placement that an upgrade can leave. Its
  * label is WARN, with the reason `atRisk`. `seatrial run` exits with 0, and with `--fail-on-risk` it exits with 1.

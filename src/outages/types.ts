@@ -278,7 +278,7 @@ export interface RecoveryTable {
   readonly policy: string;
   /** The worst comes first. */
   readonly failures: readonly FailureOutcome[];
-  /** The failures without `separateRuns`, which are part of every row but those of added failures. It is set only if the others take turns. */
+  /** The failures without `separateRuns`, which are in the row of each listed failure. It is set only if those take turns. */
   readonly sharedFailures?: readonly string[];
   /** The standard failures that were added because an objective names them. It is set only if there are any. */
   readonly addedFailures?: readonly string[];

@@ -367,8 +367,8 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
 
   it("a cell of the layouts matrix shows its causes on Enter", async () => {
     const page = await open(fileOf("layouts"));
-    await page.getByRole("button", { name: /^one, a-lost: until repair/ }).press("Enter");
-    expect(await page.getByRole("region", { name: "one: a-lost" }).textContent()).toContain(
+    await page.getByRole("button", { name: /^one, centre a lost: until repair/ }).press("Enter");
+    expect(await page.getByRole("region", { name: "one: centre a lost" }).textContent()).toContain(
       "Does one survive?",
     );
   });

@@ -28,6 +28,7 @@ export function generatedNames(model: Model): DisplayNames {
     ...machines,
     ...linkNames(model),
     ...nodeFailureNames(model, machines),
+    ...whatIfNames(model),
     ...storeNames(model),
     ...defaultNames(model),
   ];
@@ -116,6 +117,15 @@ function nodeFailureNames(
     name.startsWith("node-lost/") ? [[name, `node ${nodeName(name.slice("node-lost/".length))} lost`]] : [],
   );
   return [...ofWorkloads, ...ofNodes];
+}
+
+/** The web page writes a failure that its user has added as `manual-1`. */
+function whatIfNames({ failures }: Model): Entry[] {
+  const names = failures.map(({ name }) => name).filter((name) => /^manual-\d+$/.test(name));
+  return names.map((name, index) => [
+    name,
+    names.length === 1 ? "your failure" : `your failure ${index + 1}`,
+  ]);
 }
 
 function storeNames(model: Model): Entry[] {

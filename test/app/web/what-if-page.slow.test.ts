@@ -103,7 +103,7 @@ describe.skipIf(NO_BROWSER)("a what-if on seatrial.html", { timeout: 300_000 }, 
   it("keeps the file's failure beside an added one, whose repair comes after the run", async () => {
     await goTo("&runs=1&select=centre/c&t=60");
     await press(page, "Power off");
-    expect(await page.innerText(".recovery")).toContain("manual-1 and planned");
+    expect(await page.innerText(".recovery")).toContain("your failure and planned");
     expect(await differenceIn("Failed requests")).toContain("worse");
     expect(await page.innerText(".what-if-changes")).toContain("10m, beyond");
     const text = await page.innerText(".view");
@@ -128,7 +128,7 @@ describe.skipIf(NO_BROWSER)("a what-if on seatrial.html", { timeout: 300_000 }, 
     await goTo("&run=1&select=centre/c&t=60", page.url());
     await press(page, "Power off");
     expect(await page.innerText(".screen-topology")).toMatch(/^c\s+No power/m);
-    expect(await differenceIn("Failed requests")).toMatch(/manual-1.*worse/s);
+    expect(await differenceIn("Failed requests")).toMatch(/your failure.*worse/s);
     expect(await page.innerText(".difference")).not.toMatch(/zone b|Nodes in use/);
     expect(await page.innerText(".what-if-changes")).toContain("until 1m.");
     await click(page, "Settings");

@@ -34,7 +34,7 @@ describe("A generated study", () => {
     const marked = new Set(
       text.split("\n").flatMap((line, index) => (line.includes("REPLACE") ? index + 1 : [])),
     );
-    expect(marked.size).toBe(19);
+    expect(marked.size).toBe(20);
     expect(linesOf(edited(text))).toEqual(marked);
     const changed = text.replace(/.*REPLACE/g, (line) =>
       line.replace(/(?<=[ "])\d+/g, (number) => `${Number(number) + 1}`).replace("mode: sync", "mode: async"),
