@@ -45,13 +45,13 @@ export async function candidatesIn(workspace: Workspace, scenario: string, asked
 
 export async function openedIn(workspace: Workspace, scenario: string): Promise<EditedFiles> {
   const file = join(workspace.folder, workspace.write("shop.yaml", scenario));
-  return new EditedFiles(await openScenario(file, {}, "first"));
+  // A fix is asked about the failures of one run, so none is added for the objectives.
+  return new EditedFiles(await openScenario(file, { challenge: false }, "first"));
 }
 
 async function wantedIn({ files }: ChangeSet, asked: Asked): Promise<DiagnosedNeed> {
   const { model } = (await files.compile()).compiled;
-  const failures: DiagnosedNeed["failures"] = model.failures.filter(({ isAdded }) => !isAdded);
-  return { run: {}, ...partly<object>(asked), model, failures } as DiagnosedNeed;
+  return { run: {}, ...partly<object>(asked), model, failures: model.failures } as DiagnosedNeed;
 }
 
 function recording([first, ...others]: Alternative, proposed: Map<number, Change>): Alternative {

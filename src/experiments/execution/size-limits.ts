@@ -1,6 +1,6 @@
 /** Refuses an experiment whose results could not be held in memory, before its first run starts. */
 import { getHeapStatistics } from "node:v8";
-import { sum } from "d3-array";
+import { sumOf } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { seriesRows } from "../../scenario/compile/size-limits.js";
 import { BadInput } from "../input/bad-input.js";
@@ -35,6 +35,8 @@ function meanSeriesRows(model: Model): number {
   if (earlyEnd?.writtenUs === undefined) return seriesRows(model);
   const { fromUs, writtenUs } = earlyEnd;
   const turns = failures.filter(({ separateRuns }) => separateRuns);
-  const rows = turns.map(({ isAdded }) => seriesRows({ ...model, horizonUs: isAdded ? fromUs : writtenUs }));
-  return sum(rows) / turns.length;
+  const rows = sumOf(turns, ({ isAdded }) =>
+    seriesRows({ ...model, horizonUs: isAdded ? fromUs : writtenUs }),
+  );
+  return rows / turns.length;
 }
