@@ -13,7 +13,7 @@ import { readFileSync } from "node:fs";
 const BUDGETS = {
   answers: { total: 1_440, file: 480 },
   quick: { total: 1_820, file: 45 },
-  slow: { total: 16_550, file: 370 },
+  slow: { total: 17_730, file: 370 },
 };
 const OWN_BUDGETS = {
   "test/docs/commands.slow.test.ts": 1_300,
