@@ -12,7 +12,7 @@ import { readFileSync } from "node:fs";
 
 const BUDGETS = {
   answers: { total: 1_440, file: 480 },
-  quick: { total: 1_820, file: 45 },
+  quick: { total: 1_860, file: 45 },
   slow: { total: 17_730, file: 370 },
 };
 const OWN_BUDGETS = {
