@@ -10,7 +10,7 @@ const scenario = (prices: string) => ({
 
 it("saves the prices, their period and those of a commitment, and no other cell", () => {
   const header = "type,price,unit,reserved,Account\n";
-  const text = `Ask Kim\n${header}m5.large,70,month,45,s3cret\n`;
+  const text = `Ask finance\n${header}m5.large,70,month,45,s3cret\n`;
   const files = [scenario("../prices.csv"), { path: "prices.csv", text }, { path: "trace.csv", text }];
   const [saved, ...others] = savedPrices(files);
   expect(others).toEqual([]);
