@@ -10,7 +10,6 @@
  * search for fixes" becomes "搜索 is down during the search for fixes".
  */
 import { parseSubject } from "./metrics/subject.js";
-import { groupedBy } from "./units/lists.js";
 import { nameText } from "./words.js";
 
 /** By subject, such as `service/shop/web`, `site/city` or `scenario/shop`. A Service's name also stands for its workload. */
@@ -136,8 +135,8 @@ function shownByWord(names: DisplayNames): Map<string, string> {
       namespace === "default" ? "" : `${displayNameOf(`namespace/${namespace}`, names) || namespace}/`;
     return { kind, word: nameText(key), text: prefix + text };
   });
-  const byWord = groupedBy(entries, ({ word }) => word);
-  const byText = groupedBy(entries, ({ kind, text }) => `${kind}/${text}`);
+  const byWord = Map.groupBy(entries, ({ word }) => word);
+  const byText = Map.groupBy(entries, ({ kind, text }) => `${kind}/${text}`);
   return new Map(
     entries.flatMap(({ kind, word, text }) => {
       // A word that names two things, such as a site and a Service, stays. A scenario gives way.

@@ -5,7 +5,6 @@
 import { StatedDay } from "../assessment/states/day.js";
 import { autoscaledWorkloads, podsWanted, toleranceOf } from "../assessment/states/replicas.js";
 import { quantileSorted } from "../base/metrics/quantiles.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
 import type { PodUsage } from "../kube/read/usage.js";
 import { keyOf } from "../kube/rules/snapshot/controllers.js";
@@ -54,7 +53,7 @@ export function replicasToday(
 
 /** Pods that replaced each other count once. The percentile leaves out their overlap in a rollout. */
 export function podsAtOnce(usage: readonly PodUsage[], percentile: number): number {
-  const series = [...groupedBy(usage, ({ file, resource }) => `${resource} ${file}`).values()];
+  const series = [...Map.groupBy(usage, ({ file, resource }) => `${resource} ${file}`).values()];
   const counts = series.map((pods) => {
     const byTime = new Map<number, number>();
     for (const { times } of pods) for (const time of times) byTime.set(time, 1 + (byTime.get(time) ?? 0));

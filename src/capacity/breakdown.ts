@@ -12,7 +12,6 @@
  * rules is too large, and the later ones too small.
  */
 import { smallestBetween, smallestByDoubling } from "../base/units/bisect.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { constraintsOf } from "../report/phrases/constraints.js";
@@ -224,7 +223,7 @@ function take(set: StepTally, step: StepName, total: number): void {
 /** Any number of the first nodes has about the plan's mix of kinds, and is spread evenly over the zones. */
 export function orderOf(pools: readonly PlanPool[], set: Pick<NodeSet, "pools">, counts: Counts): string[] {
   const own = pools.filter(({ name, isControlPlane }) => !isControlPlane && set.pools.includes(name));
-  return [...groupedBy(own, ({ group }) => group).values()]
+  return [...Map.groupBy(own, ({ group }) => group).values()]
     .flatMap((group, kind) =>
       group
         // Each kind starts in another zone.

@@ -6,7 +6,6 @@
  */
 import { present } from "../base/assert.js";
 import { smallestBetween } from "../base/units/bisect.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanClusterOptions } from "../placement/pools/plan-cluster.js";
 import { type NodeBreakdown, orderOf } from "./breakdown.js";
@@ -157,7 +156,7 @@ function replicasThatCanWait({ demand }: Planner, pools: readonly string[]): str
   const stateful = demand.classes.filter(
     (one) => !one.isReplaced && poolsOfClass(demand, one).some((name) => pools.includes(name)),
   );
-  return [...groupedBy(stateful, ({ workload }) => workload)].flatMap(([workload, classes]) => {
+  return [...Map.groupBy(stateful, ({ workload }) => workload)].flatMap(([workload, classes]) => {
     const pods = classes.flatMap((podClass) => podClass.pods);
     if (pods.length < 2) return [];
     const isWhole = demand.classes.every((other) => other.workload !== workload || classes.includes(other));

@@ -1,7 +1,6 @@
 /** Finds the zones that a plan treats alike, and says why a plan gives zones different numbers of nodes. */
 
 import type { ReasonCode } from "../base/metrics/pending-reasons.js";
-import { groupedBy } from "../base/units/lists.js";
 import { type Counts, centreOfPool } from "../placement/pools/counts.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
@@ -42,9 +41,9 @@ export function equalZonesOf({
     const own = suppliers
       .filter(({ name }) => set.pools.includes(name))
       .sort((a, b) => (a.kind < b.kind ? -1 : 1));
-    const zones = groupedBy(own, ({ zone }) => zone);
+    const zones = Map.groupBy(own, ({ zone }) => zone);
     const isBySite = survive.includes("anySite") || exemptLosses.length > 0;
-    const alike = groupedBy(zones, ([zone, members]) =>
+    const alike = Map.groupBy(zones, ([zone, members]) =>
       JSON.stringify([
         members.map(({ kind }) => kind),
         survive.includes("anyRack") && racks.get(zone),

@@ -6,7 +6,7 @@ import { judgeLoss } from "../assessment/plan/loss.js";
 import type { TriedLoss } from "../assessment/plan/trials.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
 import { parseNamespacedName } from "../base/metrics/subject.js";
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
 import { scaleTargetOf } from "../kube/rules/workload-kinds.js";
 import { abandonedClustersIn, lostClustersIn } from "../outages/lost-clusters.js";
@@ -137,7 +137,7 @@ function layoutOf({ pods }: Replication): PodLayout {
 }
 
 function arrangementOf(layout: PodLayout, { topology }: Model): string {
-  const podsOn = groupedBy(layout, ({ node }) => node);
+  const podsOn = Map.groupBy(layout, ({ node }) => node);
   const nodes = topology.nodes.map(({ name, centre, rack, pool }) =>
     [centre, rack, pool, ...sortTexts((podsOn.get(name) ?? []).map(({ workload }) => workload))].join(" "),
   );

@@ -1,5 +1,5 @@
 /** Sums the capacity that a loss leaves, in order to find the worst drain for it and the headroom after both. */
-import { groupedBy, sumOf } from "../base/units/lists.js";
+import { sumOf } from "../base/units/lists.js";
 import type { NamedLoss } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { Demand } from "../placement/pools/demand.js";
@@ -123,7 +123,7 @@ export class HeadroomCalculator {
 function needsOf(demand: Demand): ResourceNeed[] {
   const own = demand.classes.map((one) => poolsOfClass(demand, one));
   const joined = separateSets(demand, [...new Set(own.flat())], false).map(({ pools }) => pools);
-  return [...groupedBy([...own, ...joined], String).values()].flatMap(([pools = []]) => {
+  return [...Map.groupBy([...own, ...joined], String).values()].flatMap(([pools = []]) => {
     const { classes } = confinedTo(demand, pools);
     const suppliers = demand.suppliers.filter(({ name }) => pools.includes(name));
     const replaced = totalRequests({ classes: classes.filter(({ isReplaced }) => isReplaced) });

@@ -8,7 +8,6 @@ import type { LossCase, LossTrials, TrialLoss, TriedNodes } from "../assessment/
 import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import type { Replication } from "../base/metrics/replication.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
@@ -97,7 +96,7 @@ export class LossSimulator implements LossTrials<LossFindings> {
         return isMachine(loss) ? { ...loss, rounds: machineRounds } : loss;
       });
       const most = Math.max(MACHINES_MIN, Math.floor(MACHINE_PODS_MAX / Math.max(1, podCount)));
-      const tried = [...groupedBy(all, ({ scope }) => scope).values()].flatMap((ofScope) =>
+      const tried = [...Map.groupBy(all, ({ scope }) => scope).values()].flatMap((ofScope) =>
         ofScope
           .filter((loss, index) => !isMachine(loss) || index % Math.ceil(ofScope.length / most) === 0)
           .map((loss) => ({

@@ -1,7 +1,7 @@
 /** Takes `busy` from the measurements of `--usage`, or warns where `workload.load` contradicts them. */
 
 import { percentText } from "../base/metrics/metric-text.js";
-import { groupedBy, sumOf } from "../base/units/lists.js";
+import { sumOf } from "../base/units/lists.js";
 import { listText, nameText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
 import { runningRequestCores } from "../cluster/model/pod-resources.js";
@@ -69,7 +69,7 @@ function measuredBusy({ objects, applications = [] }: Model, usage: readonly Pod
     if (!isWorkload(object) || own.length === 0) return [];
     const [of, request] = [subjectOf(object), runningRequestCores(object.template.spec)];
     const uses = Array.from(
-      groupedBy(own, ({ pod }) => pod).values(),
+      Map.groupBy(own, ({ pod }) => pod).values(),
       (one) => measuredUse(one, percentile).use,
     );
     // `busy` refers to the replicas of the manifest, of which an autoscaler may have run more.

@@ -1,6 +1,5 @@
 /** Replaces the CPU and memory requests of workloads with their measured use, and says what that saves. */
 import { present } from "../base/assert.js";
-import { groupedBy } from "../base/units/lists.js";
 import { fromMilli, fromWhole, type Quantity } from "../base/units/quantity.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
 import { userFiles } from "../experiments/input/files.js";
@@ -74,7 +73,7 @@ export interface MeasuredSpecs {
  */
 export function usageByWorkload(objects: readonly KubernetesObject[], usage: readonly PodUsage[]) {
   const workloads = objects.filter((object) => podSpecOf(object) !== undefined);
-  const byName = groupedBy(workloads, ({ metadata }) => metadata.name);
+  const byName = Map.groupBy(workloads, ({ metadata }) => metadata.name);
   const measured = new Map<KubernetesObject, PodUsage[]>(workloads.map((object) => [object, []]));
   const unknownPods = new Set<string>();
   for (const one of usage) {
@@ -111,7 +110,7 @@ export function measuredSpecs(
     ]);
   const [specs, changes] = [new Map<string, PodSpec>(), new Map<string, ResourceChanges>()];
   for (const [object, own] of measured)
-    for (const [resource, ofResource] of groupedBy(own, (one) => one.resource)) {
+    for (const [resource, ofResource] of Map.groupBy(own, (one) => one.resource)) {
       const key = keyOf(object);
       const before = specs.get(key) ?? present(podSpecOf(object), "a workload has a pod spec");
       const use = measuredUse(ofResource, resource === "cpu" ? percentile : undefined);
@@ -166,7 +165,7 @@ export function usageReport(
   objects: readonly KubernetesObject[],
   expanded: readonly KubernetesObject[],
 ): UsageReport {
-  const owned = groupedBy(expanded, ({ kind, metadata }) => kind === "Pod" && controllerKeyOf(metadata));
+  const owned = Map.groupBy(expanded, ({ kind, metadata }) => kind === "Pod" && controllerKeyOf(metadata));
   const workloads = objects
     .filter((object) => changes.has(keyOf(object)))
     .map((object) => {

@@ -8,7 +8,6 @@
  */
 import { present } from "../base/assert.js";
 import { quantileSorted } from "../base/metrics/quantiles.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { PodUsage } from "../kube/read/usage.js";
 
 /** In cores or bytes, for one pod. */
@@ -28,7 +27,7 @@ const SPIKE_FACTOR = 1.5;
 
 /** `usage` is of one resource and one workload. A pod may be in it once for each file. */
 export function measuredUse(usage: readonly PodUsage[], percentile: number | undefined): MeasuredUse {
-  const pods = [...groupedBy(usage, ({ pod }) => pod).values()].map((own) =>
+  const pods = [...Map.groupBy(usage, ({ pod }) => pod).values()].map((own) =>
     own.flatMap((one) => one.samples),
   );
   const peak = highest(usage.map(({ amount }) => amount));

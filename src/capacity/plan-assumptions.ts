@@ -10,7 +10,6 @@ import { StatedDay } from "../assessment/states/day.js";
 import { type Assumption, assumed } from "../base/assumption.js";
 import { counted } from "../base/text-table.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { groupedBy } from "../base/units/lists.js";
 import { formatDuration } from "../base/units/time.js";
 import { listText } from "../base/words.js";
 import { hasKueue } from "../kube/api/kueue.js";
@@ -89,7 +88,7 @@ function controlPlaneAssumptions({ pools, opened, cluster: { survive } }: PlanSe
   const nodeCountOf = (group: readonly PlanPool[]): number => group.reduce((sum, { min }) => sum + min, 0);
   const totalCount = nodeCountOf(controlPools);
   const zones = survive.includes("anyCentre")
-    ? [...groupedBy(controlPools, ({ name }) => centreOfPool(name))]
+    ? [...Map.groupBy(controlPools, ({ name }) => centreOfPool(name))]
     : [];
   const losses = [
     ...zones.map(([zone, inZone]) => ({ lost: zone, count: nodeCountOf(inZone) })),
@@ -140,7 +139,7 @@ function nodeAssumptions(setup: PlanSetup, { counts }: CountSearchResult): Assum
   const assumptions: Assumption[] = [];
 
   // The rule can have raised a zone's count only if that zone has exactly one node.
-  const zones = groupedBy(pools, ({ name }) => centreOfPool(name));
+  const zones = Map.groupBy(pools, ({ name }) => centreOfPool(name));
   const hasZoneOfOneNode = [...zones.values()].some(
     (inZone) => inZone.reduce((sum, { name }) => sum + (counts?.[name] ?? 0), 0) === 1,
   );

@@ -2,7 +2,6 @@
  * The journal of a plan. A resumed plan repeats its search, and takes the simulations that had finished from here. The search
  * is deterministic, so the number of a batch of runs identifies it as long as the files and options are the same.
  */
-import { groupedBy } from "../base/units/lists.js";
 import { VERSION } from "../base/version.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { ExperimentHead } from "../experiments/execution/kind.js";
@@ -43,7 +42,7 @@ export class PlanJournal<Result> implements Journal<Result> {
     if (resume && !this.#isReusable)
       onWarning?.(`warning: ${unknown} may have changed, so all runs are repeated`);
     this.ended = this.#isReusable ? (this.#file?.ended ?? []) : [];
-    this.#byBatch = groupedBy(this.ended, ({ variant }) => variant);
+    this.#byBatch = Map.groupBy(this.ended, ({ variant }) => variant);
   }
 
   get canResume(): boolean {

@@ -1,6 +1,5 @@
 /** States what a plan for node counts promises, as the `spec.requirements` of its trials and of `planned.yaml`. */
 import { qualifiedName } from "../base/metrics/subject.js";
-import { groupedBy } from "../base/units/lists.js";
 import { OUTAGE_KINDS } from "../cluster/model/requirements.js";
 import { podSpecOf, subjectOf } from "../kube/rules/workload-kinds.js";
 import { type LastingOutage, SURVIVALS, type Survival } from "../outages/survivals.js";
@@ -39,9 +38,9 @@ export function plannedRequirements(
   const isUntried = survive.length === 0 && !spec.requirements && spec.workload?.traffic?.length;
   const unknown: Excused[] = isUntried ? [{ kind: "down", of: "*" }] : survive.flatMap(anyOutageUnder);
   const allowed = (excused ?? unknown).filter(({ under }) => !under || added.includes(under));
-  const exceptions = [...groupedBy(allowed, ({ under }) => under)].flatMap(([under, all]) =>
+  const exceptions = [...Map.groupBy(allowed, ({ under }) => under)].flatMap(([under, all]) =>
     Array.from(
-      groupedBy(all, ({ of }) => of),
+      Map.groupBy(all, ({ of }) => of),
       ([of, same]) => ({
         of,
         harms: distinct(same.map(({ kind }) => kind)),

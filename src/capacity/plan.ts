@@ -3,7 +3,6 @@
 import { present } from "../base/assert.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { smallestBetween } from "../base/units/bisect.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { PoolOptions } from "../experiments/runner/pool.js";
 import { type Counts, centreOfPool } from "../placement/pools/counts.js";
 import { type Demand, obstacleOf } from "../placement/pools/demand.js";
@@ -384,7 +383,7 @@ function requirementsOfPart(bounds: PartBounds): SupplyRequirement[] {
 function zoneRules({ pools, now, keepsZones, terms }: PlanTask): SupplyRequirement[] {
   if (keepsZones !== true) return [];
   const inUse = pools.filter(({ name }) => (now[name] ?? 0) > 0);
-  return [...groupedBy(inUse, ({ name }) => centreOfPool(name)).keys()].map((zone) => ({
+  return [...Map.groupBy(inUse, ({ name }) => centreOfPool(name)).keys()].map((zone) => ({
     perNode: pools.map(({ name }) => Number(name.startsWith(`${zone}/`))),
     need: 1,
     losesNode: false,

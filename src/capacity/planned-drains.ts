@@ -1,7 +1,6 @@
 /** Writes the worst drain for each loss of a plan as the actors of a scenario. */
 import { present } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
-import { groupedBy } from "../base/units/lists.js";
 import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
 import type { NamedLoss, Survival } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
@@ -30,7 +29,7 @@ export function plannedDrains(cluster: PlanCluster, counts: Counts, topology: To
         .map((node) => ({ node, ...placeOf(topology, target) })),
     );
     return Array.from(
-      groupedBy(drains, ({ node }) => node),
+      Map.groupBy(drains, ({ node }) => node),
       ([node, losses]) => ({
         ...actorOf(node),
         onlyWith: losses.map(({ scope, of }) => ({ [scope]: of })),

@@ -9,7 +9,6 @@
 
 import { qualifiedName } from "../base/metrics/subject.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { groupedBy } from "../base/units/lists.js";
 import { lossName, type NamedLoss, placeOfLoss, type Survival } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import { copiesIn, type Demand, type DemandClass, type Supplier } from "../placement/pools/demand.js";
@@ -160,7 +159,7 @@ export function repairsOf(
   const point = pointOf(input, counts);
   const blocked = classes.filter(({ pods }) => pods.some((pod) => pending.has(pod)));
   const outages = lost === undefined ? outagesOf(input).slice(0, 1) : outagesOf(input);
-  return [...groupedBy(blocked, eligibilityOf).values()].flatMap((group) => {
+  return [...Map.groupBy(blocked, eligibilityOf).values()].flatMap((group) => {
     const [largest] = group.toSorted((a, b) => (b.requests.get("cpu") ?? 0) - (a.requests.get("cpu") ?? 0));
     if (largest === undefined || largest.requests.size === 0) return [];
     const capacities = suppliers.map(({ free }, index) => {
@@ -230,7 +229,7 @@ function measuresOf({ demand: { suppliers, classes }, utilisation }: BoundInput)
 
 /** Returns the units in which to count a resource: the common divisor of all requests, and the weightiest sizes. */
 function unitsOf(classes: readonly DemandClass[], requestOf: (one: DemandClass) => number): Set<number> {
-  const totals = [...groupedBy(classes, requestOf)]
+  const totals = [...Map.groupBy(classes, requestOf)]
     .filter(([size]) => size > 0)
     .map(([size, same]) => ({ size, total: size * same.reduce((sum, { pods }) => sum + pods.length, 0) }))
     .sort((a, b) => b.total - a.total);

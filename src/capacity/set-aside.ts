@@ -1,6 +1,5 @@
 /** The objectives that a plan may miss, because today's nodes miss them, and twice the planned nodes too. */
 import type { SetAside } from "../assessment/plan/loss.js";
-import { groupedBy } from "../base/units/lists.js";
 import { compileObjectives, type Objective, objectiveKey } from "../scenario/objectives.js";
 import type { ObjectiveInput } from "../scenario/schema/scenario.js";
 
@@ -10,11 +9,13 @@ export function objectiveName({ metric, of }: Objective): string {
 
 /** Returns the fields of plan.json. `setAside` has one entry for each objective, and `unreachable` has their names. */
 export function setAsideFields(all: readonly SetAside[]): { setAside: SetAside[]; unreachable: string[] } {
-  const setAside = [...groupedBy(all, ({ objective }) => objectiveKey(objective)).values()].flatMap((own) => {
-    const missed = new Set(own.flatMap(({ missedBy }) => missedBy));
-    const metBy = [...new Set(own.flatMap(({ metBy }) => metBy))].filter((of) => !missed.has(of));
-    return own.slice(0, 1).map(({ objective }) => ({ objective, missedBy: [...missed], metBy }));
-  });
+  const setAside = [...Map.groupBy(all, ({ objective }) => objectiveKey(objective)).values()].flatMap(
+    (own) => {
+      const missed = new Set(own.flatMap(({ missedBy }) => missedBy));
+      const metBy = [...new Set(own.flatMap(({ metBy }) => metBy))].filter((of) => !missed.has(of));
+      return own.slice(0, 1).map(({ objective }) => ({ objective, missedBy: [...missed], metBy }));
+    },
+  );
   return { setAside, unreachable: [...new Set(setAside.map(({ objective }) => objectiveName(objective)))] };
 }
 

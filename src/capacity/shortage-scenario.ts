@@ -1,5 +1,4 @@
 /** Writes the scenario with which `seatrial run` repeats a shortage that placement has found. */
-import { groupedBy } from "../base/units/lists.js";
 import { formatDuration } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
 import type { PinnedShortage } from "../placement/pools/shortage.js";
@@ -21,7 +20,7 @@ export function withShortage(
     do: [{ drain: { node } }],
   }));
   const placement = Array.from(
-    groupedBy(layout, ({ workload }) => workload),
+    Map.groupBy(layout, ({ workload }) => workload),
     ([of, pods]) => ({ of, nodes: pods.map(({ node }) => node), exact: true }),
   );
   const failures = (spec.failures ?? [])

@@ -7,7 +7,6 @@
  * The search here begins with today's types. It then takes one pool after the other and tries each of its types, while the other
  * pools keep the best nodes so far. For example, `apps` with 8 types and `gpu` with 2 take 10 small searches, and not 16.
  */
-import { groupedBy } from "../base/units/lists.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { Planner } from "./plan.js";
 import type { CountSearchResult } from "./search/search.js";
@@ -50,7 +49,7 @@ export async function singleTypePlans(
   );
   for (const choice of choices) {
     const others = plans[0]?.counts;
-    for (const kind of groupedBy(choice, ({ group }) => group).values()) {
+    for (const kind of Map.groupBy(choice, ({ group }) => group).values()) {
       const limited = pools.map((pool) => {
         if (!choice.includes(pool)) return others ? withCount(pool, others) : pool;
         return kind.includes(pool) ? pool : atMinimum(pool);
@@ -69,7 +68,7 @@ export async function singleTypePlans(
 /** Returns a list for each of the scenario's pools that has several types to choose from. It has the pools of all types and zones. */
 export function typeChoicesIn<Pool extends SearchPool>(pools: readonly Pool[]): Pool[][] {
   const open = pools.filter(({ min, max }) => min < max);
-  return [...groupedBy(open, ({ candidateFor, group }) => candidateFor ?? group).values()].filter(
+  return [...Map.groupBy(open, ({ candidateFor, group }) => candidateFor ?? group).values()].filter(
     (choice) => new Set(choice.map(({ group }) => group)).size > 1,
   );
 }

@@ -1,5 +1,4 @@
 /** Finds how many nodes are needed with only one kind of node, in equal numbers in every zone. */
-import { groupedBy } from "../base/units/lists.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { Planner } from "./plan.js";
 import { type PlanPool, sizedPools } from "./pools.js";
@@ -24,7 +23,7 @@ export interface SizeAnswer {
 /** Lets each of the scenario's pools replace all others. The planner remembers the counts, so its later searches do no worse. */
 export async function sizesOf(planner: Planner, pools: readonly PlanPool[]): Promise<SizeAnswer[]> {
   const answers: SizeAnswer[] = [];
-  for (const [size, kind] of groupedBy(sizedPools(pools), ({ group }) => group)) {
+  for (const [size, kind] of Map.groupBy(sizedPools(pools), ({ group }) => group)) {
     const limits = pools.map((pool) => (pool.isControlPlane ? pool : { ...pool, min: 0, max: 0 }));
     answers.push({ size, ...(await withOnly(planner, kind, limits)) });
   }
@@ -50,7 +49,7 @@ export async function typeSizesOf(
         : withCount(limited, others),
     );
     const replaced = sized.filter(isReplaced);
-    for (const [size, kind] of groupedBy(replaced, ({ type, group }) => type ?? group))
+    for (const [size, kind] of Map.groupBy(replaced, ({ type, group }) => type ?? group))
       answers.push({
         size,
         ...(hasSeveral && pool !== undefined && { pool }),

@@ -10,7 +10,7 @@
  * and `cache` 8 GiB, which is 0.5. They share the other 2 nodes as 1.5 and 0.5, and so cost 3 and 1.
  */
 import { present } from "../base/assert.js";
-import { groupedBy, sortTexts, sumOf } from "../base/units/lists.js";
+import { sortTexts, sumOf } from "../base/units/lists.js";
 import { isDaemonPod } from "../placement/nodes.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { ResourceAmounts } from "../placement/pools/demand.js";
@@ -55,8 +55,8 @@ export function tenantCostsOf(
   const pods = cluster.parts.flatMap((part) =>
     part.part?.isScaledUp ? [] : podsOnPools(part, pools, counts),
   );
-  const podsByGroup = groupedBy(pods, ({ pool }) => pool.group);
-  return [...groupedBy(pools, ({ group }) => group)].flatMap(([group, inZones]) => {
+  const podsByGroup = Map.groupBy(pods, ({ pool }) => pool.group);
+  return [...Map.groupBy(pools, ({ group }) => group)].flatMap(([group, inZones]) => {
     const listPrice = costOf({ pools: inZones }, pointOf({ pools: inZones }, counts));
     if (listPrice === 0) return [];
     return sharesOf(group, podsByGroup.get(group) ?? [], listPrice, paidFor?.(group) ?? listPrice);
@@ -70,7 +70,7 @@ export function tenantCostsByMonth(
 ): TenantCost[] {
   const paid = new Map(
     Array.from(
-      groupedBy(pools, ({ group }) => group),
+      Map.groupBy(pools, ({ group }) => group),
       ([group, inZones]) => [group, costsOf(inZones, steps).months],
     ),
   );
@@ -92,7 +92,7 @@ function sharesOf(pool: string, pods: readonly PodOnPool[], listPrice: number, p
   const whole = Math.max(listPrice, priceOf(pods));
   const idleCost = (paid * (whole - priceOf(pods))) / whole;
   const weight = weightOf(pods);
-  const byNamespace = groupedBy(pods, ({ namespace }) => namespace);
+  const byNamespace = Map.groupBy(pods, ({ namespace }) => namespace);
   const shares = sortTexts([...byNamespace.keys()]).map((namespace): TenantCost => {
     const ofNamespace = present(byNamespace.get(namespace), "a listed namespace has pods");
     return {

@@ -10,7 +10,6 @@
  */
 import { mean, pairs, range } from "d3-array";
 import { present } from "../base/assert.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { Planner } from "./plan.js";
 import { balanced, costOf, countsOf, EPSILON, pointOf, type SearchPool } from "./search/space.js";
@@ -33,7 +32,7 @@ export async function searchTypeRatios(
   const promising = [start, ...singleTypes.slice(0, SINGLE_TYPE_PLANS).map(({ counts }) => counts)];
   let best = start;
   for (const choice of typeChoicesIn(planner.space.pools)) {
-    const types = [...groupedBy(choice, ({ group }) => group).values()]
+    const types = [...Map.groupBy(choice, ({ group }) => group).values()]
       .filter(
         (pools) => priceOf(pools) > 0 && promising.some((counts) => pools.some(({ name }) => counts[name])),
       )

@@ -1,5 +1,4 @@
 /** Finds what may need capacity in the cluster although a plan cannot count it. */
-import { groupedBy } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { writtenSnapshot } from "../experiments/input/written-manifests.js";
@@ -26,7 +25,7 @@ export function uncountedOf(
     ...(parsed.scenario.spec.assumptions ?? []).filter(({ field }) => field === UNREAD_FIELD),
     ...unreadAssumptions({ ...written, objects }, problems.omissions()),
   ];
-  const namespaces = groupedBy(
+  const namespaces = Map.groupBy(
     objects.filter(({ kind }) => kind === "Namespace"),
     ({ metadata }) => metadata.name,
   );

@@ -2,7 +2,6 @@
 
 import { IMPORTANCE_LEVELS } from "../base/check/result.js";
 import { closestOf } from "../base/spelling.js";
-import { groupedBy } from "../base/units/lists.js";
 import { stopOnErrors, type Warn } from "../experiments/input/bad-input.js";
 import { groupOf, isCustomGroup } from "../kube/read/api-groups.js";
 import { Field, formatPath } from "../kube/read/field.js";
@@ -37,7 +36,7 @@ export function annotatedAcceptances(documents: readonly YamlDocument[], warn?: 
     const patterns = targetsOf(subject);
     return patterns.length === 0 ? [] : [{ ...entry, field: "object", patterns }];
   });
-  return [...groupedBy(entries, ({ rule, patterns }) => `${rule} ${patterns}`).values()].flatMap((same) =>
+  return [...Map.groupBy(entries, ({ rule, patterns }) => `${rule} ${patterns}`).values()].flatMap((same) =>
     same.slice(0, 1),
   );
 }
@@ -104,7 +103,7 @@ function targetFinder(documents: readonly YamlDocument[]): (manifest: string) =>
       owner: ownerOf(object),
     }));
   });
-  const created = groupedBy(origins, ({ origin }) => origin);
+  const created = Map.groupBy(origins, ({ origin }) => origin);
   return (manifest) => {
     const owner = owners.get(manifest);
     if (owner === undefined)

@@ -2,7 +2,7 @@
 import { fail } from "../base/assert.js";
 import type { Assumption } from "../base/assumption.js";
 import type { CheckResult, Finding } from "../base/check/result.js";
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import { runJobs } from "../experiments/runner/pool.js";
 import type { RunnerOptions } from "../experiments/runner/runner.js";
 import type { ClusterFacts } from "../scenario/init/facts.js";
@@ -228,7 +228,7 @@ function outcomesOf(observations: readonly Observation[]): CheckAssessment["outc
     [...outcome.involved, outcome.service ?? []].flat().map((name) => ({ name, outcome })),
   );
   return new Map(
-    [...groupedBy(pairs, ({ name }) => name)].map(([name, own]) => [
+    [...Map.groupBy(pairs, ({ name }) => name)].map(([name, own]) => [
       name,
       worstOfEachKind(own.map(({ outcome }) => outcome)),
     ]),

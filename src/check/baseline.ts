@@ -9,7 +9,6 @@ import { amountText, percentText, requestsText } from "../base/metrics/metric-te
 import { parseSubject } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import { secondsText } from "../base/units/duration-text.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Baseline, BaselineFinding, BaselineOutcome } from "../scenario/check/baseline.js";
 import { lostSubjects } from "./lost.js";
 import { ruleOf } from "./rules/list.js";
@@ -46,7 +45,7 @@ export function compareWithBaseline(result: CheckResult, baseline: Baseline): Ba
     const now = current.get(old.id);
     return old.workloads.length > 0 && (now === undefined || isMoreSevere(old, now));
   });
-  const recededByWorkload = groupedBy(receded, ({ workloads }) => workloads[0]);
+  const recededByWorkload = Map.groupBy(receded, ({ workloads }) => workloads[0]);
   const neverStarted = new Set(
     baseline.findings
       .filter(({ trial, figures }) => trial.kind === "start" && figures.untilRepair)

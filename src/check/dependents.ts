@@ -1,5 +1,4 @@
 /** Finds the Services that lose requests when another one is down: its callers, and those behind it if it is a proxy. */
-import { groupedBy } from "../base/units/lists.js";
 import { listText, nameText } from "../base/words.js";
 import { exposures } from "../kube/rules/exposure.js";
 import { entryPointsPart } from "../scenario/init/parts/entry-points.js";
@@ -15,7 +14,7 @@ export function dependentFinder({ model, facts }: CheckedCluster, { backends }: 
   const selections = [...backends].flatMap(([service, workloads]) =>
     requested.has(service) ? workloads.map((workload) => ({ service, workload })) : [],
   );
-  const byWorkload = groupedBy(selections, ({ workload }) => workload);
+  const byWorkload = Map.groupBy(selections, ({ workload }) => workload);
   const servicesOf = (workload = ""): string[] =>
     byWorkload.get(workload)?.map(({ service }) => service) ?? [];
   const calls = (model.discovery?.calls ?? []).flatMap(({ from, namespace, service, by }) =>
@@ -30,7 +29,7 @@ export function dependentFinder({ model, facts }: CheckedCluster, { backends }: 
   const proxies = (entryPointsPart(facts).spec?.network?.entryPoints ?? [])
     .flatMap(({ workload }) => servicesOf(workload))
     .map((needed) => ({ needed, dependents: routed }));
-  const edges = groupedBy([...calls, ...proxies], ({ needed }) => needed);
+  const edges = Map.groupBy([...calls, ...proxies], ({ needed }) => needed);
   return (services) => {
     const reached = new Set(services);
     for (const service of reached) {

@@ -8,7 +8,6 @@ import type { CheckResult } from "../base/check/result.js";
 import type { CheckReview } from "../base/check/review.js";
 import { formatSubject, parseSubject } from "../base/metrics/subject.js";
 import { omissionsIn } from "../base/released-problems.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Baseline, BaselineEnvironment, BaselineFinding } from "../scenario/check/baseline.js";
 import { compareWithBaseline } from "./baseline.js";
 import { brokenSources } from "./lost.js";
@@ -130,7 +129,7 @@ export function withFormerEnvironments(
     );
   const { changes } = compareWithBaseline(result, { ...baseline, ...joined(former) });
   const distinct = <Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[] =>
-    [...groupedBy(items, keyOf).values()].flatMap((alike) => alike.slice(0, 1));
+    [...Map.groupBy(items, keyOf).values()].flatMap((alike) => alike.slice(0, 1));
   const lost = distinct(
     [...brokenSources(review, baseline), ...review.baseline.lost, ...changes.lost],
     ({ subject }) => subject,
@@ -148,7 +147,7 @@ export function newlyRendered(
   now: readonly Pick<BaselineEnvironment, "sources">[],
   { environments = [] }: Baseline,
 ): string[] {
-  const byPath = groupedBy(
+  const byPath = Map.groupBy(
     now.flatMap(({ sources }) => sources),
     ({ path }) => path,
   );
@@ -198,18 +197,18 @@ function inNamespacesOf(result: CheckResult, part: Part): Part {
     ].map(namespaceOf),
   );
   const before = new Set(part.workloads);
-  const added = groupedBy(
+  const added = Map.groupBy(
     result.workloads.filter((one) => !before.has(one)),
     (one) => within(one),
   );
   const moves = new Map(
-    [...groupedBy(part.workloads, namespaceOf)].map(([namespace, workloads]) => {
+    [...Map.groupBy(part.workloads, namespaceOf)].map(([namespace, workloads]) => {
       const namesakes = current.has(namespace)
         ? []
         : workloads.flatMap((one) => added.get(within(one)) ?? []);
       return [
         namespace,
-        [...groupedBy(namesakes, namespaceOf)].sort(([, a], [, b]) => b.length - a.length)[0]?.[0],
+        [...Map.groupBy(namesakes, namespaceOf)].sort(([, a], [, b]) => b.length - a.length)[0]?.[0],
       ];
     }),
   );

@@ -6,7 +6,6 @@
  * same free capacity, but those pods do not move in a failure or a drain. An excerpt can thus miss a lack of capacity,
  * and a fix counts only after it has been simulated on the whole snapshot.
  */
-import { groupedBy } from "../base/units/lists.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import { isMirrorPod, isTerminal, type Pod } from "../kube/api/pods.js";
 import type { ManifestGroup } from "../kube/read/snapshot.js";
@@ -45,7 +44,7 @@ export function excerptOf(
   const replaced = given
     .filter((object) => object.kind === "Pod")
     .filter((pod) => !isKept(pod) && !isTerminal(pod.status) && nodes.has(pod.spec.nodeName ?? ""));
-  const items = [...groupedBy(replaced, ({ spec }) => spec.nodeName ?? "")].map(([node, pods]) =>
+  const items = [...Map.groupBy(replaced, ({ spec }) => spec.nodeName ?? "")].map(([node, pods]) =>
     staticPod(node, pods),
   );
   const staticPods = [...objects.filter(({ metadata }) => isMirrorPod(metadata)), ...items].map(subjectOf);

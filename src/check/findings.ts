@@ -8,7 +8,6 @@ import {
   type Trial,
   type TrialOutcome,
 } from "../base/check/result.js";
-import { groupedBy } from "../base/units/lists.js";
 import { isMapping } from "../base/units/plain-data.js";
 import { listText, nameText } from "../base/words.js";
 import type { Field } from "../kube/read/field.js";
@@ -50,7 +49,7 @@ export function mergeSymptoms(
   const outside = new Set(
     cluster.model.traffic.flatMap((one) => (one.inCluster ? [] : `service/${one.namespace}/${one.service}`)),
   );
-  const merged = [...groupedBy(symptoms, findingId)].flatMap(([id, same]): Merged[] => {
+  const merged = [...Map.groupBy(symptoms, findingId)].flatMap(([id, same]): Merged[] => {
     const ranked = same.toSorted(
       (a, b) => severityRank(a) - severityRank(b) || compareHarm(a, b) || compareServices(a, b, outside),
     );
@@ -122,7 +121,7 @@ export function mergeSymptoms(
       (likelihood ? likelihood.placements / likelihood.of : 1)
     );
   };
-  const byTitle = groupedBy(
+  const byTitle = Map.groupBy(
     merged.map(({ finding }) => finding),
     ({ title }) => title,
   );

@@ -4,7 +4,7 @@
  * application. A group's findings therefore do not change when other manifests do.
  */
 
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import { emptyPodSpec, podAffinityTermsOf } from "../kube/api/pods.js";
@@ -148,7 +148,7 @@ function attachments(objects: readonly KubernetesObject[]): Map<string, string[]
     return services.map((service) => ({ service: `service/${service}`, object: subjectOf(object) }));
   });
   return new Map(
-    [...groupedBy(pairs, ({ service }) => service)].map(([service, own]) => [
+    [...Map.groupBy(pairs, ({ service }) => service)].map(([service, own]) => [
       service,
       own.map(({ object }) => object),
     ]),
@@ -164,7 +164,7 @@ class DisjointSets {
   }
 
   all(): string[][] {
-    return [...groupedBy([...this.#parents.keys()], (name) => this.#rootOf(name)).values()];
+    return [...Map.groupBy([...this.#parents.keys()], (name) => this.#rootOf(name)).values()];
   }
 
   #rootOf(name: string): string {

@@ -5,7 +5,6 @@
 import { type Intent, SEVERITIES, type Severity } from "../base/check/result.js";
 import { isAtLeast } from "../base/check/review.js";
 import { parseSubject } from "../base/metrics/subject.js";
-import { groupedBy } from "../base/units/lists.js";
 import { initialPodCount } from "../kube/rules/desired-pods.js";
 import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
 import type { CheckedCluster } from "./cluster.js";
@@ -34,7 +33,7 @@ export function intentFinder(
     );
   const hasReplicas = replicaTest(cluster);
   // A missed objective has no finding of its own if another one explains it.
-  const misses = groupedBy(objectiveMisses(outcomes), ({ service, trial }) => `${service} ${trial.kind}`);
+  const misses = Map.groupBy(objectiveMisses(outcomes), ({ service, trial }) => `${service} ${trial.kind}`);
   const intentsOf = (symptom: Symptom | Defect): Intent[] => {
     const { service, trial, workloads, involved, object, alsoDown = [] } = symptom;
     const severity = symptom.fullSeverity ?? symptom.severity;

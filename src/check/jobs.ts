@@ -3,7 +3,7 @@
 import { autoscaledWorkloads, minimumScaleOf } from "../assessment/states/replicas.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { namePattern } from "../base/name-pattern.js";
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import { isMapping } from "../base/units/plain-data.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { Mapping } from "../kube/read/operators/manifest.js";
@@ -124,18 +124,18 @@ export function jobsOf(
 
 /** Pods are created in the order of their objects, and moving a manifest must not change the findings. */
 function sortedByName(objects: readonly KubernetesObject[]): KubernetesObject[] {
-  const byName = groupedBy(objects, subjectOf);
+  const byName = Map.groupBy(objects, subjectOf);
   return sortTexts([...byName.keys()]).flatMap((name) => byName.get(name) ?? []);
 }
 
 /** Joins the groups of each namespace that has a ResourceQuota, because they all use it. */
 function quotaGroups(objects: readonly KubernetesObject[], groups: readonly Group[]): Group[] {
   const quotas = objects.filter(({ kind }) => kind === "ResourceQuota");
-  const names = groupedBy(
+  const names = Map.groupBy(
     groups.flatMap(({ own }) => own),
     (name) => parseSubject(name).namespace,
   );
-  return [...groupedBy(quotas, ({ metadata }) => metadata.namespace)].map(([namespace, own]) => ({
+  return [...Map.groupBy(quotas, ({ metadata }) => metadata.namespace)].map(([namespace, own]) => ({
     own: [...new Set([...own.map(subjectOf), ...(names.get(namespace) ?? [])])],
     supporting: [],
   }));
@@ -146,8 +146,10 @@ function objectFinder(given: readonly KubernetesObject[]): (names: readonly stri
   const controllerAbove = topControllers(given);
   const isGrouped = (object: KubernetesObject) =>
     GROUPED_KINDS.has(object.kind) || podSpecOf(object) !== undefined;
-  const byName = groupedBy(given.filter(isGrouped), (object) => subjectOf(controllerAbove(object) ?? object));
-  const common = groupedBy(
+  const byName = Map.groupBy(given.filter(isGrouped), (object) =>
+    subjectOf(controllerAbove(object) ?? object),
+  );
+  const common = Map.groupBy(
     given.filter((object) => !isGrouped(object)),
     // A Gateway takes the routes of other namespaces.
     ({ kind, metadata }) =>

@@ -1,6 +1,5 @@
 /** Decides which Services have clients that keep their connections open, and how long those keep a dead one. */
 import { namePattern } from "../base/name-pattern.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
 import { listText, nameText } from "../base/words.js";
 import type { EntryPointModel } from "../cluster/entry-points/rules/model.js";
@@ -29,11 +28,11 @@ export function longLivedClients(model: Model, stated: readonly CheckConnections
   const services = new Map(
     model.objects.flatMap((one) => (one.kind === "Service" ? [[subjectOf(one), one] as const] : [])),
   );
-  const backends = groupedBy(
+  const backends = Map.groupBy(
     exposingRoutes(model.objects).flatMap(({ rules }) => rules.flatMap((rule) => rule.backends)),
     ({ service }) => `service/${service}`,
   );
-  const calls = groupedBy(model.discovery?.calls ?? [], (one) => `service/${one.namespace}/${one.service}`);
+  const calls = Map.groupBy(model.discovery?.calls ?? [], (one) => `service/${one.namespace}/${one.service}`);
   const hasProxy = model.network.entryPoints?.some(closesConnections) === true;
   return model.traffic.flatMap((traffic): LongLivedClients[] => {
     const service = `service/${traffic.namespace}/${traffic.service}`;

@@ -9,7 +9,6 @@ import { parseSubject } from "../base/metrics/subject.js";
 import type { Omission } from "../base/problem.js";
 import { omissionPlace } from "../base/problem.js";
 import { omissionsIn } from "../base/released-problems.js";
-import { groupedBy } from "../base/units/lists.js";
 import { nameText, subjectText } from "../base/words.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { Baseline, BaselineEnvironment } from "../scenario/check/baseline.js";
@@ -18,7 +17,7 @@ export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubje
   const checked = new Set([...result.services, ...result.workloads]);
   const [workers, formerWorkers] = [new Set(result.workers), new Set(baseline.workers)];
   const serving = new Set(result.workloads.filter((one) => !workers.has(one)));
-  const entries = groupedBy(result.unchecked, ({ subject }) => subject);
+  const entries = Map.groupBy(result.unchecked, ({ subject }) => subject);
   const added = addedGaps(result, baseline);
   return [...baseline.services, ...baseline.workloads].flatMap((subject): LostSubject[] => {
     // No request was lost with a worker, so scaling it to zero does not fail the check.
@@ -107,9 +106,9 @@ function isLoss({ type, affectsVerdict, backends = [] }: Omission, checked: Read
 function addedGaps({ unchecked }: Pick<CheckResult, "unchecked">, baseline: Baseline): Omission[] {
   const keyOf = ({ subject = "", kind }: Baseline["unchecked"][number]): string =>
     kind === undefined ? (subject.split("/").findLast((part) => part !== "") ?? "") : subject;
-  const before = groupedBy(baseline.unchecked, keyOf);
+  const before = Map.groupBy(baseline.unchecked, keyOf);
   const gaps = unchecked.filter(({ affectsVerdict }) => affectsVerdict);
-  return [...groupedBy(gaps, keyOf)].flatMap(([key, now]) =>
+  return [...Map.groupBy(gaps, keyOf)].flatMap(([key, now]) =>
     now.length > (before.get(key)?.length ?? 0) ? now : [],
   );
 }

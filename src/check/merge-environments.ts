@@ -12,7 +12,7 @@ import type {
   ReviewedFinding,
 } from "../base/check/review.js";
 import { omissionsIn, uncheckedRecord } from "../base/released-problems.js";
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
 import type { Environment } from "../repository/types.js";
 import { compareHarm } from "./findings.js";
@@ -94,7 +94,7 @@ export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckRev
 }
 
 function distinct<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): Item[] {
-  return [...groupedBy(items, keyOf).values()].flatMap((alike) => alike.slice(0, 1));
+  return [...Map.groupBy(items, keyOf).values()].flatMap((alike) => alike.slice(0, 1));
 }
 
 /** Manifests that were read as they are have no sources, and no environment to name. */
@@ -116,7 +116,7 @@ function former(parts: readonly EnvironmentReview[], list: "fixed" | "notRecheck
   const entries = parts.flatMap(({ name, review }) =>
     (review.baseline?.[list] ?? []).map((finding) => ({ name, finding })),
   );
-  return [...groupedBy(entries, ({ finding }) => finding.id).values()].flatMap((alike) =>
+  return [...Map.groupBy(entries, ({ finding }) => finding.id).values()].flatMap((alike) =>
     alike.slice(0, 1).map(({ finding }) => ({
       ...finding,
       title: `${finding.title} (in ${listText(alike.map(({ name }) => name))})`,
@@ -182,7 +182,7 @@ function shared<
       rank: index / length,
     })),
   );
-  const byCause = groupedBy(
+  const byCause = Map.groupBy(
     entries,
     ({ finding: { rule, severity, file, line, fix, baseline, accepted, fails } }) =>
       JSON.stringify([
@@ -202,7 +202,7 @@ function shared<
   const groups = [...byCause.values()].flatMap((alike) =>
     new Set(alike.map(({ name }) => name)).size === alike.length
       ? [alike]
-      : [...groupedBy(alike, ({ finding }) => finding.id).values()],
+      : [...Map.groupBy(alike, ({ finding }) => finding.id).values()],
   );
   const severityOf = ({ finding }: { readonly finding: One }): number => SEVERITIES.indexOf(finding.severity);
   const byHarm = (alike: typeof entries) => alike.toSorted((a, b) => compareHarm(a.finding, b.finding));

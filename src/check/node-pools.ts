@@ -5,7 +5,6 @@
 
 import type { Omission } from "../base/problem.js";
 import { newOmission } from "../base/problem.js";
-import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
 import { amountsOf, requestsOf } from "../cluster/autoscaling/rules/karpenter/amounts.js";
 import { poolRequirementsOf } from "../cluster/autoscaling/rules/karpenter/templates.js";
@@ -39,7 +38,7 @@ export function nodePoolOmissions({ knowsNodes, objects, zones }: ClusterFacts):
       const pools = all.filter((pool) => acceptedAs(template.spec, pool) !== undefined);
       return { subject: subjectOf(object), kind, spec: template.spec, replicas, pools };
     });
-  const bySolePool = groupedBy(workloads, ({ pools }) => (pools.length === 1 ? pools[0] : undefined));
+  const bySolePool = Map.groupBy(workloads, ({ pools }) => (pools.length === 1 ? pools[0] : undefined));
   return workloads.flatMap(({ subject, kind, pools }): Omission[] => {
     const entry = { type: "feature", subject, kind } as const;
     const [first] = pools;

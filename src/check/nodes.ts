@@ -1,6 +1,5 @@
 /** The nodes of a check that the input does not give: estimated ones, and spare ones that a fix adds. */
 
-import { groupedBy } from "../base/units/lists.js";
 import { isMapping } from "../base/units/plain-data.js";
 import { parseQuantity, wholeValue } from "../base/units/quantity.js";
 import { LABEL_NODE_POOL } from "../kube/api/karpenter.js";
@@ -149,7 +148,7 @@ export function spareNodeDocuments(
     a.taints.length === b.taints.length
       ? (a.allocatable.cpu ?? 0n) > (b.allocatable.cpu ?? 0n)
       : a.taints.length < b.taints.length;
-  return [...groupedBy(nodes, (node) => placeOf(node).zone).values()].flatMap((inZone, zone) => {
+  return [...Map.groupBy(nodes, (node) => placeOf(node).zone).values()].flatMap((inZone, zone) => {
     const largest = inZone.reduce((best, node) => (isBetter(node, best) ? node : best));
     const manifest = fields.get(largest)?.value;
     return Array.from({ length: perZone }, (_, index) => {
@@ -226,7 +225,7 @@ export function withoutSurplusNodes(
     ]);
   };
   const surplus = new Set<KubernetesObject>(
-    [...groupedBy(nodes, classOf).values()].flatMap((equal) => equal.slice(countMax)),
+    [...Map.groupBy(nodes, classOf).values()].flatMap((equal) => equal.slice(countMax)),
   );
   return objects.filter((object) => !surplus.has(object));
 }

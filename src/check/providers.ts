@@ -1,7 +1,6 @@
 /** What the check knows about the providers of the whole cluster's nodes, and what it assumes of them. */
 
 import { durationText } from "../base/units/duration-text.js";
-import { groupedBy } from "../base/units/lists.js";
 import { listText, nameText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
 import { LABEL_CAPACITY_TYPE } from "../kube/api/karpenter.js";
@@ -22,7 +21,7 @@ import { ASSUMED_POOL_SIZE, EXPIRING_AT_ONCE } from "./trials/upgrades.js";
 export function poolSizes(model: Model): Record<string, number> {
   if (model.provider === undefined) return {};
   const poolOf = poolFinder(model);
-  const pools = groupedBy(presentNodes(model), ({ labels }) => poolOf(labels).key);
+  const pools = Map.groupBy(presentNodes(model), ({ labels }) => poolOf(labels).key);
   return Object.fromEntries([...pools].map(([key, { length }]) => [key, length]));
 }
 

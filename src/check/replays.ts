@@ -2,7 +2,6 @@
 
 import type { Finding } from "../base/check/result.js";
 import { commandLine } from "../base/command-line.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { TextFile } from "../kube/read/texts.js";
 import { MANIFESTS_FOLDER, manifestFiles } from "../scenario/init/snapshot.js";
 import { draftOf, QUESTION, scenarioText } from "../scenario/init/text.js";
@@ -37,7 +36,7 @@ export function withReplay(finding: Finding, scenario: string | undefined, out: 
 }
 
 export function replayFiles(replays: readonly Replay[], question = "is it true"): TextFile[] {
-  return [...groupedBy(replays, ({ job }) => job)].flatMap(([pending, own]) => {
+  return [...Map.groupBy(replays, ({ job }) => job)].flatMap(([pending, own]) => {
     const job = pending.original;
     const files = [...manifestFiles(job.manifests), ...job.files];
     const folders = new Set(own.map(({ scenario }) => scenario.replace(/\/[^/]+$/, "")));

@@ -5,7 +5,6 @@
 
 import { posix } from "node:path";
 import type { Omission } from "../base/problem.js";
-import { groupedBy } from "../base/units/lists.js";
 import { groupOf, isCustomGroup } from "../kube/read/api-groups.js";
 import { itemsOf } from "../kube/read/api-rules/rule.js";
 import { encryptionOf } from "../kube/read/encrypted-files.js";
@@ -31,7 +30,7 @@ export function unreadObjects({
   omissions,
 }: Pick<FoundManifests, "documents" | "objects" | "omissions">): Omission[] {
   const kept = new Set(objects.map(subjectOf));
-  const noted = groupedBy(omissions, ({ subject }) => subject);
+  const noted = Map.groupBy(omissions, ({ subject }) => subject);
   const missing = new Map<string, Omission>();
   for (const manifest of documents.flatMap((document) => manifestsIn(Field.root(document, new Problems())))) {
     const { subject, kind } = identityOf(manifest);

@@ -3,7 +3,7 @@
  * Nothing is fitted to a total, so a difference without such an input remains a difference.
  */
 
-import { groupedBy, sumOf } from "../base/units/lists.js";
+import { sumOf } from "../base/units/lists.js";
 import { valueAt } from "../base/units/plain-data.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import { nameText } from "../base/words.js";
@@ -154,7 +154,7 @@ function podTimings(sources: CalibrationSources): Calibration[] {
     ...fromSheet,
     ...(incident?.losses ?? []).flatMap((loss) => samplesOf(loss, sources)),
   ].filter((one) => one.field !== "ready" || !mayHaveWaited(one, sources));
-  return [...groupedBy(samples, ({ of, field }) => `${of} ${field}`).values()].flatMap((own) => {
+  return [...Map.groupBy(samples, ({ of, field }) => `${of} ${field}`).values()].flatMap((own) => {
     const valueUs = spreadOf(own.map(({ us }) => us))?.medianUs;
     const median = own.find(({ us }) => us === valueUs);
     if (median === undefined || !known.workloads.has(median.of)) return [];

@@ -4,7 +4,6 @@ import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
 import { isWithoutQuorum } from "../base/metrics/outage-ends.js";
 import type { EventRow, Replication } from "../base/metrics/replication.js";
 import type { RunbookRun } from "../base/metrics/runbooks.js";
-import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { budgetText, listText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
@@ -92,7 +91,7 @@ export function expectationOf(
   const hit = reduced.flatMap(({ pods }) =>
     pods.filter(({ since }) => since.evicted ?? since.nodeNotReady ?? since.failing),
   );
-  const byWorkload = groupedBy(reduced[0]?.pods ?? [], ({ workload }) => workload);
+  const byWorkload = Map.groupBy(reduced[0]?.pods ?? [], ({ workload }) => workload);
   return {
     stages,
     runs: reduced.map((run) => new Map(run.stages.map((stage) => [stage.id, stage]))),
@@ -221,7 +220,7 @@ function manualStages(run: Replication, model: Model, exercise: Exercise): Stage
     ({ triggeredUs, steps, actor }) =>
       triggeredUs >= atUs && steps.length > 0 && !timedActors?.some(({ name }) => name === actor),
   );
-  for (const [of, [execution]] of groupedBy(executions, ({ actor }) => actor)) {
+  for (const [of, [execution]] of Map.groupBy(executions, ({ actor }) => actor)) {
     if (execution === undefined) continue;
     const { trigger } = model.actors.find(({ name }) => name === of) ?? {};
     const isTimed = trigger?.kind === "at";
@@ -271,7 +270,7 @@ function runbookStages(
 function affectedNodes({ events }: Replication, beginUs: Micros): AffectedNode[] {
   const changes = events.filter(({ atUs, change }) => atUs >= beginUs && change);
   const momentOf = ({ atUs }: EventRow) => ({ atUs: atUs - beginUs, source: "" });
-  return [...groupedBy(changes, ({ subject }) => subject)].flatMap(([name, own]) => {
+  return [...Map.groupBy(changes, ({ subject }) => subject)].flatMap(([name, own]) => {
     const out = own.find(({ change }) => change === "notReady" || change === "cordoned");
     if (out === undefined) return [];
     const isDrained = out.change === "cordoned";
@@ -302,7 +301,7 @@ const CHANGES: Readonly<Record<string, PodChange>> = {
 
 function historiesOf({ events, pods }: Replication, beginUs: Micros): PodHistory[] {
   const keyOf = (pod: string, cluster = ""): string => `${cluster}/${pod}`;
-  const rows = groupedBy(pods, ({ pod, cluster }) => keyOf(pod, cluster));
+  const rows = Map.groupBy(pods, ({ pod, cluster }) => keyOf(pod, cluster));
   const initial = pods.flatMap(({ pod, cluster, node, createdUs, endedUs }): PodTransition | [] =>
     createdUs <= beginUs && (endedUs ?? Infinity) >= beginUs
       ? {

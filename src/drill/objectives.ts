@@ -9,7 +9,6 @@ import type { Reason } from "../assessment/judgement/reasons.js";
 import type { Requirements } from "../assessment/judgement/requirements.js";
 import { measurement } from "../base/metrics/metric-table.js";
 import { boundsAny } from "../base/objective-subjects.js";
-import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { storeRulesOf } from "../cluster/applications/rules/places.js";
 import type { Model } from "../cluster/model/model.js";
@@ -118,12 +117,12 @@ export function timesWithoutPods(
   failedAtUs: Micros,
 ): Map<string, Micros> {
   const original = losses.filter(({ lost }) => !isNew(lost));
-  const seen = groupedBy(
+  const seen = Map.groupBy(
     pods.filter((pod) => !isNew(pod)),
     ({ workload }) => workload,
   );
   const times = new Map<string, Micros>();
-  for (const [workload, own] of groupedBy(original, ({ lost }) => lost.workload)) {
+  for (const [workload, own] of Map.groupBy(original, ({ lost }) => lost.workload)) {
     if (own.length !== podCounts.get(workload) || own.length !== seen.get(workload)?.length) continue;
     const lostUs = own.map(({ node, evicted }) =>
       node?.isDrained === false ? failedAtUs : (evicted?.atUs ?? Infinity),
@@ -174,7 +173,7 @@ export function measuredVerdicts(
     ];
   });
   // A workload is as slow as its slowest Service.
-  const metrics = [...groupedBy(values, ({ metric, of }) => `${metric} ${of}`).values()].map((same) => ({
+  const metrics = [...Map.groupBy(values, ({ metric, of }) => `${metric} ${of}`).values()].map((same) => ({
     ...same.reduce((a, b) => (b.value > a.value ? b : a)),
     censored: same.some(({ censored }) => censored),
   }));

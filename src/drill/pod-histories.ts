@@ -1,5 +1,4 @@
 /** Finds what happened to each lost pod and its replacement. Simulated and real clusters go through the same rules. */
-import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { nameText } from "../base/words.js";
 import { BEGIN, type Observation, type PodStageKind, stageId } from "./stages.js";
@@ -87,7 +86,7 @@ export function podHistories(
   ownersOf: (pod: string) => Pick<PodHistory, "workload" | "owner">,
 ): PodHistory[] {
   const inOrder = transitions.toSorted((a, b) => a.atUs - b.atUs);
-  return [...groupedBy(inOrder, ({ pod }) => pod)].flatMap(([pod, own]) => {
+  return [...Map.groupBy(inOrder, ({ pod }) => pod)].flatMap(([pod, own]) => {
     const histories: PodHistory[] = [];
     for (const transition of own) {
       const { uid, node } = transition;
@@ -162,11 +161,11 @@ function withSuccessors(
   const newPods = histories
     .filter(isNew)
     .sort((a, b) => bornUs(a) - bornUs(b) || timeOf(a.since.scheduled) - timeOf(b.since.scheduled));
-  const unpaired = groupedBy(newPods, ({ owner }) => owner);
+  const unpaired = Map.groupBy(newPods, ({ owner }) => owner);
   const inOrder = losses.toSorted(
     (a, b) => timeOf(a.evicted) - timeOf(b.evicted) || timeOf(a.node?.back) - timeOf(b.node?.back),
   );
-  return [...groupedBy(inOrder, ({ lost }) => lost.workload).values()].flatMap((own) =>
+  return [...Map.groupBy(inOrder, ({ lost }) => lost.workload).values()].flatMap((own) =>
     own.map((loss, index) => {
       const { lost, evicted } = loss;
       if (!evicted && (lost.since.started || lost.since.ready || lost.since.listedAfter))

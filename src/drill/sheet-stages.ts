@@ -1,6 +1,5 @@
 /** Chooses the stages for which a sheet has a row. People cannot time every pod, but a cluster's events can. */
 import { isPlacedStore } from "../base/metrics/subject.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Objective } from "../scenario/objectives.js";
 import { type Expectation, estimateOf, latestBeginUs } from "./expected.js";
 import { objectivesOf } from "./objectives.js";
@@ -63,7 +62,7 @@ export function sheetStages(expectation: Expectation, objectives: readonly Objec
 /** The first pod of the slowest workloads that lose all their pods, or else of the slowest that is replaced. */
 function slowestPods({ stages, podCounts }: Expectation): Stage[] {
   const ready = [...stages.values()].filter(({ kind }) => kind === "ready");
-  const byWorkload = groupedBy(ready, ({ of }) => of);
+  const byWorkload = Map.groupBy(ready, ({ of }) => of);
   const first = ready
     .filter(({ index, of }) => index === 0 && !of.startsWith("daemonset/"))
     .sort((a, b) => (b.atUs ?? 0) - (a.atUs ?? 0));

@@ -2,7 +2,6 @@
 
 import { type ConditionRow, isQuorumOutage } from "../base/metrics/conditions.js";
 import { quorumEnd } from "../base/metrics/outage-ends.js";
-import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { courseAtEnd, firstFailureUs, isLasting, type OutageRun, slowerFirst } from "./recovery-time.js";
 import type { TrialFacts } from "./trial-facts.js";
@@ -42,7 +41,7 @@ function quorumIn(run: OutageRun, of: string, facts: TrialFacts): QuorumOutcome 
 
 /** Adds up the periods of each cluster between the two times, and returns the highest total. */
 export function longestInOneCluster(rows: readonly ConditionRow[], fromUs: Micros, endUs: Micros): Micros {
-  const totals = Array.from(groupedBy(rows, ({ cluster }) => cluster).values(), (own) =>
+  const totals = Array.from(Map.groupBy(rows, ({ cluster }) => cluster).values(), (own) =>
     own.reduce((sum, row) => sum + (row.untilUs ?? endUs) - Math.max(row.fromUs, fromUs), 0),
   );
   return Math.max(0, ...totals);

@@ -2,7 +2,6 @@
 import { greatest } from "d3-array";
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import { worseFirst } from "../base/metrics/run-values.js";
-import { groupedBy } from "../base/units/lists.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import type { OutageRun } from "./recovery-time.js";
 import type { Measured, RecoveryRow, StoreOutcome } from "./types.js";
@@ -14,7 +13,7 @@ export function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
     return metrics.filter(({ of }) => stores.has(of)).map((one) => ({ ...one, replication }));
   });
   return Array.from(
-    groupedBy(values, ({ of }) => of),
+    Map.groupBy(values, ({ of }) => of),
     ([store, own]) => {
       const worstOf = (name: string): Measured | null =>
         worst(

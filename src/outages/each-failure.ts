@@ -7,7 +7,7 @@ import { present } from "../base/assert.js";
 import { distinctFailureName, partsOfName, standardName } from "../base/failures/occurrence-names.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { durationText } from "../base/units/duration-text.js";
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import { HOUR, type Micros } from "../base/units/time.js";
 import { lastRepairUs } from "../cluster/failures/failure-times.js";
 import { type FailureModel, statedDuration } from "../cluster/model/failures.js";
@@ -231,7 +231,7 @@ export async function failuresToTry(
     survive,
   }: EachFailureOptions,
 ): Promise<FailureModel[]> {
-  const lenders = groupedBy(model.failures, keyOf);
+  const lenders = Map.groupBy(model.failures, keyOf);
   const lentTo = (failure: TargetedFailure): Rates[] =>
     lenders.get(keyOf(failure))?.flatMap((one) => ratesOf(one) ?? []) ?? [];
   const listOf = (

@@ -9,7 +9,7 @@
 import { present } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { parseSubject } from "../base/metrics/subject.js";
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { isActive } from "../cluster/controllers/pods.js";
 import { clustersOf } from "../cluster/model/clusters.js";
@@ -83,7 +83,7 @@ function classesOf(machines: readonly NodeOrRack[], state: NodesBeforeFailure): 
     seen.set(pods, (seen.get(pods) ?? 0) + 1);
     return { machine, signature: `0 ${pods} ${seen.get(pods)}` };
   });
-  const groups = groupedBy(signed, ({ signature }) => signature);
+  const groups = Map.groupBy(signed, ({ signature }) => signature);
   return new Map(
     sortTexts([...groups.keys()]).map((key) => [key, groups.get(key)?.map(({ machine }) => machine) ?? []]),
   );
@@ -141,7 +141,7 @@ function stateOfCluster({ store, core: { model } }: Cluster): NodesBeforeFailure
   const members = new Set(model.applications?.flatMap((one) => one.members.map(({ workload }) => workload)));
   const hasIdentity = (workload: string): boolean =>
     members.has(workload) || parseSubject(workload).kind === "statefulset";
-  const podsByNode = groupedBy([...store.livePods].filter(isActive), ({ node }) => node);
+  const podsByNode = Map.groupBy([...store.livePods].filter(isActive), ({ node }) => node);
   return model.topology.nodes.map(({ id }) => {
     const { exists, unschedulable } = store.node(id);
     if (!exists || model.downNodes?.includes(id) === true) return undefined;

@@ -1,7 +1,6 @@
 /** Finds the kinds of failure that a scenario has in one place, and that could as well occur in another. */
 import { hasTrait } from "../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../base/failures/targets.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
@@ -31,7 +30,7 @@ export function lossKindsOf(model: Model, survive: readonly Survival[] = []): Lo
   const occurring = model.failures.filter(
     ({ occurrence }) => occurrence.kind !== "at" || occurrence.timesUs.some((us) => us < model.horizonUs),
   );
-  const own = [...groupedBy(occurring, effectOf).values()].flatMap((failures) => {
+  const own = [...Map.groupBy(occurring, effectOf).values()].flatMap((failures) => {
     const [first] = failures;
     const survival = first && survivalOf(first);
     if (first === undefined || survival === undefined) return [];

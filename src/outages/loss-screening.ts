@@ -5,7 +5,6 @@
  */
 import { sum } from "d3-array";
 import { present } from "../base/assert.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { isActive } from "../cluster/controllers/pods.js";
 import { clusterOfNode, clustersOf } from "../cluster/model/clusters.js";
@@ -53,7 +52,7 @@ export function lossScreening(simulated: Simulated): (nodes: readonly number[]) 
       : new Map<string, number>();
     const failing = sum(amounts.values());
     const count = (some: readonly PodRecord[], keyOf: (pod: PodRecord) => string): void => {
-      for (const [key, { length }] of groupedBy(some, keyOf))
+      for (const [key, { length }] of Map.groupBy(some, keyOf))
         amounts.set(key, Math.max(length, amounts.get(key) ?? 0));
     };
     const place = isLocal ? model.topology.nodes[first]?.centre : "";

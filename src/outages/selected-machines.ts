@@ -7,7 +7,6 @@
  */
 import { greatest, range, sum } from "d3-array";
 import { present } from "../base/assert.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Simulated } from "../cluster/simulate.js";
 import type { RandomStream } from "../engine/random.js";
 import { type NodeOrRack, specialNodes, stateOf } from "./equivalent-machines.js";
@@ -48,7 +47,7 @@ export function placementOf(simulated: Simulated, policy: string): RunBeforeFail
   const nodes = model.topology.nodes.filter(({ isAdded }) => !isAdded);
   const machines = [
     ...nodes.map((node) => [node]),
-    ...groupedBy(
+    ...Map.groupBy(
       nodes.filter(({ rack }) => rack >= 0),
       ({ rack }) => rack,
     ).values(),
@@ -71,14 +70,14 @@ export function selectMachines(
   groupOf: (machine: NodeOrRack) => string,
 ): MachineSelection[] {
   // An objective can bound the mean of a row, so the machines that are worst on average are tried in every round.
-  const steady = [...groupedBy(placements, ({ policy }) => policy).values()].flatMap((own) =>
+  const steady = [...Map.groupBy(placements, ({ policy }) => policy).values()].flatMap((own) =>
     worstIn(machines, own),
   );
   const needed = placements.map((placement) => {
     const unique = machines.filter(({ nodes }) => nodes.some((node) => placement.unique.has(node)));
     return new Set([...unique, ...steady, ...worstIn(machines, [placement])]);
   });
-  return [...groupedBy(machines, groupOf).values()].flatMap((group) => {
+  return [...Map.groupBy(machines, groupOf).values()].flatMap((group) => {
     const count = Math.max(...needed.map((own) => group.filter((one) => own.has(one)).length));
     // A machine that all runs need has the same position in each, and so a row of its own.
     const always = new Set(group.filter((one) => needed.every((own) => own.has(one))));
@@ -118,7 +117,7 @@ function worstIn(machines: readonly NodeOrRack[], placements: readonly RunBefore
   const holdings = machines.flatMap((machine) => {
     const own = placements.flatMap(({ harms }) => harms.get(machine.nodes.join()) ?? []);
     const [failing, load] = [sum(own, (harm) => harm.failing), sum(own, (harm) => harm.load)];
-    const byKind = groupedBy(
+    const byKind = Map.groupBy(
       own.flatMap(({ amounts }) => [...amounts]),
       ([kind]) => kind,
     );
@@ -130,7 +129,7 @@ function worstIn(machines: readonly NodeOrRack[], placements: readonly RunBefore
       load,
     }));
   });
-  return [...groupedBy(holdings, ({ kind }) => kind).values()].flatMap(
+  return [...Map.groupBy(holdings, ({ kind }) => kind).values()].flatMap(
     (holders) =>
       greatest(holders, (a, b) => a.amount - b.amount || a.failing - b.failing || a.load - b.load)?.machine ??
       [],

@@ -7,7 +7,6 @@
  */
 
 import type { FailureTarget } from "../base/failures/targets.js";
-import { groupedBy } from "../base/units/lists.js";
 import { DAY, MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
 import type { ApplicationModel } from "../cluster/applications/rules/model.js";
@@ -141,7 +140,7 @@ function taintingUs(
   const { nodeEvictionRate, secondaryNodeEvictionRate, unhealthyZoneThreshold, largeClusterSizeThreshold } =
     controlPlane.controllerManager;
   const failed = targets && new Set(targets.flatMap((target) => nodesOf(topology, target)));
-  const zones = [...groupedBy(topology.nodes, ({ centre }) => centre).values()];
+  const zones = [...Map.groupBy(topology.nodes, ({ centre }) => centre).values()];
   return longest(
     zones.flatMap((nodes) => {
       const timeFor = (lost: number): Micros => {
@@ -152,7 +151,7 @@ function taintingUs(
         return (lost / (isSlowed ? secondaryNodeEvictionRate : nodeEvictionRate)) * SECOND;
       };
       if (failed !== undefined) return timeFor(nodes.filter(({ id }) => failed.has(id)).length);
-      return [nodes, ...groupedBy(nodes, ({ rack }) => rack).values()].map(({ length }) => timeFor(length));
+      return [nodes, ...Map.groupBy(nodes, ({ rack }) => rack).values()].map(({ length }) => timeFor(length));
     }),
   );
 }

@@ -1,5 +1,4 @@
 /** Finds workloads that stand in for each other behind one Service, such as one Deployment for each zone. */
-import { groupedBy } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
 import { compileMatchLabels } from "../kube/api/selectors.js";
 import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
@@ -10,7 +9,9 @@ export function interchangeableWorkloads({ objects }: Pick<Model, "objects">): s
   const labelled = objects
     .filter(isWorkload)
     .flatMap((workload) => Object.entries(workload.template.labels).map((label) => ({ workload, label })));
-  const byLabel = groupedBy(labelled, ({ workload, label }) => labelKey(workload.metadata.namespace, label));
+  const byLabel = Map.groupBy(labelled, ({ workload, label }) =>
+    labelKey(workload.metadata.namespace, label),
+  );
 
   return objects.flatMap((service) => {
     if (service.kind !== "Service" || service.selector === undefined) return [];
@@ -22,7 +23,7 @@ export function interchangeableWorkloads({ objects }: Pick<Model, "objects">): s
     const selected = candidates
       .map(({ workload }) => workload)
       .filter(({ template }) => selects(template.labels));
-    const byImages = groupedBy(selected, ({ template }) =>
+    const byImages = Map.groupBy(selected, ({ template }) =>
       template.spec.containers.map(({ image }) => image).join(),
     );
     return [...byImages.values()]

@@ -9,7 +9,6 @@
 import { present } from "../base/assert.js";
 import type { Slowdown } from "../base/failures/fault-injector.js";
 import type { LatencyBound } from "../base/metrics/state-facts.js";
-import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { type ApplicationModel, instancesOf, ROLES } from "../cluster/applications/rules/model.js";
 import { storeRulesOf } from "../cluster/applications/rules/places.js";
@@ -242,7 +241,7 @@ function callersAndCalleesOf(model: Model): SimplificationFacts["calls"] {
     const fromOutside = model.traffic.filter(({ inCluster }) => !inCluster);
     return [caller, ...fromOutside.flatMap((traffic) => workloadsBehind(traffic, model))];
   };
-  const byService = groupedBy(madeCallsOf(model), ({ namespace, service }) => `${namespace}/${service}`);
+  const byService = Map.groupBy(madeCallsOf(model), ({ namespace, service }) => `${namespace}/${service}`);
   return Array.from(byService.values(), (calls) => ({
     from: calls.flatMap(({ from }) => withDependents(from)),
     to: [...workloadsBehind(present(calls[0], "a group is not empty"), model)],

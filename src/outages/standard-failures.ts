@@ -5,7 +5,7 @@ import type { FailureKindName } from "../base/failures/failure-kinds.js";
 import { type StandardName, standardName } from "../base/failures/occurrence-names.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { placeText, termFor } from "../base/topology-terms.js";
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { clusterNames } from "../topology/topology.js";
@@ -73,13 +73,13 @@ export function standardFailures(
       const existing = machines.filter((one) => one.nodes.some((id) => states.some((state) => state[id])));
       return selectMachines(existing, placements, groupOf).map(selectedFailure);
     }
-    return [...groupedBy(machines, keyOf).values()].flatMap((alike) =>
+    return [...Map.groupBy(machines, keyOf).values()].flatMap((alike) =>
       chooseMachines(alike, states).map((choice) => machineFailure(choice, model)),
     );
   };
   // A runbook adds its nodes after the failure.
   const nodes = model.topology.nodes.filter(({ isAdded }) => !isAdded);
-  const nodesByRack = groupedBy(nodes, ({ rack }) => rack);
+  const nodesByRack = Map.groupBy(nodes, ({ rack }) => rack);
   // The only rack of a centre is not redundant, because the control plane and the entry of users outlive it.
   const distinctRacks = racks.flatMap(({ id, name }): NodeOrRack[] => {
     const target = { kind: "rack", rack: id } as const;

@@ -3,7 +3,6 @@
  * site or cluster.
  */
 import type { FailureSelector } from "../base/failures/failure-selectors.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { Node } from "../kube/api/nodes.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
 
@@ -47,7 +46,7 @@ export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): 
     // No label says to which cluster a node belongs.
     if (kind === "anyCluster") return [];
     const scope = SCOPES[kind];
-    const groups = groupedBy(nodes, ({ metadata }) =>
+    const groups = Map.groupBy(nodes, ({ metadata }) =>
       kind === "anyNode" ? metadata.name : metadata.labels[LABELS[kind]],
     );
     return [...groups].flatMap(([of, group]): NamedLoss[] =>

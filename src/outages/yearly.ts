@@ -5,7 +5,6 @@
 import { present } from "../base/assert.js";
 import { isDown } from "../base/metrics/down.js";
 import type { Certainty, FailureCost, Replication } from "../base/metrics/replication.js";
-import { groupedBy } from "../base/units/lists.js";
 import { SECOND, YEAR } from "../base/units/time.js";
 import type { ServiceYear, YearlyAvailability, YearlyDowntime } from "./types.js";
 
@@ -21,7 +20,7 @@ export function yearlyAvailability(
   const costs = runs.flatMap(({ failureCost }) => failureCost ?? []);
   const [first] = costs;
   if (first === undefined) return undefined;
-  const byFailure = groupedBy(costs, ({ failure }) => failure);
+  const byFailure = Map.groupBy(costs, ({ failure }) => failure);
   const services = first.services.map(({ of }) => serviceYear(of, byFailure));
   const extrapolatedUs = costs.flatMap((cost) =>
     cost.services.flatMap((one) => one.extrapolatedAfterUs ?? []),

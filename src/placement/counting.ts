@@ -6,7 +6,7 @@
  * others are. A pod with a rule that depends on other pods or on volumes gets no such proof.
  */
 
-import { groupedBy, sumOf } from "../base/units/lists.js";
+import { sumOf } from "../base/units/lists.js";
 import { untoleratedTaints } from "../kube/api/tolerations.js";
 import { targetNodeOf } from "../kube/rules/daemon-pods.js";
 import type { PodShape } from "../policies/framework/pod-info.js";
@@ -52,10 +52,13 @@ export class Counting {
 
   /** No node of the cluster may be lost or drained yet. */
   constructor(cluster: PlacementCluster) {
-    const pods = groupedBy(cluster.pods, ({ object }) => isDaemonPod(object));
+    const pods = Map.groupBy(cluster.pods, ({ object }) => isDaemonPod(object));
     this.#cluster = cluster;
-    this.#daemons = groupedBy(pods.get(true) ?? [], ({ node, object }) => node ?? targetNodeOf(object.spec));
-    this.#byShape = groupedBy(pods.get(false) ?? [], ({ info }) => info.shape);
+    this.#daemons = Map.groupBy(
+      pods.get(true) ?? [],
+      ({ node, object }) => node ?? targetNodeOf(object.spec),
+    );
+    this.#byShape = Map.groupBy(pods.get(false) ?? [], ({ info }) => info.shape);
     this.#isPlainScheduler = cluster.profiles.every(filtersAsDefault);
   }
 

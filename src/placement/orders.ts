@@ -2,7 +2,6 @@
  * Pods are created and replaced in no fixed order, and with pods of different sizes the order decides whether all fit.
  * Plans and the challenge of placements try the same hard orders.
  */
-import { groupedBy } from "../base/units/lists.js";
 import { type RandomStream, shuffled } from "../engine/random.js";
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { pendingPods } from "./schedule.js";
@@ -21,7 +20,7 @@ export function inHardOrder(cluster: PlacementCluster, pods = pendingPods(cluste
 }
 
 function oneOfEachLast(pods: readonly PlacedPod[]): PlacedPod[] {
-  const alike = [...groupedBy(largestFirst(pods), ({ info }) => info.shape.id).values()];
+  const alike = [...Map.groupBy(largestFirst(pods), ({ info }) => info.shape.id).values()];
   return [
     ...alike.flatMap((same) => same.slice(0, -1)),
     ...alike.toReversed().flatMap((same) => same.slice(-1)),
@@ -46,7 +45,7 @@ export function randomOrder(index: number, random: RandomStream): Sorting {
   return (pods) =>
     index % 2 === 0
       ? shuffled(pods, random)
-      : shuffled([...groupedBy(pods, ({ info }) => info.shape.id).values()], random).flat();
+      : shuffled([...Map.groupBy(pods, ({ info }) => info.shape.id).values()], random).flat();
 }
 
 /** Among pods of one size, the order changes nothing for their capacity. */

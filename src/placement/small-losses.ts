@@ -5,7 +5,6 @@
  * The scheduler's plugins keep their state from one loss to the next. If they break ties at random, or search only a
  * part of a large cluster, a pod can therefore get another node than in `afterLoss`.
  */
-import { groupedBy } from "../base/units/lists.js";
 import { afterLoss, displace, type LostAndDrained, type PodOrder } from "./after-loss.js";
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { isTiedToNode } from "./nodes.js";
@@ -22,7 +21,7 @@ export type LossRehearsal = (loss: LostAndDrained, order?: PodOrder) => LossOutc
 
 /** The placement must not change while the returned function is in use. */
 export function smallLosses(placement: PlacementCluster): LossRehearsal {
-  const podsByNode = groupedBy(placement.pods, ({ node }) => node);
+  const podsByNode = Map.groupBy(placement.pods, ({ node }) => node);
   const podsOn = (nodes: readonly (string | undefined)[]) =>
     nodes.flatMap((name) => podsByNode.get(name) ?? []);
   let shared: PlacementCluster | undefined;

@@ -6,7 +6,6 @@ import type { ConditionRow, LaunchOutcome } from "../base/metrics/conditions.js"
 import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
 import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.js";
 import type { Replication } from "../base/metrics/replication.js";
-import { groupedBy } from "../base/units/lists.js";
 import type { DiagnosedRun } from "../outages/diagnosis/types.js";
 
 /** A run of a Scenario or of an EtcdStudy. */
@@ -48,10 +47,10 @@ function groupsOf(runs: readonly ConditionRun[]): ConditionGroup[] {
       key: keyOf(row, conditions),
     }));
   });
-  return [...groupedBy(entries, ({ key }) => key).values()].map((same) => {
+  return [...Map.groupBy(entries, ({ key }) => key).values()].map((same) => {
     const rows = same.map(({ row }) => row);
     const { row, run } = present(same[0], "a group has a row");
-    const byRun = [...groupedBy(same, ({ run }) => run).values()];
+    const byRun = [...Map.groupBy(same, ({ run }) => run).values()];
     const amounts = isPending(row)
       ? byRun.map((own) => own.reduce((sum, one) => sum + one.row.amount, 0))
       : rows.map(({ amount }) => amount);
@@ -84,7 +83,7 @@ const MERGED_ACROSS_SUBJECTS: ReadonlySet<ConditionRow["condition"]> = new Set([
 /** Gives the requested nodes one row for each outcome, because only those that joined were added. */
 function splitByOutcome(row: ConditionRow): ConditionRow[] {
   if (row.facts?.launches === undefined) return [row];
-  return [...groupedBy(row.facts.launches, ({ outcome }) => outcome).values()].map((launches) => ({
+  return [...Map.groupBy(row.facts.launches, ({ outcome }) => outcome).values()].map((launches) => ({
     ...row,
     amount: launches.reduce((sum, { count }) => sum + count, 0),
     facts: { ...row.facts, launches },

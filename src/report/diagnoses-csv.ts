@@ -1,7 +1,6 @@
 /** Builds diagnoses.csv, which has a row for each bad state of each run. */
 
 import { parseSubject } from "../base/metrics/subject.js";
-import { groupedBy } from "../base/units/lists.js";
 import { seconds, type Table, type TableCell } from "../experiments/results/columns.js";
 import type { ExplainedState } from "./states.js";
 
@@ -56,7 +55,7 @@ export function diagnosesCsv(runColumns: readonly string[], runs: readonly Diagn
 
 /** The Jobs of a CronJob each have their own conditions. Those with the same explanation share a row. */
 function distinct(states: readonly ExplainedState[]): ExplainedState[] {
-  const alike = groupedBy(states, ({ of, state, cluster, untilUs, reason }) =>
+  const alike = Map.groupBy(states, ({ of, state, cluster, untilUs, reason }) =>
     [of, state, parseSubject(of).kind === "cronjob" ? untilUs === null : untilUs, cluster, reason].join("\n"),
   );
   return [...alike.values()].flatMap((same) =>

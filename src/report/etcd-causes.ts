@@ -1,6 +1,5 @@
 /** Says why the variants of an EtcdStudy had trouble, with the conditions and the diagnosis that a Scenario has. */
 
-import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
 import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js";
 import { describedConditions } from "./condition-sentences.js";
@@ -19,7 +18,7 @@ export interface EtcdCause {
 
 /** Within a variant, the most severe trouble comes first. */
 export function etcdCauses({ study, runs }: EtcdExperimentResult): EtcdCause[] {
-  const runsByVariant = groupedBy(runs, ({ cell }) => cell);
+  const runsByVariant = Map.groupBy(runs, ({ cell }) => cell);
   const found = study.cells.flatMap(({ name, horizonUs }) =>
     describedConditions(runsByVariant.get(name) ?? []).map((described) => ({
       name,
@@ -27,7 +26,7 @@ export function etcdCauses({ study, runs }: EtcdExperimentResult): EtcdCause[] {
       ...described,
     })),
   );
-  const alike = groupedBy(found, ({ row: { condition, cause, untilUs } }) =>
+  const alike = Map.groupBy(found, ({ row: { condition, cause, untilUs } }) =>
     [condition, cause, untilUs === null].join(),
   );
   return [...alike.values()].flatMap(([first, ...others]): EtcdCause[] => {

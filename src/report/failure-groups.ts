@@ -5,7 +5,6 @@ import { present } from "../base/assert.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import { isDown } from "../base/metrics/down.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { groupedBy } from "../base/units/lists.js";
 import { slowerRowFirst } from "../outages/failure-effects.js";
 import type { FailureOutcome, StoreOutcome, YearlyDowntime } from "../outages/types.js";
 import { resultCell, rpoCell } from "./recovery-text.js";
@@ -35,7 +34,7 @@ export function failureGroups(failures: readonly FailureOutcome[], terms?: Topol
   const isPrimary = (one: FailureOutcome): boolean => isGrouped && isNodeOfPrimary(one, mainStore?.store);
   const kindOf = (one: FailureOutcome): string =>
     isPrimary(one) ? "primary" : (one.class ?? one.kind ?? "");
-  const groups = groupedBy(shown, (one) =>
+  const groups = Map.groupBy(shown, (one) =>
     isGrouped ? `${kindOf(one)}${endingOf(one)}${one.result !== "missed" && one.atRisk}` : one.failure,
   );
   const kinds = new Set<string>();
@@ -75,7 +74,7 @@ export function failureCount(failures: readonly FailureOutcome[]): number {
 /** Returns the worst result of each store under any failure, the most important store first. */
 export function worstStores(failures: readonly FailureOutcome[]): StoreOutcome[] {
   const all = failures.flatMap(({ stores }) => stores).sort(importantStoreFirst);
-  return [...groupedBy(all, ({ store }) => store).values()].flatMap((own) => own.slice(0, 1));
+  return [...Map.groupBy(all, ({ store }) => store).values()].flatMap((own) => own.slice(0, 1));
 }
 
 /** The result must stand beside the figures that it is about, so the Service with an objective replaces the slowest one. */

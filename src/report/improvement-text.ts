@@ -2,7 +2,6 @@
 
 import { counted } from "../base/text-table.js";
 import { secondsText } from "../base/units/duration-text.js";
-import { groupedBy } from "../base/units/lists.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { formatPath } from "../kube/read/field.js";
 import { flowText } from "../kube/read/yaml-layout.js";
@@ -124,7 +123,7 @@ const LABELS: Readonly<Record<Measure, string>> = {
 
 /** The first effect on each of the first two measures. */
 function mainEffects(effects: readonly Effect[]): string[] {
-  const byMeasure = groupedBy(effects, ({ measure }) => measure);
+  const byMeasure = Map.groupBy(effects, ({ measure }) => measure);
   const first = [...byMeasure.values()].flatMap((group) => group.slice(0, 1));
   const measured = first.filter(({ measure }) => measure !== "objective");
   return (measured.length > 0 ? measured : first).slice(0, 2).map((effect) => {

@@ -12,7 +12,6 @@ import { failureNameOf } from "../base/failures/occurrence-names.js";
 import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
-import { groupedBy } from "../base/units/lists.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import type { Micros } from "../base/units/time.js";
 import { capitalised, countText, listText, subjectText } from "../base/words.js";
@@ -80,7 +79,7 @@ export function incidentsNamed(
 
 export function stepIncidentsOf({ runs }: Pick<ScenarioResults, "runs">): StepIncident[] {
   const rows = runs.flatMap(({ failures }) => failures.filter(({ kind }) => kind === "step"));
-  return Array.from(groupedBy(rows, ({ failure }) => failure).values())
+  return Array.from(Map.groupBy(rows, ({ failure }) => failure).values())
     .flatMap((own) => own.slice(0, 1))
     .map(({ failure, scope, atUs }): StepIncident => ({ name: failure, kind: "step", scope, atUs }))
     .sort((a, b) => a.atUs - b.atUs);
@@ -128,7 +127,7 @@ export function incidentClause(
 ): string | undefined {
   const incidents = all.flatMap((one) => (one.kind === "step" ? [] : one));
   const steps = new Set(all.flatMap((one) => (one.kind === "step" ? stepClause(one) : [])));
-  const byKind = groupedBy(incidents, ({ kind }) => kind);
+  const byKind = Map.groupBy(incidents, ({ kind }) => kind);
   const clauses = [...byKind].map(([kind, alike]) => {
     const targets = distinctTargets(alike, terms);
     const subject = subjectOf(targets);
@@ -144,7 +143,7 @@ export function incidentClause(
 
 /** For example "a node", or "3 etcd members and a node". */
 function unnamedText(targets: readonly NamedTarget[]): string {
-  const parts = [...groupedBy(targets, ({ noun }) => noun)].map(([noun, alike]) => {
+  const parts = [...Map.groupBy(targets, ({ noun }) => noun)].map(([noun, alike]) => {
     if (noun === "")
       return listText(
         alike.map(({ name }) => name),

@@ -5,7 +5,6 @@ import type { RiskFix, RiskPlacement, WitnessFile } from "../assessment/challeng
 import { present, unreachable } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { counted } from "../base/text-table.js";
-import { groupedBy } from "../base/units/lists.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
@@ -132,12 +131,12 @@ export function riskGroups(
   namesPolicy = false,
   hasTryFixes = false,
 ): RiskGroup[] {
-  const groups = groupedBy(
+  const groups = Map.groupBy(
     all,
     ({ candidate, policy, of, fix }) => `${candidate ?? policy} ${fix?.changes ?? of}`,
   );
   // The variants of a study usually share their manifests, and so their risks.
-  const repeated = groupedBy([...groups.values()], (own) =>
+  const repeated = Map.groupBy([...groups.values()], (own) =>
     JSON.stringify(own.map((one) => [one.candidate === undefined && one.policy, riskClause(one), one.fix])),
   );
   return [...repeated.values()].flatMap((same): RiskGroup | [] => {

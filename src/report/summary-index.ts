@@ -1,6 +1,5 @@
 /** Looks up the rows of summary.csv. The `owner` of a row is its policy, or in an EtcdStudy its variant. */
 
-import { groupedBy } from "../base/units/lists.js";
 import type { SummaryRow } from "../experiments/statistics/summary.js";
 
 export class SummaryIndex {
@@ -8,7 +7,7 @@ export class SummaryIndex {
   readonly #rows: ReadonlyMap<string, SummaryRow>;
 
   constructor(rows: readonly SummaryRow[]) {
-    this.#byMetric = groupedBy(rows, ({ metric }) => metric);
+    this.#byMetric = Map.groupBy(rows, ({ metric }) => metric);
     this.#rows = new Map(rows.map((row) => [rowKey(row.policy, row.metric, row.of), row]));
   }
 

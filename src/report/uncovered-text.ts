@@ -5,7 +5,6 @@ import type { FailureClass } from "../base/failures/failure-selectors.js";
 import { counted } from "../base/text-table.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { secondsText } from "../base/units/duration-text.js";
-import { groupedBy } from "../base/units/lists.js";
 import { listText, nameText } from "../base/words.js";
 import { hasLostData } from "../outages/data-losses.js";
 import { moreLossFirst, slowerRowFirst } from "../outages/failure-effects.js";
@@ -54,7 +53,7 @@ export function calleeOutagesSentence(calleeOutages: readonly CalleeOutage[] = [
  */
 function failuresSentence(failures: readonly FailureOutcome[], terms: TopologyTerms | undefined): string {
   const uncovered = failures.filter(({ isUncovered }) => isUncovered);
-  const groups = Array.from(groupedBy(uncovered, (one) => one.class ?? one.failure).values(), (own) => ({
+  const groups = Array.from(Map.groupBy(uncovered, (one) => one.class ?? one.failure).values(), (own) => ({
     name: namesOf(own, terms),
     count: failureCount(own),
     isOnlySite: own.every(({ losesOnlySite }) => losesOnlySite),

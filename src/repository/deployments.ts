@@ -6,7 +6,6 @@
  * studies, and the writer of fixes to learn which other environments a file serves.
  */
 import { posix } from "node:path";
-import { groupedBy } from "../base/units/lists.js";
 import { isDeepEqual, valueAt } from "../base/units/plain-data.js";
 import { isKustomization } from "../kube/read/unrendered-sources.js";
 import { deployersIn } from "./deployers/registry.js";
@@ -100,7 +99,7 @@ export class Deployments {
         .slice(0, 1)
         .map((environment) => ({ repository, environment })),
     );
-    const byEnvironment = groupedBy(wanted, ({ environment }) => environment);
+    const byEnvironment = Map.groupBy(wanted, ({ environment }) => environment);
     const isShared = this.all.some(
       ({ deployer, environment }) =>
         !byEnvironment.has(environment) && distinct.has(sourceFolder(this.#holderOf(deployer))),

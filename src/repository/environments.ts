@@ -5,7 +5,7 @@
  * evidence, so it does not part a workload from its PodDisruptionBudget.
  */
 import { posix } from "node:path";
-import { groupedBy, sortTexts } from "../base/units/lists.js";
+import { sortTexts } from "../base/units/lists.js";
 import { workloadKindOf } from "../kube/rules/workload-kinds.js";
 import { namespaceOf, textAt } from "./deployers/context.js";
 import { COMMON, valuesFilesIn } from "./discovery/chart-roots.js";
@@ -36,7 +36,7 @@ interface Unit {
 export function environmentsOf(trees: readonly Tree[], root: string, unnamed: string): Environment[] {
   let units = trees.flatMap((tree) => unitsOf(tree, root));
   for (;;) {
-    const groups = groupedBy(units, ({ names: [name = ""] }) =>
+    const groups = Map.groupBy(units, ({ names: [name = ""] }) =>
       name === "" || name === "." ? unnamed : name,
     );
     const rivals = new Set([...groups.values()].flatMap(rivalsIn).filter(({ names }) => names.length > 1));
@@ -78,7 +78,7 @@ function withCompanions(groups: Groups, unnamed: string): Groups {
       return (names.length === 0 ? [own] : names).map((name) => ({ name, unit }));
     }),
   );
-  const byName = groupedBy(placed, ({ name }) => name);
+  const byName = Map.groupBy(placed, ({ name }) => name);
   return new Map([...byName].map(([name, own]) => [name, own.map(({ unit }) => unit)]));
 }
 
@@ -113,7 +113,7 @@ function unitsOf({ releases, environment }: Tree, root: string): Unit[] {
   const [first] = releases;
   if (first === undefined) return [];
   if (environment !== undefined)
-    return [...groupedBy(releases, ({ cluster = environment }) => cluster)].map(([name, own]) => ({
+    return [...Map.groupBy(releases, ({ cluster = environment }) => cluster)].map(([name, own]) => ({
       releases: own,
       names: [name],
       isOpen: false,
@@ -128,7 +128,7 @@ function unitsOf({ releases, environment }: Tree, root: string): Unit[] {
     .filter((file) => !COMMON.test(environmentOfValues(posix.basename(file)) ?? ""))
     .slice(-1)
     .map((file) => posix.relative(root, file));
-  return [...groupedBy(releases, (release) => nameOf(release, root))].map(([name, own]) => {
+  return [...Map.groupBy(releases, (release) => nameOf(release, root))].map(([name, own]) => {
     const isOpen = own.every(({ cluster }) => cluster === undefined);
     if (name !== undefined) return { releases: own, names: [name, `${path} (${name})`, ...lastFile], isOpen };
     // Unrelated charts, as in a collection of them, would otherwise share one namespace.
@@ -178,7 +178,7 @@ export function sourcePath(source: Source, root: string): string {
 }
 
 function rivalsIn(units: readonly Unit[]): Unit[] {
-  const owners = groupedBy(
+  const owners = Map.groupBy(
     units.flatMap((unit) =>
       [...new Set(unit.releases.flatMap(servingObjects))].map((key) => ({ key, unit })),
     ),

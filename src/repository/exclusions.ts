@@ -7,7 +7,6 @@ import { posix } from "node:path";
 import { PRODUCTION } from "../base/check/production-name.js";
 import type { Exclusion } from "../base/check/review.js";
 import { namePattern } from "../base/name-pattern.js";
-import { groupedBy } from "../base/units/lists.js";
 import { workloadKindOf } from "../kube/rules/workload-kinds.js";
 import { type RepositoryLayout, textAt } from "./deployers/context.js";
 import { valuesFilesIn } from "./discovery/chart-roots.js";
@@ -190,12 +189,12 @@ function partsOf(
   releases: readonly Release[],
   exclusionOf: ExclusionOf,
 ): Map<Exclusion | undefined, Release[]> {
-  const parts = groupedBy(releases.filter(mayHaveWorkload), exclusionOf);
+  const parts = Map.groupBy(releases.filter(mayHaveWorkload), exclusionOf);
   if (parts.size === 0) return new Map([[releases.map(exclusionOf).reduce(commonExclusion), [...releases]]]);
   const occupied = new Map(
     [...parts].map(([kind, own]) => [kind, namespacesOf([{ releases: own }], isWorkloadKind)]),
   );
-  return groupedBy(releases, (release) => {
+  return Map.groupBy(releases, (release) => {
     const own = exclusionOf(release);
     if (mayHaveWorkload(release)) return own;
     const needed = namespacesOf([{ releases: [release] }], isCompanionKind);

@@ -4,7 +4,6 @@
  */
 
 import { assert } from "../base/assert.js";
-import { groupedBy } from "../base/units/lists.js";
 import { formatQuantity } from "../base/units/quantity.js";
 import { bindingOf } from "../outages/diagnosis/binding.js";
 import { keyOfInfo, type PlacedPod, type PlacementCluster } from "../placement/cluster.js";
@@ -121,7 +120,7 @@ export class Explainer {
    * one explanation.
    */
   explainPending(options: ExplainOptions = {}): Explanation[] {
-    const groups = groupedBy(
+    const groups = Map.groupBy(
       pendingPods(this.#cluster),
       ({ info }) => `${info.shape.id}/${info.nominatedNode}`,
     );

@@ -1,7 +1,6 @@
 /** Formats the explanation of a pod's scheduling result, such as why it is Pending, for the terminal. */
 
 import { counted, listLines, tableBlocks } from "../base/text-table.js";
-import { groupedBy } from "../base/units/lists.js";
 import { formatQuantity, parseQuantity } from "../base/units/quantity.js";
 import { describeChanges, namesText } from "./change-text.js";
 import { type Explanation, eventNote, type Preemption } from "./explain.js";
@@ -129,7 +128,7 @@ function refusalsText(refused: readonly Refused[]): string[] {
       ...refused.map((node) => [node.node, node.plugin, reasonText(node)]),
     ]);
   }
-  const groups = groupedBy(refused, ({ plugin, reasons }) => JSON.stringify([plugin, reasons]));
+  const groups = Map.groupBy(refused, ({ plugin, reasons }) => JSON.stringify([plugin, reasons]));
   const rows = [...groups.values()]
     .sort((a, b) => b.length - a.length)
     .map((group) => [
@@ -155,7 +154,7 @@ function reasonText({ reasons, shortages }: Refused): string {
 function needsText(nodes: readonly NodeAnswer[]): string[] {
   if (nodes.some(({ kind }) => kind === "feasible")) return [];
   const full = nodes.filter((node): node is Refused => node.kind === "refused" && node.shortages.length > 0);
-  const groups = groupedBy(full, ({ shortages }) => shortages.map(({ resource }) => resource).join());
+  const groups = Map.groupBy(full, ({ shortages }) => shortages.map(({ resource }) => resource).join());
   if (groups.size === 0) return [];
   const lines = [...groups.values()].map((group) => {
     const [first] = group;

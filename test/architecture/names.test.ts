@@ -1,6 +1,5 @@
 /** Checks that the general names which many folders could claim have one meaning each. */
 import { expect, it } from "vitest";
-import { groupedBy } from "../../src/base/units/lists.js";
 import { SOURCES } from "./sources.js";
 
 it.each([
@@ -19,7 +18,7 @@ it("gives each type of assessment, placement, outages and capacity a name that n
   const types = SOURCES.flatMap(({ path, text }) =>
     [...text.matchAll(definition)].map(([, name]) => ({ name, path })),
   );
-  const shared = [...groupedBy(types, ({ name }) => name).values()].filter(
+  const shared = [...Map.groupBy(types, ({ name }) => name).values()].filter(
     (same) =>
       same.length > 1 && same.some(({ path }) => /^(assessment|placement|outages|capacity)\//.test(path)),
   );

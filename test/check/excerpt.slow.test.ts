@@ -1,6 +1,5 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of random snapshots, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
-import { groupedBy } from "../../src/base/units/lists.js";
 import { describeCluster } from "../../src/check/cluster.js";
 import { groupsOf } from "../../src/check/groups.js";
 import { jobsOf } from "../../src/check/jobs.js";
@@ -37,7 +36,7 @@ describe.each(seeds(1))("an excerpt of a snapshot (seed %s)", (seed) => {
       jobsOf(cluster, groupsOf(cluster.model).groups, false, only).map((pending) => {
         const simulator = new Simulator(pending.job());
         const { pods } = simulator.run(simulator.compile({ horizon: "1m" })).result;
-        const cores = [...groupedBy(pods, ({ node }) => node)].map(([node, own]) => [
+        const cores = [...Map.groupBy(pods, ({ node }) => node)].map(([node, own]) => [
           node,
           own.reduce((sum, { demand }) => sum + (demand?.cpuCores ?? 0), 0).toFixed(3),
         ]);

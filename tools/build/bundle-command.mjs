@@ -19,8 +19,7 @@ const NODE_OPTIONS = {
   outdir: STAGING.code,
   bundle: true,
   platform: "node",
-  // `npm start` must also work on this version (CONTRIBUTING.md).
-  target: "node20.19",
+  target: "node26",
   logLevel: "warning",
 };
 

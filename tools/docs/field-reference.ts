@@ -1,6 +1,5 @@
 /** Generates the field tables of the Scenario, Study and EtcdStudy references from their schemas. */
 import { present } from "../../src/base/assert.js";
-import { groupedBy } from "../../src/base/units/lists.js";
 import { checkSchema } from "../../src/check/config.js";
 import { etcdStudySchema } from "../../src/scenario/etcd-study/schema.js";
 import { documentedJsonSchema } from "../../src/scenario/json-schema.js";
@@ -132,7 +131,7 @@ function pagesOf(root: Schema, pageOf: (path: string) => string, printed: Printe
     const text = `### ${section.heading}\n\n${fieldTable(printed.rows.cellsOf(section, rows, linkRow))}`;
     return { page: section.page, text: text.replaceAll(`](${section.page}#`, "](#") };
   });
-  const byPage = [...groupedBy(sections, ({ page }) => page)];
+  const byPage = [...Map.groupBy(sections, ({ page }) => page)];
   return new Map(byPage.map(([page, texts]) => [page, texts.map(({ text }) => text).join("\n")]));
 }
 

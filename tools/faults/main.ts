@@ -8,7 +8,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command, InvalidArgumentError } from "commander";
-import { groupedBy } from "../../src/base/units/lists.js";
 import { cpuSeconds } from "./cpu-time.js";
 import { type Fault, faultsIn, sample } from "./faults.js";
 import { type PlantedFault, withSwitches } from "./plant.js";
@@ -107,7 +106,7 @@ function possibleFaults(path: string): Fault[] {
 function buildCopy(): void {
   for (const path of paths) cpSync(join(ROOT, path), path, { verbatimSymlinks: true });
   symlinkSync(join(ROOT, "node_modules"), "node_modules", "junction");
-  for (const [path, own] of groupedBy(faults, ({ path }) => path))
+  for (const [path, own] of Map.groupBy(faults, ({ path }) => path))
     writeFileSync(path, withSwitches(readFileSync(path, "utf8"), own));
   // A fault need not be well typed.
   execFileSync("node_modules/.bin/tsc", ["-p", "tsconfig.build.json", "--noCheck"], { stdio: "inherit" });

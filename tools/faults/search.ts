@@ -7,7 +7,6 @@
  * lower bound.
  */
 import { dirname } from "node:path";
-import { groupedBy } from "../../src/base/units/lists.js";
 import type { PlantedFault } from "./plant.js";
 
 export interface TestFile {
@@ -95,7 +94,7 @@ export async function catchFaults(
   const cheapestFirst = files.toSorted((a, b) => a.seconds - b.seconds);
   for (const fault of faults) await catchOneOf([fault], firstTry(fault, cheapestFirst));
   const groups = withoutOverlaps([...survivors]);
-  const byDistance = groupedBy(cheapestFirst, (file) =>
+  const byDistance = Map.groupBy(cheapestFirst, (file) =>
     Math.min(...groups.flat().map((fault) => distanceOf(fault, file))),
   );
   for (const [, tier] of [...byDistance].sort(([a], [b]) => a - b))

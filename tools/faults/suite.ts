@@ -5,7 +5,6 @@ import { pathToFileURL } from "node:url";
 import { sum } from "d3-array";
 import { createVitest, parseCLI, type TestModule, type TestSpecification, type Vitest } from "vitest/node";
 import { present } from "../../src/base/assert.js";
-import { groupedBy } from "../../src/base/units/lists.js";
 import type { Failure, Run, TestFile } from "./search.js";
 import type { Switches } from "./switches.js";
 
@@ -65,7 +64,7 @@ export class Suite {
       file: resolve("build/timed-out"),
     };
     rmSync(limit.file, { force: true });
-    const byFile = [...groupedBy(targets, ({ file }) => file)];
+    const byFile = [...Map.groupBy(targets, ({ file }) => file)];
     const specifications = byFile.map(([{ path }, own]) => {
       const { project, moduleId } = present(
         this.#specifications.get(path),

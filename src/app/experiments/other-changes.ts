@@ -9,7 +9,6 @@ import type { FixTrial } from "../../assessment/fixes/trials.js";
 import type { VersionResults } from "../../assessment/version-results.js";
 import { present } from "../../base/assert.js";
 import type { BlockedOperation } from "../../base/operations.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import type { Improvement, Improvements, UnhelpfulChange } from "../../remedies/improvements/types.js";
 
@@ -26,7 +25,7 @@ export function otherChanges(
       candidate.moves.length > 0 &&
       helpful.every((trial) => trial.candidate.key !== candidate.key),
   );
-  return Array.from(groupedBy(simulated, ({ candidate }) => candidate.key).values(), (ofCandidate) => {
+  return Array.from(Map.groupBy(simulated, ({ candidate }) => candidate.key).values(), (ofCandidate) => {
     const whole = ofCandidate.findLast(
       ({ scope }) => scope.kind === "assessment" || scope.failures === undefined,
     );

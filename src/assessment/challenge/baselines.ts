@@ -11,7 +11,6 @@
 
 import { range } from "d3-array";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
@@ -139,7 +138,7 @@ export class OwnRunBaselines {
   /** A single run does not decide an objective on the mean, or on a fraction of the runs. Each run must then have missed it. */
   #missedKeysIn(results: readonly VersionResults[], turn: FailureModel): string[] {
     const misses = results.flatMap((resultsOfRound) => missesIn(resultsOfRound, turn.name));
-    return [...groupedBy(misses, (miss) => this.#keyOf(miss))]
+    return [...Map.groupBy(misses, (miss) => this.#keyOf(miss))]
       .filter(([, ofBound]) => isOnEveryRun(ofBound[0]?.objective) || ofBound.length === results.length)
       .map(([key]) => key);
   }

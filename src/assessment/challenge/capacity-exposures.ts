@@ -1,7 +1,6 @@
 /** Finds the exposures that come from a lack of capacity: before the failure, for the replacements, or among the survivors. */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { LossShortage } from "../../placement/sampling/shortages.js";
 import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
 import type { Topology } from "../../topology/topology.js";
@@ -105,7 +104,7 @@ export function shortageExposures(
 export function crowdingExposures(cluster: ScreenedCluster, cpuSizes: CpuSizes): PlaceExposure[] {
   const { layout, division } = cluster;
   if (isPartition(division)) return [];
-  const fullestPlaces = [...groupedBy(layout, ({ node }) => division.placeOf(node))]
+  const fullestPlaces = [...Map.groupBy(layout, ({ node }) => division.placeOf(node))]
     .sort(([, a], [, b]) => b.length - a.length)
     .flatMap(([place]) => place ?? [])
     .slice(0, CROWDING_PLACES_MAX);

@@ -5,7 +5,6 @@
  */
 
 import type { CompactRun } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 
 export interface ChosenRun {
@@ -33,7 +32,7 @@ export function numberedRuns(
 ): CompactRun[] {
   const turnCount = Math.max(1, failures.length);
   const firstFreeRound = Math.ceil(plannedCount / turnCount);
-  const byPolicyAndFailure = groupedBy(chosenRuns, ({ failure, run }) => `${run.policy} ${failure}`);
+  const byPolicyAndFailure = Map.groupBy(chosenRuns, ({ failure, run }) => `${run.policy} ${failure}`);
   return [...byPolicyAndFailure.values()].flatMap((runsOfFailure) =>
     runsOfFailure.map(({ failure, run }, index) => ({
       ...run,

@@ -10,7 +10,6 @@
 
 import { greatest, sum } from "d3-array";
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { milliValue } from "../../base/units/quantity.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { PodLayout } from "../../placement/sampling/placer.js";
@@ -31,14 +30,14 @@ export function mostCrowded(
   sizes: CpuSizes,
 ): { workloads: string[]; ratio: number } | undefined {
   const servingPods = survivors.filter(({ workload }) => sizes.workloads.has(workload));
-  const podsByWorkload = groupedBy(servingPods, ({ workload }) => workload);
+  const podsByWorkload = Map.groupBy(servingPods, ({ workload }) => workload);
   // A sum of fractions depends on the order of the pods. A run would then fail to clear the very sample that it has simulated.
   const workOf = ({ workload }: PodLayout[number]): number =>
     Math.round(
       present(sizes.workloads.get(workload), "a serving workload has a size") /
         present(podsByWorkload.get(workload), "a pod is among its workload's pods").length,
     );
-  const crowdedNodes = [...groupedBy(servingPods, ({ node }) => node)].flatMap(([node, pods]) => {
+  const crowdedNodes = [...Map.groupBy(servingPods, ({ node }) => node)].flatMap(([node, pods]) => {
     const ratio = sum(pods, workOf) / present(sizes.nodes.get(node), "a pod's node is in the topology");
     if (pods.length < 2 || ratio <= 1) return [];
     const busiestFirst = pods.toSorted((a, b) => workOf(b) - workOf(a));

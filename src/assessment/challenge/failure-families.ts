@@ -12,7 +12,6 @@
 
 import type { FailureTarget } from "../../base/failures/targets.js";
 import { parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import { failuresWith } from "../../cluster/model/failures.js";
@@ -90,7 +89,7 @@ function familiesOfTurn(turn: FailureModel, model: Model, isStandard: boolean): 
       aimedAt: () => ({ turn, targets: turn.targets, scope }),
     };
   };
-  const placesByKind = groupedBy(places, ({ topologyKey }) => topologyKey);
+  const placesByKind = Map.groupBy(places, ({ topologyKey }) => topologyKey);
   const jointPlaces = hasOneTarget ? [] : placesDownTogether(failures, model);
   return [
     ...Array.from(placesByKind, ([topologyKey, placesOfKind]) => familyOf(topologyKey, placesOfKind)),
@@ -101,7 +100,7 @@ function familiesOfTurn(turn: FailureModel, model: Model, isStandard: boolean): 
 /** Joins each distinct set of places that are down at the same time into one place, which has the label of the second. */
 function placesDownTogether(failures: readonly FailureModel[], model: Model): FailedPlace[] {
   const sets = overlapping(failures).map((inEffect) => placesTakenBy(inEffect, model));
-  const setsByNames = groupedBy(sets, (places) => places.map(({ name }) => name).join());
+  const setsByNames = Map.groupBy(sets, (places) => places.map(({ name }) => name).join());
   return [...setsByNames.values()].flatMap(([places = []]) => {
     const [, second] = places;
     if (second === undefined) return [];

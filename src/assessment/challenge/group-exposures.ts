@@ -1,6 +1,5 @@
 /** Finds the exposures of the groups of pods that must not be lost together (pod-groups.ts). */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { PodLayout } from "../../placement/sampling/placer.js";
 import { type PlaceExposure, type ScreenedCluster, WEIGHTS } from "./exposures.js";
 import type { VitalPods } from "./pod-groups.js";
@@ -27,7 +26,7 @@ export function groupExposures(
     }
     if (hasLocalRouting) exposures.push(...absenceExposures(cluster, group, pods));
   }
-  const stoppedByPlace = groupedBy(stopped, ({ exposure }) => exposure.place);
+  const stoppedByPlace = Map.groupBy(stopped, ({ exposure }) => exposure.place);
   return [
     ...exposures,
     ...[...stoppedByPlace.values()].flatMap((together) => dependencyExposures(cluster, together)),
@@ -39,7 +38,7 @@ function lossExposures(cluster: ScreenedCluster, group: VitalPods, pods: PodLayo
   const { id, of, workloads, needed, isUsed, replicas } = group;
   const size = pods.length;
   const hasPendingPods = replicas !== undefined && size < replicas;
-  const podsByPlace = groupedBy(pods, ({ node }) => cluster.division.placeOf(node));
+  const podsByPlace = Map.groupBy(pods, ({ node }) => cluster.division.placeOf(node));
   return [...podsByPlace].flatMap(([place, { length: count }]): PlaceExposure | [] => {
     const leavesTooFew = size - count < needed;
     if (place === undefined || !(leavesTooFew || isUsed)) return [];

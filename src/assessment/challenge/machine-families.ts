@@ -9,7 +9,6 @@
 import { greatest } from "d3-array";
 import { assert, present } from "../../base/assert.js";
 import { placeText } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import { failuresWith } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -35,7 +34,7 @@ export function machineFamilies(
     areStandard || effect.isAdded ? effect.kind : JSON.stringify(effect);
   return MACHINE_KINDS.flatMap((kind) => {
     const turnsOfKind = turns.filter((turn) => machineKindOf(turn, model) === kind);
-    return Array.from(groupedBy(turnsOfKind, effectOf).values(), (failures) =>
+    return Array.from(Map.groupBy(turnsOfKind, effectOf).values(), (failures) =>
       machineFamily(kind, failures, model.topology, failures.some(standsForAll)),
     );
   });

@@ -7,7 +7,6 @@
 
 import { present } from "../../base/assert.js";
 import { namePattern } from "../../base/name-pattern.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { type ReplicaRule, replicaRules } from "../../placement/pools/replica-rules.js";
 import type { MovableWorkload } from "../../placement/sampling/started-cluster.js";
@@ -47,7 +46,7 @@ export function podGroups(
 ): VitalPods[] {
   const backends = backendsByService(workloads);
   const webhookServices = webhookServicesOf(model);
-  const callsByWorkload = groupedBy(model.discovery?.calls ?? [], ({ from }) => from);
+  const callsByWorkload = Map.groupBy(model.discovery?.calls ?? [], ({ from }) => from);
   const groups = [
     ...storeGroups(model),
     ...serviceGroups(backends),
@@ -83,7 +82,7 @@ function webhookServicesOf({ objects }: Model): string[] {
 /** The rules about the same pods form one group, which needs as many as the strictest of them. */
 function storeGroups(model: Model): GroupMembers[] {
   const rules = replicaRules(model).filter((rule) => rule.keeps !== "spread" && !dependsOnRoles(rule));
-  const rulesByPods = groupedBy(rules, ({ workloads, pods }) => `members ${workloads} ${pods}`);
+  const rulesByPods = Map.groupBy(rules, ({ workloads, pods }) => `members ${workloads} ${pods}`);
   return Array.from(rulesByPods, ([id, rulesOfPods]) => {
     const [strictest] = rulesOfPods.toSorted((a, b) => b.needed - a.needed);
     const { of, workloads, pods, needed } = present(strictest, "a group has a rule");

@@ -6,7 +6,6 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { fixesForRisk, type RiskNeed } from "../../remedies/list/risks.js";
 import type { PlaceExposure } from "./exposures.js";
 import type { PlacementTrial } from "./search.js";
@@ -24,7 +23,7 @@ export function riskNeeds(of: string, blamedTrials: readonly PlacementTrial[]): 
     )
     // A restart after the repair of a site does nothing for a placement that has another history too.
     .filter(({ fix }) => fix !== "restart" || needsRestartOnly);
-  return Array.from(groupedBy(needs, ({ fix, subject }) => `${fix} ${subject}`).values(), joinedNeeds);
+  return Array.from(Map.groupBy(needs, ({ fix, subject }) => `${fix} ${subject}`).values(), joinedNeeds);
 }
 
 function needsOfCulprit(culprit: PlaceExposure, trial: PlacementTrial): RiskNeed[] {

@@ -9,7 +9,6 @@ import { range } from "d3-array";
 import { present } from "../../base/assert.js";
 import type { ScaleDown } from "../../base/metrics/cluster-state.js";
 import { PolicyRunError } from "../../base/policy-run-error.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
@@ -171,7 +170,7 @@ function lostNodesOf(
 ): LostNodes {
   const nodes = topology.nodes.map(({ name }) => name);
   const lostNodes = new Map<string, Set<string>>();
-  for (const [topologyKey, divisionsOfLabel] of groupedBy(divisions, (division) => division.topologyKey)) {
+  for (const [topologyKey, divisionsOfLabel] of Map.groupBy(divisions, (division) => division.topologyKey)) {
     const canBeLost = (node: string): boolean =>
       (servesOtherLosses && topologyKey !== LABEL_HOSTNAME) ||
       divisionsOfLabel.some((division) => placeOfLoss({ topologyKey, node }, division) !== undefined);

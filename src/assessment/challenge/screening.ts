@@ -1,7 +1,6 @@
 /** Finds the exposures (exposures.ts) of a placement without simulating it. A new kind of exposure is added to `exposuresOf`. */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
@@ -72,11 +71,11 @@ export class Screening {
         ...applications.flatMap((store) => roleExposures(cluster, store, roles)),
       ];
     });
-    return groupedBy(exposures, ({ place }) => place);
+    return Map.groupBy(exposures, ({ place }) => place);
   }
 
   #screenedCluster(index: number, layout: PodLayout, division: Division): ScreenedCluster {
-    const podsByWorkload = groupedBy(layout, ({ workload }) => workload);
+    const podsByWorkload = Map.groupBy(layout, ({ workload }) => workload);
     return {
       division,
       layout,

@@ -1,7 +1,6 @@
 /** Makes findings of what the simulated ways back have not restored (placement/sampling/redundancy.ts). */
 
 import { placeText, termFor } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
@@ -27,7 +26,7 @@ export function unrestoredIn(
 
 /** Several repairs, start times and states can show the same loss. */
 export function distinctUnrestored(all: readonly Unrestored[]): { unrestored?: Unrestored[] } {
-  const groups = groupedBy(all, ({ policy, place, lost }) => `${policy} ${place} ${lost.of}`);
+  const groups = Map.groupBy(all, ({ policy, place, lost }) => `${policy} ${place} ${lost.of}`);
   const unrestored = [...groups.values()].flatMap((same) => same.slice(0, 1));
   return unrestored.length > 0 ? { unrestored } : {};
 }

@@ -5,7 +5,6 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import { coversAny } from "../judgement/coverage.js";
@@ -22,7 +21,7 @@ export function untriedPlacements(
 ): UntriedPlacement[] {
   const { model, policies } = original.compiled;
   const withoutRisk = untried.filter(({ suspect }) => !risks.some(({ risk }) => risk.of === suspect.of));
-  return Array.from(groupedBy(withoutRisk, ({ suspect }) => suspect.of).values(), ([first]) => {
+  return Array.from(Map.groupBy(withoutRisk, ({ suspect }) => suspect.of).values(), ([first]) => {
     const { suspect, candidate } = present(first, "a group is not empty");
     const { failure, placement, place } = candidate;
     const classes = [classifyFailure(failure.turn, model.topology)];

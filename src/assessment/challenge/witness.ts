@@ -6,7 +6,6 @@
 import type { StateName } from "../../base/metrics/cluster-state.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import { writtenHorizonUs } from "../../cluster/model/run-length.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
@@ -48,7 +47,7 @@ export function placementFields(
 ): ScenarioFields {
   if (seed !== undefined) return { seed };
   const pods = clusters.flatMap(({ layout }) => layout);
-  const podsByWorkload = groupedBy(pods, ({ workload }) => workload);
+  const podsByWorkload = Map.groupBy(pods, ({ workload }) => workload);
   const sampledEntries = Array.from(podsByWorkload, ([of, podsOfWorkload]) => {
     const roles = clusters.flatMap((cluster) => cluster.roles).filter((entry) => entry.of === of);
     const primaryOn = roles.map(({ primary }) => primary);

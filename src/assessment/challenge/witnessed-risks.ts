@@ -9,7 +9,6 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import { domainCount } from "../../remedies/fixes/spread.js";
@@ -44,7 +43,7 @@ export async function witnessedRisks(
   takenFiles: Set<string>,
 ): Promise<RiskEvidence[]> {
   const blames = simulated.flatMap((trial) => trial.culprits.map((culprit) => ({ trial, culprit })));
-  const bySubject = groupedBy(blames, ({ culprit }) => culprit.of);
+  const bySubject = Map.groupBy(blames, ({ culprit }) => culprit.of);
   const subjects = await concurrently(bySubject.values(), trials.pool, async (blamesOfSubject) => ({
     blamedTrials: blamesOfSubject.map(({ trial }) => trial),
     witnessed: await firstWitnessed(files, blamesOfSubject, trials),
@@ -107,7 +106,7 @@ export function exposedPlacement(
  * first, preferring a new cluster to a history. It has no fix if one of its parts has none.
  */
 export function mergedRisks(risks: readonly Risk[]): Risk[] {
-  return Array.from(groupedBy(risks, ({ of }) => of).values(), (risksOfSubject) => {
+  return Array.from(Map.groupBy(risks, ({ of }) => of).values(), (risksOfSubject) => {
     const parts = risksOfSubject.toSorted(
       (a, b) => Number(b.history === "new") - Number(a.history === "new"),
     );

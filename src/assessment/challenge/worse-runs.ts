@@ -9,7 +9,6 @@
  * chosen even if `web` has no objective.
  */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { effectsBetween } from "../fixes/effects.js";
@@ -59,6 +58,6 @@ export function isWorseThanEach(ownRuns: readonly VersionResults[], results: Ver
   const worseEffects = ownRuns
     .flatMap((ownRun) => effectsBetween(ownRun, results).worse)
     .filter(({ failure }) => failure !== null);
-  const byMeasure = groupedBy(worseEffects, ({ measure, of }) => `${measure} ${of}`);
+  const byMeasure = Map.groupBy(worseEffects, ({ measure, of }) => `${measure} ${of}`);
   return [...byMeasure.values()].some((effects) => effects.length >= ownRuns.length);
 }

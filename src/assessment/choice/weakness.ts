@@ -9,7 +9,6 @@
  * 300 seconds under that policy, and after 40 seconds under its rival. Its weakness is that RTO, with a `rivalValue` of 40.
  */
 import { parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import {
   HARM_RESOLUTIONS,
   type Harm,
@@ -58,7 +57,7 @@ export function weaknessOf(contender: Contender, rival: Contender): PolicyWeakne
  */
 export function givenWeaknessOf(contender: Contender, rival: Contender): PolicyWeakness | undefined {
   const byClass = (outcomes: readonly FailureOutcome[] = []) =>
-    groupedBy(outcomes, (outcome) => outcome.class);
+    Map.groupBy(outcomes, (outcome) => outcome.class);
   const rivalOutcomes = byClass([...(rival.given ?? []), ...otherOutcomes(rival)]);
   const [excess] = [...byClass(contender.given)].flatMap(([failureClass, outcomes]) => {
     const comparable = rivalOutcomes.get(failureClass);

@@ -1,7 +1,6 @@
 /** The worse readings of a backup that does not state its retention or its protection. */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { BackupModel } from "../../cluster/applications/rules/model.js";
@@ -48,7 +47,7 @@ function backupReadings(
   changeOf: (backup: BackupInput, compiled: BackupModel) => Partial<BackupInput>,
 ): DoubtReading[] {
   const stores = storeRulesOf(model);
-  const byStore = groupedBy(
+  const byStore = Map.groupBy(
     unstatedBackups.filter(({ lacks }) => lacks === field),
     ({ of }) => of,
   );

@@ -23,7 +23,6 @@
 
 import { present } from "../../base/assert.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import type { Challenge, Risk } from "../challenge/risks.js";
@@ -102,7 +101,7 @@ class DoubtSearch {
 
   async run(doubts: readonly Doubt[], baselines: readonly WrittenBaseline[]): Promise<DoubtFindings> {
     // The failures under which the same doubts need a trial share their readings, and the searches for placements in them.
-    const failureGroups = groupedBy(baselines, (baseline) =>
+    const failureGroups = Map.groupBy(baselines, (baseline) =>
       doubts.map((doubt) => needsTrial(doubt, baseline)).join(),
     );
     for (const group of failureGroups.values()) {
@@ -124,7 +123,7 @@ class DoubtSearch {
       if (isEachAlone) return doubt;
       return canRelieve || hasLoadModel ? doubt.name : "shared";
     };
-    return groupedBy(doubts, batchKeyOf).values();
+    return Map.groupBy(doubts, batchKeyOf).values();
   }
 
   /** Simulates the worse readings of the doubts together under these failures, and records what follows from that. */

@@ -8,7 +8,7 @@
 
 import { present } from "../../base/assert.js";
 import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import { type Criterion, chooseByCriteria } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
@@ -36,7 +36,7 @@ export function effectsBetween(
   after: VersionResults,
   renames: readonly Rename[] = [],
 ): Pick<Improvement, "better" | "worse"> {
-  const bySubject = groupedBy(comparisonsOf(before, after, renames), ({ subject }) => subject);
+  const bySubject = Map.groupBy(comparisonsOf(before, after, renames), ({ subject }) => subject);
   const missedMetrics = new Set(
     before.verdicts.filter(({ met }) => !met).map(({ objective }) => objective.metric),
   );
@@ -65,7 +65,7 @@ function comparisonsOf(
   renames: readonly Rename[],
 ): Comparison[] {
   const [valuesBefore, valuesAfter] = [measuredValuesOf(before, renames), measuredValuesOf(after)];
-  const verdictsByValue = groupedBy(
+  const verdictsByValue = Map.groupBy(
     [...before.verdicts, ...after.verdicts],
     ({ objective, of }) => `${objective.metric} ${of}`,
   );
@@ -104,7 +104,7 @@ function boundsOf(objectives: readonly Objective[]): string[] {
 
 /** Returns the effects on one subject. A gain counts only if the worst of the alike failures is better too. */
 function withoutLuck(comparisons: readonly Comparison[]): Effect[] {
-  return [...groupedBy(comparisons, ({ likeness }) => likeness.group).values()].flatMap((members) => {
+  return [...Map.groupBy(comparisons, ({ likeness }) => likeness.group).values()].flatMap((members) => {
     const groups = new Set(members.flatMap(({ likeness }) => likeness.groups));
     const alike = comparisons.filter(({ likeness }) => likeness.groups.some((group) => groups.has(group)));
     const [worst] = pairedByRank(alike.map(({ effect }) => effect));

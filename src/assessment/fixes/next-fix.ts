@@ -28,7 +28,6 @@
  * flaw is replicas for `api`. The candidates add, in this order: replicas for `web` and `api`; tolerations for `web`; nodes.
  */
 
-import { groupedBy } from "../../base/units/lists.js";
 import { inapplicableAdvice } from "../../remedies/fixes/advice-only.js";
 import { ChangeSet, type OnObstacle } from "../../remedies/fixes/change-set.js";
 import type { Alternative, DiagnosedNeed } from "../../remedies/fixes/fix.js";
@@ -219,7 +218,7 @@ function silentAdvice(
         return version.with(need, alternative, (text) => obstacles.push(text)) || obstacles.length > 0;
       }),
     );
-  return [...groupedBy(needs, ({ advice }) => advice)].flatMap(([advice, alternatives]) => {
+  return [...Map.groupBy(needs, ({ advice }) => advice)].flatMap(([advice, alternatives]) => {
     const [first] = alternatives;
     const isWanted = advice !== undefined && first !== undefined && first.fix === (onlyFix ?? first.fix);
     return isWanted && !alternatives.some(hasAnswer) ? first : [];

@@ -19,7 +19,6 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { ChangeSet, Move } from "../../remedies/fixes/change-set.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS } from "../../remedies/list/remedy.js";
@@ -75,7 +74,7 @@ function leastDesirableFirst(moves: readonly Move[], candidate: ChangeSet): Move
 /** All units of an amount are one batch. Any other change is a batch by itself. */
 function batchesOf(moves: readonly Move[]): MoveBatch[] {
   const isUnit = ({ wanted }: Move): boolean => FIXES[wanted.fix].units !== undefined;
-  return [...groupedBy(moves, (move) => (isUnit(move) ? move.alternative : move)).values()];
+  return [...Map.groupBy(moves, (move) => (isUnit(move) ? move.alternative : move)).values()];
 }
 
 /** Returns the candidate without the batch, or undefined if the batch is needed. */
@@ -107,7 +106,7 @@ async function withoutIfUnneeded(
 function split({ neededByChallenge }: FixSearchState, batch: MoveBatch): MoveBatch[] {
   if (batch.length === 1) return [];
   if (batch.some((move) => neededByChallenge.has(move))) {
-    const byObject = [...groupedBy(batch, ({ wanted }) => wanted.subject).values()];
+    const byObject = [...Map.groupBy(batch, ({ wanted }) => wanted.subject).values()];
     return byObject.length > 1 ? byObject : [];
   }
   const middle = Math.floor(batch.length / 2);

@@ -12,7 +12,6 @@
 
 import { assert } from "../../base/assert.js";
 import type { Problem } from "../../base/problem.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import { fails } from "../label.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
@@ -79,7 +78,7 @@ export function judgeObjective(
     areAssumed: areObjectivesAssumed(results),
   };
   const hasValue = verdicts.some(({ runs }) => runs > 0);
-  const parts = [...groupedBy(verdicts, ({ policy }) => policy)].flatMap(([policy, policyVerdicts]) => {
+  const parts = [...Map.groupBy(verdicts, ({ policy }) => policy)].flatMap(([policy, policyVerdicts]) => {
     const concernsObjective = ({ kind, of }: Reason): boolean =>
       QUALIFYING_KINDS.includes(kind) ||
       (!hasValue && NO_TEST.includes(kind)) ||

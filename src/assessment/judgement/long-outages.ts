@@ -16,7 +16,6 @@ import type { CauseRow } from "../../base/metrics/causes.js";
 import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { isOfStep } from "../../base/metrics/replication.js";
 import { boundsAny } from "../../base/objective-subjects.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { type OutageRun, rowsOf, wasDownBefore } from "../../outages/recovery-time.js";
 import type { CalleeOutage } from "../../outages/types.js";
@@ -53,7 +52,7 @@ export function longestOfEach<Outage extends Pick<EndedServiceOutage, "failure" 
   outages: readonly Outage[],
 ): Outage[] {
   const longestFirst = outages.toSorted((a, b) => b.seconds - a.seconds);
-  const groups = groupedBy(longestFirst, ({ failure, of }) => JSON.stringify([failure, of]));
+  const groups = Map.groupBy(longestFirst, ({ failure, of }) => JSON.stringify([failure, of]));
   return [...groups.values()].flatMap((group) => group.slice(0, 1));
 }
 
@@ -99,7 +98,7 @@ function calleeOutagesOfRun({ failures, causes = [], backends = {} }: OutageRun)
     (row): row is CauseRow & { via: string; failure: string } =>
       row.failure !== undefined && row.via !== undefined && !Object.hasOwn(backends, row.via),
   );
-  const groups = groupedBy(atCallees, ({ failure, via, of }) => JSON.stringify([failure, via, of]));
+  const groups = Map.groupBy(atCallees, ({ failure, via, of }) => JSON.stringify([failure, via, of]));
   const outages = [...groups.values()].flatMap((rows) => {
     const repairedUs = failures.find(({ failure }) => failure === rows[0]?.failure)?.endedUs;
     return splitAfterRepair(rows, repairedUs ?? Infinity);

@@ -12,7 +12,6 @@
 import { appliesTo, type ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { MetricValue, PartOfFailure } from "../../base/metrics/replication.js";
 import { boundedBy } from "../../base/objective-subjects.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
@@ -63,7 +62,7 @@ export function partHarmsIn(
 
 /** Keeps the worst of each failure, metric and subject. */
 export function worstPartHarms(harms: readonly PartHarm[]): PartHarm[] {
-  const groups = groupedBy(harms, ({ failure, metric, of }) => JSON.stringify([failure, metric, of]));
+  const groups = Map.groupBy(harms, ({ failure, metric, of }) => JSON.stringify([failure, metric, of]));
   return [...groups.values()].flatMap((group) =>
     group.toSorted((a, b) => Number(b.censored) - Number(a.censored) || b.value - a.value).slice(0, 1),
   );

@@ -13,7 +13,6 @@
 import { assert } from "../../base/assert.js";
 import { NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { dataLosses } from "../../outages/data-losses.js";
 import { type MeasuredFailure, worstCourse } from "../../outages/types.js";
@@ -102,7 +101,7 @@ function outcomeOfNormalOperation(sources: RecoverySources, policy: string): Pol
 
 /** Joins the outcomes of single runs into those that {@link outcomesOf} finds in all of these runs, without verdicts. */
 export function mergedOutcomes(outcomes: readonly PolicyOutcome[]): PolicyOutcome[] {
-  const groups = groupedBy(outcomes, ({ failure, hasOwnRuns }) => (hasOwnRuns ? failure : undefined));
+  const groups = Map.groupBy(outcomes, ({ failure, hasOwnRuns }) => (hasOwnRuns ? failure : undefined));
   return Array.from(groups.values(), (group): PolicyOutcome => {
     const occurred = group.flatMap((outcome) => outcome.occurred ?? []);
     const reasons = ranked(group.flatMap(reasonsOf));
@@ -149,7 +148,7 @@ function outcomesOfFailures(
   failures: readonly MeasuredFailure[],
 ): PolicyOutcome[] {
   const { separateFailures = [], placements, verdicts } = sources;
-  const runsByTurn = groupedBy(sources.runs, ({ replication }) =>
+  const runsByTurn = Map.groupBy(sources.runs, ({ replication }) =>
     failureOfRun(replication, separateFailures),
   );
   const factsByFailure = failureFactsByName(sources);
@@ -206,7 +205,7 @@ function withVerdicts(
   verdicts: readonly ObjectiveMeasurement[],
 ): PolicyOutcome[] {
   const tried = verdicts.filter(({ untested }) => untested === undefined);
-  const byFailure = groupedBy(tried, ({ failure }) => failure);
+  const byFailure = Map.groupBy(tried, ({ failure }) => failure);
   return outcomes.map((outcome) => ({
     ...outcome,
     verdicts: outcome.hasOwnRuns ? (byFailure.get(outcome.failure) ?? []) : tried,
@@ -218,7 +217,7 @@ function withVerdicts(
  * occurred has the reason `noSuchFailure` instead.
  */
 function unmeasuredObjectives(verdicts: readonly ObjectiveMeasurement[]): Reason[] {
-  const byObjective = groupedBy(verdicts, ({ objective }) => objective);
+  const byObjective = Map.groupBy(verdicts, ({ objective }) => objective);
   return [...byObjective]
     .filter(([, ofObjective]) => !ofObjective.some((verdict) => isTested(verdict) || verdict.untested))
     .map(([{ metric, of }]) => ({ kind: "unmeasured", of, metric }));

@@ -6,7 +6,6 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { failureTurnsOf, injectedIn, runsByFailure } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
@@ -85,7 +84,7 @@ function judgeFailures(
   const policyVerdicts = sources.verdicts.filter(
     (verdict) => verdict.policy === policy && verdict.judged !== false && !verdict.untested,
   );
-  const verdictsByFailure = groupedBy(policyVerdicts, ({ failure }) => failure);
+  const verdictsByFailure = Map.groupBy(policyVerdicts, ({ failure }) => failure);
   const generalBounds = boundsForAllFailures(policyVerdicts);
   const factsByFailure = failureFactsByName(sources);
   const objectives = sources.verdicts.map(({ objective }) => objective);
@@ -127,7 +126,7 @@ function judgeFailures(
  * returns one verdict of any failure for each such metric and subject.
  */
 function boundsForAllFailures(verdicts: readonly ObjectiveMeasurement[]): ObjectiveMeasurement[] {
-  const groups = groupedBy(
+  const groups = Map.groupBy(
     verdicts.filter((verdict) => isTested(verdict) && !verdict.objective.under),
     ({ of, objective }) => `${objective.metric} ${of}`,
   );

@@ -16,7 +16,7 @@
 
 import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
@@ -124,7 +124,7 @@ function metObjectives({
   const allSamples = samplesOf(allRuns, model, objectives);
   const sampleOf = (run: CompactRun) => present(allSamples[allRuns.indexOf(run)], "each run has a sample");
 
-  return [...groupedBy(allVerdicts, ({ objective }) => objective)]
+  return [...Map.groupBy(allVerdicts, ({ objective }) => objective)]
     .filter(([, verdicts]) => verdicts.some(isTested) && !fails(judgeVerdicts(verdicts)))
     .map(([objective, verdicts]) => {
       const subjects = [...new Set(verdicts.map(({ of }) => of))];

@@ -11,7 +11,6 @@
 
 import { assert } from "../../base/assert.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import type { LastingOutage } from "../../outages/survivals.js";
 import { type RequiredRecovery, trialFactsOf } from "../../outages/trial-facts.js";
@@ -109,7 +108,7 @@ function metIfUnaffected(verdict: Verdict): Verdict {
 function missedObjectivesIn(verdicts: readonly Verdict[]): ExcusableHarm[] {
   const isMissed = (verdict: Verdict): boolean =>
     fails(judge({ verdicts: [metIfUnaffected(verdict)] }, { objectives: [verdict.objective] }));
-  const byObjective = groupedBy(verdicts, ({ objective }) => objectiveKey(objective));
+  const byObjective = Map.groupBy(verdicts, ({ objective }) => objectiveKey(objective));
   return [...byObjective].flatMap(([key, ofObjective]) => {
     const metBy = ofObjective.flatMap(({ met, of, objective }) => (met && of !== objective.of ? of : []));
     return ofObjective.filter(isMissed).map(

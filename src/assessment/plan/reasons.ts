@@ -7,7 +7,6 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { NO_CONTEXT } from "../../experiments/runner/objective-context.js";
 import { untestedVerdicts } from "../../experiments/runner/objectives.js";
 import type { Survival } from "../../outages/survivals.js";
@@ -56,7 +55,7 @@ export function reasonsOfTrials(
     verdicts.map((verdict) => ({ ...verdict, ...(failure !== undefined && { failure }) })),
   );
   const context = { ...NO_CONTEXT, failures: outcomes.flatMap(({ occurred = [] }) => occurred) };
-  const byObjective = groupedBy(ofTrials, ({ objective }) => objectiveKey(objective));
+  const byObjective = Map.groupBy(ofTrials, ({ objective }) => objectiveKey(objective));
   const verdicts = [...byObjective.values()].flatMap((ofObjective) => {
     // Each trial was compiled alone, and the judgement tells objectives apart by their identity.
     const { objective, policy } = present(ofObjective[0], "a group has a member");
@@ -74,7 +73,7 @@ export function reasonsOfTrials(
 /** Keeps each reason once, with its first failure. It drops the misses, which in a plan that passed are those that it sets aside. */
 export function distinctWarnings(reasons: readonly Reason[]): Reason[] {
   const warnings = ranked(reasons).filter(({ kind }) => !fails(REASONS[kind]));
-  const alike = groupedBy(warnings, (reason) =>
+  const alike = Map.groupBy(warnings, (reason) =>
     [fullKindOf(reason), reason.of, "name" in reason && reason.name].join(),
   );
   return [...alike.values()].flatMap((group) => group.slice(0, 1));

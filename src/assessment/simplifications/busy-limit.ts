@@ -8,7 +8,6 @@
  * holds if they were "less than 66 % busy". If the traffic peaks at twice its usual rate, the limit is 33 %.
  */
 import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { SimplificationFacts } from "../../outages/simplification-facts.js";
@@ -49,7 +48,7 @@ export function servingFractions(
 /** Returns the rows of each workload, without those of failures that stopped a whole cluster and left another. */
 export function lossesWithinClusters({ failures }: OutageRun): Map<string, FailureRow[]> {
   const rows = failures.filter(({ lostClusters }) => !lostClusters);
-  return groupedBy(rows, ({ workload }) => workload);
+  return Map.groupBy(rows, ({ workload }) => workload);
 }
 
 /** Whether the workload has no load model and is no data store, so that one of its pods serves any load. */

@@ -5,7 +5,7 @@
 
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { FailureRow } from "../../base/metrics/replication.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
@@ -80,7 +80,7 @@ export const busyControlPlane: Simplification = {
     const text = "the control plane does not slow down while a thousand pods or more start again";
     // The pods of an earlier failure add to the load until they are all back.
     let recovering: FailureRow[] = [];
-    return [...groupedBy(failures, ({ atUs }) => atUs)].flatMap(([atUs, newRows]) => {
+    return [...Map.groupBy(failures, ({ atUs }) => atUs)].flatMap(([atUs, newRows]) => {
       recovering = [...recovering.filter((row) => lostPodsAt([row], atUs) > 0), ...newRows];
       return restartedPods(recovering) < MANY_PODS ? [] : waitsForPods(recovering, atUs, text);
     });

@@ -9,7 +9,6 @@
  */
 import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import type { CentreLoss } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { topicsOf } from "../../cluster/applications/rules/model.js";
@@ -119,7 +118,10 @@ function assumedFor(
   if (assumedSettings.includes("rackLabel")) return `the racks of ${name} are its zones (state rackLabel)`;
 
   // Under ZooKeeper, AdminUtils takes turns between brokers and not between racks, so a larger rack gets more replicas.
-  const rackSizes = Array.from(groupedBy(memberCentres, (centre) => centre).values(), ({ length }) => length);
+  const rackSizes = Array.from(
+    Map.groupBy(memberCentres, (centre) => centre).values(),
+    ({ length }) => length,
+  );
   const isUneven =
     profile === "kafka-zookeeper" &&
     exposedTopics.some((topic) => topic.factor !== rackSizes.length) &&

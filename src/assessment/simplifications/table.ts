@@ -19,7 +19,6 @@
 
 import { present } from "../../base/assert.js";
 import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../base/simplification-names.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { SimplificationFacts } from "../../outages/simplification-facts.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
@@ -183,7 +182,7 @@ export function reliancesIn(
       row.find(run, facts, measured).map((use): UseInRun => ({ metrics: row.metrics, ...use, run })),
     );
     uses.sort(lowestLimitFirst);
-    const groups = groupedBy(uses, (use) => `${useKey(name, use.text)} ${use.metrics} ${use.isMinor}`);
+    const groups = Map.groupBy(uses, (use) => `${useKey(name, use.text)} ${use.metrics} ${use.isMinor}`);
     return Array.from(groups.values(), (equalUses) => mergeUses(name, equalUses, facts));
   });
 }

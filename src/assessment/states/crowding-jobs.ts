@@ -9,7 +9,7 @@
  * 2 × (5 − 2) = 6 cores. `web` needs all of them, so any Job counts. With nodes of 16 cores, Jobs of up to 22 cores do not.
  */
 
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { ClusterModel } from "../../cluster/model/clusters.js";
 import { Placements } from "../../cluster/results/placement.js";
 import type { PodTemplate } from "../../kube/api/pods.js";
@@ -120,7 +120,7 @@ export function crowdingJobsIn(
 
 /** Returns the Jobs of each set of nodes and priority, both alone and with all others that can share a node with them. */
 function listsOf(jobs: readonly ScheduledJob[]): ScheduledJob[][] {
-  const alike = groupedBy(jobs, ({ pods }) => {
+  const alike = Map.groupBy(jobs, ({ pods }) => {
     const { priority, priorityClassName } = pods.template.spec;
     return `${keyOf(pods)} ${priority} ${priorityClassName}`;
   });
@@ -150,7 +150,7 @@ function confiningKeys({ spec }: PodTemplate): string[] {
 }
 
 function domainsOf(group: PodsOnNodes, key: string): PodsOnNodes[] {
-  const domains = groupedBy([...group.nodes], ({ labels }) => labels[key]);
+  const domains = Map.groupBy([...group.nodes], ({ labels }) => labels[key]);
   return Array.from(domains.values(), (nodes) => ({ ...group, nodes: new Set(nodes) }));
 }
 
@@ -172,8 +172,8 @@ function surelyFit(all: readonly PodsOnNodes[], pool: PodsOnNodes, topology: Top
 /** Divides the nodes into sites, centres or single nodes, whichever first gives several places. */
 function largestPlaces(nodes: readonly TopologyNode[], { centres }: Topology): TopologyNode[][] {
   const divisions = [
-    groupedBy(nodes, ({ centre }) => centres[centre]?.site),
-    groupedBy(nodes, ({ centre }) => centre),
+    Map.groupBy(nodes, ({ centre }) => centres[centre]?.site),
+    Map.groupBy(nodes, ({ centre }) => centre),
   ].map((places) => [...places.values()]);
   return divisions.find((places) => places.length > 1) ?? nodes.map((node) => [node]);
 }
@@ -194,7 +194,7 @@ function overlapOf(periods: readonly CronPeriod[]): number {
 }
 
 function distinct<Item>(items: readonly Item[], keyOfItem: (item: Item) => string): Item[] {
-  return [...groupedBy(items, keyOfItem).values()].flatMap((alike) => alike.slice(0, 1));
+  return [...Map.groupBy(items, keyOfItem).values()].flatMap((alike) => alike.slice(0, 1));
 }
 
 function keyOf({ nodes }: PodsOnNodes): string {

@@ -7,7 +7,6 @@
  */
 
 import type { PodRow } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -100,7 +99,7 @@ function withSizes(
 function placedAs(pods: readonly PodRow[], { spec }: Scenario): ScenarioFields {
   const isLongRunning = ({ workload }: PodRow): boolean =>
     /^(deployment|statefulset|replicaset)\//.test(workload);
-  const byWorkload = groupedBy(pods.filter(isLongRunning), ({ workload }) => workload);
+  const byWorkload = Map.groupBy(pods.filter(isLongRunning), ({ workload }) => workload);
   const written = spec.workload?.placement ?? [];
   const added = Array.from(byWorkload, ([of, rows]) => ({
     of,

@@ -7,7 +7,6 @@
 
 import { present } from "../../base/assert.js";
 import type { ClusterState, StateName } from "../../base/metrics/cluster-state.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import type { StateLoad } from "../../outages/survivor-types.js";
@@ -78,7 +77,7 @@ export function risksOfOwnRuns(
     (a, b) => Number(b.miss.isInEachRun ?? false) - Number(a.miss.isInEachRun ?? false),
   );
   return Array.from(
-    groupedBy(certainFirst, ({ miss }) => miss.of),
+    Map.groupBy(certainFirst, ({ miss }) => miss.of),
     ([of, ofSubject]) => {
       const { failure, miss, results } = present(ofSubject[0], "a group is not empty");
       return {

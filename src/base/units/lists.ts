@@ -40,18 +40,6 @@ export function sortTexts(texts: string[]): string[] {
   return texts;
 }
 
-/** Does what `Map.groupBy` does, which Node.js 20 lacks. Keys and items keep their order of appearance. */
-export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
-
 /**
  * Counts the numbers below `end` in an ascending list. This is also the index at which `end` is or would be
  * inserted.

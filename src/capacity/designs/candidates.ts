@@ -4,7 +4,6 @@
  */
 
 import { boundedBy } from "../../base/objective-subjects.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { canPerform } from "../../cluster/applications/rules/recovery-steps.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
@@ -149,7 +148,7 @@ function storeChoices(layout: Layout, basis: DesignBasis, { objectives }: Goal):
         ? index
         : [];
     });
-  const groups = groupedBy(basis.stores, (store) => (store.fixed ? store.of : objectivesOn(store).join()));
+  const groups = Map.groupBy(basis.stores, (store) => (store.fixed ? store.of : objectivesOn(store).join()));
   let combinations: StoreChoice[][] = [[]];
   for (const group of groups.values()) {
     // Fewer synchronous replicas can be what an objective on the time of requests needs.

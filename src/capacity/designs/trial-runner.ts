@@ -11,7 +11,7 @@ import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import { type Former, withCurrentNames, withFormerNames } from "../../base/translation.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
 import { entityNumber } from "../../engine/random.js";
@@ -115,7 +115,7 @@ export class TrialRunner {
         ),
       }))
       .filter(({ failure }) => isAmong(goal.tested, failure));
-    for (const [group, failures] of groupedBy(tested, ({ failure }) => groupOf(failure)))
+    for (const [group, failures] of Map.groupBy(tested, ({ failure }) => groupOf(failure)))
       this.#groupSizes.set(group, failures.length);
     const due = tested.filter(({ failure }) => groups.includes(groupOf(failure)));
     const all = groups.includes("none") ? [{ failure: NO_FAILURE, losesHome: false }, ...due] : due;

@@ -1,5 +1,5 @@
 /** Finds the months that can have a bottleneck, although another month requests more in total. */
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { runningRequestCores } from "../../cluster/model/pod-resources.js";
 import { requestRates } from "../../cluster/model/request-rates.js";
@@ -19,7 +19,7 @@ export function withBusiestMonths(
   const loads = (model.load?.costs.size ? months : []).flatMap((month) =>
     loadsIn(timeline.modelIn(month, model)).map((one) => ({ ...one, month })),
   );
-  for (const own of groupedBy(loads, ({ of }) => of).values()) {
+  for (const own of Map.groupBy(loads, ({ of }) => of).values()) {
     const most = Math.max(...own.map(({ load }) => load));
     const peaks = own.filter(({ load }) => load >= most * (1 - TOLERANCE));
     const peak = peaks.find(({ month }) => all.has(month)) ?? peaks.at(-1);

@@ -2,7 +2,6 @@
  * Prices a schedule. An owned machine costs its price in every month of its life, which spreads its purchase over that
  * time. A rented one costs its price while it is there, unless a commitment pays for it.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import { costOf, EPSILON, pointOf } from "../search/space.js";
 import { continued } from "./outlook.js";
@@ -71,7 +70,7 @@ export function termsOf(pools: readonly SupplyPool[], length: number): Term[] {
       ? { name, offer: { group, price, ...procurement.commitment } }
       : [],
   );
-  return [...groupedBy(offers, ({ offer }) => JSON.stringify(offer)).values()].flatMap((same) => {
+  return [...Map.groupBy(offers, ({ offer }) => JSON.stringify(offer)).values()].flatMap((same) => {
     const { price = 0, discount = 0, termMonths = 1, site } = same[0]?.offer ?? {};
     return Array.from({ length: Math.ceil(length / termMonths) }, (_, index) => ({
       ...(site !== undefined && { site }),

@@ -5,7 +5,6 @@ import { decidingMisses } from "../../assessment/challenge/risks.js";
 import { asCandidate, joinedFindings } from "../../assessment/choice/candidates.js";
 import { present } from "../../base/assert.js";
 import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
 import type { ChallengeContext, PlanRisks } from "../risks.js";
@@ -18,7 +17,7 @@ export function extremeMonths(months: readonly number[], timeline: Timeline): nu
   const peak = peakMonth(timeline, months);
   const chosen = peak === undefined ? [] : [peak];
   const sizes = months.flatMap((month) => sizesIn(month, timeline));
-  for (const own of groupedBy(
+  for (const own of Map.groupBy(
     sizes.filter(({ size }) => size > 0),
     ({ of }) => of,
   ).values()) {
@@ -82,7 +81,7 @@ export function monthlyRisks(
     })
     .sort((a, b) => WORST_FIRST.indexOf(a.inNewCluster) - WORST_FIRST.indexOf(b.inNewCluster));
   const all = joinedFindings(parts);
-  const bySubject = groupedBy(all.risks, ({ of }) => of);
+  const bySubject = Map.groupBy(all.risks, ({ of }) => of);
   return {
     ...present(parts[0], "a month was challenged"),
     ...all,

@@ -1,5 +1,4 @@
 /** Finds the pool that runs out first in a plan by month, and the scarcest resource of each pool. */
-import { groupedBy } from "../../base/units/lists.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import { constraintsOf } from "../../report/phrases/constraints.js";
 import {
@@ -38,7 +37,7 @@ export function scarceResources(
     ({ name, isControlPlane }) => !isControlPlane && schedule.some((counts) => counts[name]),
   );
   const smallestFirst = ranked.toSorted((a, b) => a.resourcePools.length - b.resourcePools.length);
-  const ofGroups = [...groupedBy(used, ({ group }) => group).values()].map((group) =>
+  const ofGroups = [...Map.groupBy(used, ({ group }) => group).values()].map((group) =>
     smallestFirst.find(({ resourcePools }) => group.every(({ name }) => resourcePools.includes(name))),
   );
   const otherResources = ranked
@@ -70,7 +69,7 @@ function byScarcity(
   const pending = planners.map((_, month) =>
     pendingForResources([steps[month - 1] ?? {}, ...orders.filter((one) => one.month === month)]),
   );
-  const distinct = [...groupedBy([...own, ...joined], (pools) => pools.toSorted().join()).values()];
+  const distinct = [...Map.groupBy([...own, ...joined], (pools) => pools.toSorted().join()).values()];
   const candidates = distinct.flatMap(([pools = []]) => {
     const months = planners.map((planner) => ({ planner, set: confinedTo(planner.demand, pools) }));
     const isPending = months.map(({ set }, month) => hasAny(set, pending[month]));

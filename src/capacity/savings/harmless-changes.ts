@@ -8,7 +8,6 @@
 import { OrdinaryOperation } from "../../assessment/fixes/ordinary-operation.js";
 import { present } from "../../base/assert.js";
 import type { BlockedOperation } from "../../base/operations.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { withFields } from "../../experiments/input/derived-scenario.js";
 import { compileAndValidate } from "../../experiments/input/open-scenario.js";
 import type { Counts } from "../../placement/pools/counts.js";
@@ -68,7 +67,7 @@ export async function withoutUnneededKinds(
   test: (counts: Counts) => ReturnType<OperationTest>,
 ): Promise<Counts> {
   const grown = Object.entries(least).filter(([pool, count]) => harmless[pool] !== count);
-  const kinds = [...groupedBy(grown, ([pool]) => groupOf(pool)).values()];
+  const kinds = [...Map.groupBy(grown, ([pool]) => groupOf(pool)).values()];
   let [counts, keptCount] = [harmless, kinds.length];
   for (const pools of kinds) {
     const fewer = { ...counts, ...Object.fromEntries(pools) };

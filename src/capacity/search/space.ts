@@ -1,6 +1,5 @@
 /** The node counts that a search may choose, and the linear requirements that every answer must meet. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { Counts } from "../../placement/pools/counts.js";
 
 export interface SearchPool {
@@ -102,7 +101,7 @@ export function admits(space: Space, point: CountVector): boolean {
 /** Returns the indices of the pools of each group. */
 export function groupsOf({ pools }: Pick<Space, "pools">): number[][] {
   const keyOf = (index: number) => pools[index]?.group ?? pools[index]?.name.split("/")[1];
-  return [...groupedBy(pools.keys(), keyOf).values()];
+  return [...Map.groupBy(pools.keys(), keyOf).values()];
 }
 
 /** Returns ratios that give the pools of each group equal sizes. Pools of a fixed size are left out. */

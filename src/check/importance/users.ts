@@ -1,7 +1,6 @@
 /** Finds what in the input uses a Service, including the objects and callers that the simulation leaves out. */
 
 import { withNamespace } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { isMapping, listAt, valueAt } from "../../base/units/plain-data.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import { Field } from "../../kube/read/field.js";
@@ -76,7 +75,7 @@ export function usesByService(
       const kind = failurePolicy === "Ignore" ? "ignoredWebhook" : isOwn ? "ownWebhook" : "needed";
       return service ? [{ service: serviceOf(service), by: `the admission webhook ${name}`, kind }] : [];
     });
-  return groupedBy([...ofManifests, ...ofWebhooks, ...calls(cluster)], ({ service }) => service);
+  return Map.groupBy([...ofManifests, ...ofWebhooks, ...calls(cluster)], ({ service }) => service);
 }
 
 /** Returns `KIND CONFIGURATION WEBHOOK` for the webhooks whose rules name no API group of Kubernetes itself. */

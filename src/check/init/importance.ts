@@ -1,6 +1,6 @@
 /** Proposes an importance for each Service, from the same evidence that a check without settings uses. */
 import type { Importance, ImportanceLevel } from "../../base/check/result.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import { capitalised, subjectText } from "../../base/words.js";
 import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import { describeCluster } from "../cluster.js";
@@ -35,7 +35,7 @@ export function guessImportance(environments: readonly EnvironmentInput[], warn:
   });
   const rank = ({ level, isAnnotated }: GuessedImportance): number =>
     (level === "critical" ? 0 : 2) + (isAnnotated ? 1 : 0);
-  const byName = groupedBy(
+  const byName = Map.groupBy(
     all.toSorted((a, b) => rank(a) - rank(b)),
     ({ of }) => of,
   );

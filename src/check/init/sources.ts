@@ -1,7 +1,7 @@
 /** Turns the sources that a check has found into the entries of `spec.sources`. */
 import { posix } from "node:path";
 import { counted } from "../../base/text-table.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { listText } from "../../base/words.js";
 import type { FileSource } from "../../kube/read/file-source.js";
@@ -41,7 +41,7 @@ export async function guessSources(
   const placed = environments.flatMap(({ name, exclusion, releases }) =>
     releases.map((release) => ({ name, exclusion, release })),
   );
-  const guesses = [...groupedBy(placed, ({ release }) => rootOf(release))].map(async ([root, own]) => {
+  const guesses = [...Map.groupBy(placed, ({ release }) => rootOf(release))].map(async ([root, own]) => {
     const source = withoutOtherData(root.source, around.from);
     if (source.kind === "manifests" && source.files.length === 0) return [];
     const deployed = [...new Set(own.flatMap(({ release }) => (release === root ? [] : release)))];

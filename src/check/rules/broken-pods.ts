@@ -1,7 +1,6 @@
 /** Reports the pods that a snapshot shows to be broken. No trial is needed, because the harm is already there. */
 import { NO_HARM, type PresentState } from "../../base/check/result.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, subjectText } from "../../base/words.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { faultText, TERMINATING, UNSCHEDULABLE } from "../../kube/api/pod-faults.js";
@@ -98,7 +97,7 @@ function podState({ pod: { metadata, spec, status }, reason }: BrokenPod): Prese
 
 function budgetStates(broken: readonly BrokenPod[], budgets: Budgets): PresentState["budgets"] {
   const pairs = broken.flatMap(({ pod }) => budgets.of(pod).map((budget) => ({ pod, budget })));
-  return [...groupedBy(pairs, ({ budget }) => budget)].map(([budget, own]) => ({
+  return [...Map.groupBy(pairs, ({ budget }) => budget)].map(([budget, own]) => ({
     name: budget.name,
     ...budget.status,
     unhealthyPodEvictionPolicy: budget.unhealthyPodEvictionPolicy ?? "IfHealthyBudget",
@@ -109,7 +108,7 @@ function budgetStates(broken: readonly BrokenPod[], budgets: Budgets): PresentSt
 function explanation(workload: BrokenWorkload, isSnapshot: boolean): string {
   const { owner, broken, live } = workload;
   const ready = live.filter((pod) => isHealthy(pod) && broken.every((one) => one.pod !== pod));
-  const states = [...groupedBy(broken, ({ reason }) => reason).values()].map(stateText);
+  const states = [...Map.groupBy(broken, ({ reason }) => reason).values()].map(stateText);
   return [
     ...states,
     owner.kind !== "Pod" &&

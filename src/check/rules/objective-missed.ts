@@ -1,7 +1,6 @@
 import { isAtLeast } from "../../base/check/review.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { durationText, secondsText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { candidatesOf } from "../../remedies/workloads/candidates.js";
@@ -37,7 +36,7 @@ export const objectiveMissed: Rule = {
 
 /** Leaves out the misses that a finding of at least their severity already explains. */
 function missedObjectives(outcomes: AllOutcomes): Detected<Symptom>[] {
-  const known = groupedBy(outcomes.symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
+  const known = Map.groupBy(outcomes.symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
   return objectiveMisses(outcomes).filter(
     ({ service, trial, severity }) =>
       !known.get(`${service} ${trial.kind}`)?.some((other) => isAtLeast(other.severity, severity)),

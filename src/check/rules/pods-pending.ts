@@ -1,6 +1,5 @@
 import { NO_HARM } from "../../base/check/result.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration } from "../../base/units/time.js";
 import { subjectText } from "../../base/words.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
@@ -52,7 +51,7 @@ function pendingAtStart(setup: TrialSetup): Detected<Symptom>[] {
         hasMisplacedVolume(pod) ||
         (isBlockedByOwnRules(pod) && !isRejectedFor(pod, ["affinity", "label"]))),
   );
-  return [...groupedBy(pending, ({ workload }) => workload)].flatMap(([workload, pods]) =>
+  return [...Map.groupBy(pending, ({ workload }) => workload)].flatMap(([workload, pods]) =>
     pods.slice(0, 1).map((pod) => {
       const { text, field } = whyPending(start, pod, start.model.horizonUs);
       const why = `The scheduler finds no node for ${counted(pods.length, "pod")} of ${subjectText(workload)}: ${text}.`;

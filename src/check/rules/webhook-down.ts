@@ -1,6 +1,5 @@
 /** Reports a webhook that rejects new pods now, because no pod is behind its Service. */
 import { NO_HARM } from "../../base/check/result.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, subjectText } from "../../base/words.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { ownersOf } from "../../kube/rules/pod-index.js";
@@ -34,7 +33,7 @@ function deadWebhooks(input: Inspection): Detected<Defect>[] {
     (one) => one.webhook.failurePolicy === "Fail" && !isServiceUnknown(one, objects, isSnapshot),
   );
   const blockedBy = blockedPodsFinder(objects);
-  const byService = groupedBy(failing, ({ service }) => subjectOf({ kind: "Service", metadata: service }));
+  const byService = Map.groupBy(failing, ({ service }) => subjectOf({ kind: "Service", metadata: service }));
   return [...byService].flatMap(([service, webhooks]) => {
     const outage = outageOf(service, webhooks, input);
     const blocked = outage && blockedBy([service]);

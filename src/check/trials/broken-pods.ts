@@ -1,5 +1,4 @@
 /** The pods that the trials of a snapshot start with, and that stay broken. */
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import { faultText } from "../../kube/api/pod-faults.js";
@@ -12,7 +11,7 @@ export function brokenPodsByWorkload({ objects }: Model): Map<string, Pod[]> {
     .filter((object) => object.kind === "Pod")
     .filter(({ status }) => status.fault !== undefined);
   const controllerAbove = topControllers(pods.length === 0 ? [] : objects);
-  return groupedBy(pods, (pod) => subjectOf(controllerAbove(pod) ?? pod));
+  return Map.groupBy(pods, (pod) => subjectOf(controllerAbove(pod) ?? pod));
 }
 
 /** For example "2 pods that are in CrashLoopBackOff". */

@@ -1,6 +1,5 @@
 /** Finds the drains in the run of an upgrade, and the period in which each of them decides a Service's fate. */
 import { parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { intervalsOf } from "../../cluster/requests/success-history.js";
 import { PROPAGATION_US } from "../../outages/propagation.js";
@@ -18,7 +17,7 @@ export interface Drain {
 /** Returns the drains in the order of their start. */
 export function drainsOf({ result, model }: TrialRun): Drain[] {
   const rows = (result.conditions ?? []).filter(({ condition }) => condition === "drain");
-  return [...groupedBy(rows, ({ of }) => parseSubject(of).name)]
+  return [...Map.groupBy(rows, ({ of }) => parseSubject(of).name)]
     .map(([node, own]) => ({
       node,
       fromUs: Math.min(...own.map(({ fromUs }) => fromUs)),

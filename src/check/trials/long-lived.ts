@@ -1,7 +1,6 @@
 /** Takes pods away from the clients that keep their connections open. */
 import type { Trial } from "../../base/check/result.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration, MINUTE } from "../../base/units/time.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { settlingUs } from "../../outages/settling.js";
@@ -36,10 +35,10 @@ export function longLivedTrials(
     const level = setup.zones.length > 1 && !staysInZone(setup, clients) ? "zone" : "node";
     const pods = target.backends.flatMap((workload) => placement.pods.get(workload) ?? []);
     const [place] =
-      [...groupedBy(pods, (pod) => pod[level])].sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
+      [...Map.groupBy(pods, (pod) => pod[level])].sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
     return place === undefined ? [] : [{ clients, target, level, place }];
   });
-  return [...groupedBy(exposed, ({ place }) => place)].flatMap(([place, own]) => {
+  return [...Map.groupBy(exposed, ({ place }) => place)].flatMap(([place, own]) => {
     const trial: Trial = { kind: own[0]?.level === "zone" ? "zoneOutage" : "nodeFailure", target: place };
     const traffic = own.flatMap(({ clients }) => keepAliveTraffic(setup, clients));
     const fields = mergedFields(placement.fields, { workload: { traffic } });

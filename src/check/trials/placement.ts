@@ -1,7 +1,6 @@
 /** Where the pods of a group run, and where they could run. Manifests do not say, so the scheduler is probed. */
 import { present } from "../../base/assert.js";
 import type { PodRow } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import type { TopologyNode } from "../../topology/topology.js";
@@ -170,7 +169,7 @@ function locationsOf(
   counts: (pod: LocatedPod) => boolean,
 ): Map<string, Location[]> {
   return new Map(
-    [...groupedBy(pods, ({ workload }) => workload)].map(([workload, rows]) => [
+    [...Map.groupBy(pods, ({ workload }) => workload)].map(([workload, rows]) => [
       workload,
       rows.filter(counts).map(({ node, zone }) => ({ node, zone })),
     ]),

@@ -3,7 +3,6 @@
 import type { Trial } from "../../base/check/result.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import { parseSubject, qualifiedName } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { DAY, formatDuration, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { longestBootUs } from "../../cluster/failures/node-repairs.js";
 import type { PodTimings } from "../../cluster/model/kubelet.js";
@@ -166,7 +165,7 @@ function fieldsOf(
 
 /** The nodes get their provider's notice. New ones boot as soon as they are gone. */
 function spotFailures({ model, nodes }: TrialSetup, at: string): NonNullable<ScenarioFields["failures"]> {
-  const byNotice = groupedBy(nodes, ({ labels }) => spotNodesOf(labels)?.notice.us ?? 0);
+  const byNotice = Map.groupBy(nodes, ({ labels }) => spotNodesOf(labels)?.notice.us ?? 0);
   byNotice.delete(0);
   return [...byNotice].map(([noticeUs, own], index) => ({
     name: `spot-${index + 1}`,

@@ -5,7 +5,6 @@
  * probe imitates such a cluster with a score plugin in the place of NodeResourcesFit's score. Neither the requests of
  * the pods nor the size of the nodes can therefore change its result. All filters still apply.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import type { PolicyModel } from "../../cluster/model/model.js";
 import { RandomStreams } from "../../engine/random.js";
 import { compileMatchLabels } from "../../kube/api/selectors.js";
@@ -58,7 +57,7 @@ export function apartProbe(setup: TrialSetup, keepsPreferences: boolean): Probe 
   const zoneIdOf = (node: number) => topology.nodes[node]?.centre;
   const rules: PolicyRules = {
     preScore(view, pod) {
-      const zones = [...groupedBy(view.nodeOrder, zoneIdOf)];
+      const zones = [...Map.groupBy(view.nodeOrder, zoneIdOf)];
       byZone = new Map(zones.map(([zone, nodes]) => [zone, countsOn(view, pod, nodes)]));
     },
     score(view, pod, node) {

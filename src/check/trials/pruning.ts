@@ -2,7 +2,6 @@
  * Chooses the zones and nodes to fail. A trial is skipped if it cannot affect a target, or if it is equivalent to
  * one that runs. A node is also skipped if the loss of its whole zone did no harm.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { holdings, type StartingPlacement } from "./placement.js";
 import type { PlannedTrial } from "./plans.js";
 import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.js";
@@ -15,7 +14,7 @@ export function zonesToFail(setup: TrialSetup, placement: StartingPlacement): re
   const used = zones.filter((zone) => held.has(zone));
   // Real zones differ in their nodes and in the control plane that they host, and any member can be the primary.
   if (job.knowsNodes || setup.members.size > 0) return used;
-  return [...groupedBy(used, (zone) => held.get(zone)).values()].flatMap((same) => same.slice(0, 1));
+  return [...Map.groupBy(used, (zone) => held.get(zone)).values()].flatMap((same) => same.slice(0, 1));
 }
 
 /**
@@ -44,7 +43,7 @@ export function nodeFailureRuns(
     );
     for (const [node] of held) touchedBy.get(node)?.push(target);
     const risky = held.filter(([node]) => isAtRisk(target, zoneByNode.get(node) ?? ""));
-    for (const same of groupedBy(risky, ([node, holding]) =>
+    for (const same of Map.groupBy(risky, ([node, holding]) =>
       target.backends.some((one) => setup.members.has(one)) ? node : holding,
     ).values()) {
       const [node = ""] = same.find(([name]) => chosen.has(name)) ?? same[0] ?? [];
@@ -75,7 +74,7 @@ export function inRuns(
 
 /** In a cluster with one zone, the nodes that decide whether its capacity and its control plane suffice. */
 export function busiestNodes({ nodes, start, model }: TrialSetup): string[] {
-  const pods = groupedBy(start.result.pods, ({ node }) => node);
+  const pods = Map.groupBy(start.result.pods, ({ node }) => node);
   const busiest = (same: readonly { readonly name: string }[], resource: "cpuCores" | "memoryBytes") =>
     same
       .map(({ name }) => ({
@@ -83,7 +82,7 @@ export function busiestNodes({ nodes, start, model }: TrialSetup): string[] {
         requested: (pods.get(name) ?? []).reduce((sum, { demand }) => sum + (demand?.[resource] ?? 0), 0),
       }))
       .reduce((best, one) => (one.requested > best.requested ? one : best)).name;
-  const pools = [...groupedBy(nodes, ({ pool, allocatable }) => `${pool} ${allocatable.cpu}`).values()];
+  const pools = [...Map.groupBy(nodes, ({ pool, allocatable }) => `${pool} ${allocatable.cpu}`).values()];
   const hosts = (model.controlPlane.hosts ?? []).flatMap(
     ({ node }) => model.topology.nodes[node]?.name ?? [],
   );

@@ -1,5 +1,4 @@
 /** Runs the trials of one group of workloads, in a worker. docs/concepts/check.md explains the method. */
-import { groupedBy } from "../../base/units/lists.js";
 import { detectAll, RULES } from "../rules/list.js";
 import { type Change, withConditions, withSlowStarts } from "../timings/other-ends.js";
 import { openTimingsOf } from "../timings/ranges.js";
@@ -88,7 +87,7 @@ function withOtherPlacements(
   const names = [...setup.workloads.keys()];
   const placements = [best, ...concentratedPlacements(setup, simulator, best)];
   const distinct = [
-    ...groupedBy(placements, (one) => signatureOf(setup, one, names, ["zone", "node"])).values(),
+    ...Map.groupBy(placements, (one) => signatureOf(setup, one, names, ["zone", "node"])).values(),
   ];
   const drainsOn = (placement: StartingPlacement): Evidence => {
     const usual = {
@@ -104,7 +103,7 @@ function withOtherPlacements(
   // A node can only take down what its zone does too, so by itself it would repeat a finding under another rule.
   const decisive = setup.zones.length > 1 ? "zoneOutage" : "nodeFailure";
   const all = tried.flatMap(({ symptoms }) => symptoms.filter(dependsOnPlacement));
-  const suspects = [...groupedBy(all, findingId)].filter(([, seen]) =>
+  const suspects = [...Map.groupBy(all, findingId)].filter(([, seen]) =>
     seen.some((one) => one.trial.kind === decisive || onBest.symptoms.includes(one)),
   );
   const samples = suspects.length > 0 ? sampledPlacements(setup, simulator, best) : [];
@@ -153,7 +152,7 @@ function alikePlacements(
     target.involved.some((one) => workloads.includes(one)) ? target.involved : [],
   );
   return [
-    ...groupedBy(placements, (one) => signatureOf(setup, one, [...new Set(involved)], [level])).values(),
+    ...Map.groupBy(placements, (one) => signatureOf(setup, one, [...new Set(involved)], [level])).values(),
   ];
 }
 

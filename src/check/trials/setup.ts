@@ -1,6 +1,5 @@
 /** What the trials of one job know about its cluster after the pods have started without any failure. */
 import type { PodRow } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
 import type { MeshRouteModel } from "../../cluster/model/mesh.js";
@@ -92,7 +91,7 @@ export function setupOf(job: TrialJob, simulator: Simulator): TrialSetup {
     ...(model.applications ?? []).flatMap((one) => one.members.map(({ workload }) => workload)),
     ...[...pinned.values()].flat(),
   ]);
-  const objects = groupedBy(model.objects, ({ kind }) => kind);
+  const objects = Map.groupBy(model.objects, ({ kind }) => kind);
   const broken = brokenPodsByWorkload(model);
   return {
     job,

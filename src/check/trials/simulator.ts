@@ -4,7 +4,7 @@
  */
 import { fail, present } from "../../base/assert.js";
 import type { PodRow, Replication } from "../../base/metrics/replication.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import type { Cluster } from "../../cluster/cluster.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import type { SuccessHistory } from "../../cluster/requests/success-history.js";
@@ -134,7 +134,7 @@ function trialRunOf(cluster: Cluster): TrialRun {
     model: cluster.core.model,
     result,
     histories: new Map(counts.map(({ totals, history }) => [totals.of, history])),
-    pods: groupedBy(result.pods, ({ workload }) => workload),
+    pods: Map.groupBy(result.pods, ({ workload }) => workload),
   };
 }
 

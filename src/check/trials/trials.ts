@@ -1,7 +1,6 @@
 /** Runs each kind of trial on one placement, and has the outcomes diagnosed. */
 
 import type { Trial } from "../../base/check/result.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { mergedFields } from "../../scenario/init/part.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
@@ -139,7 +138,7 @@ export class Trials {
     const pairs = setup.targets.flatMap((target) =>
       target.backends.map((workload) => ({ workload, target })),
     );
-    const trials = [...groupedBy(pairs, ({ workload }) => workload)]
+    const trials = [...Map.groupBy(pairs, ({ workload }) => workload)]
       .filter(([workload]) => rollsOut(setup, workload) && isWanted(workload))
       .map(
         ([workload, own]): PlannedTrial => ({
@@ -181,7 +180,7 @@ export class Trials {
     for (const drain of observed) {
       const { node, fromUs } = drain;
       const trial: Trial = { kind: "drain", target: node };
-      const byEnd = groupedBy(targetsOn(node, fromUs), (target) => periodEndUs(run, drains, drain, target));
+      const byEnd = Map.groupBy(targetsOn(node, fromUs), (target) => periodEndUs(run, drains, drain, target));
       for (const [untilUs, targets] of byEnd)
         this.#observe(run, { trial, targets, fromUs, untilUs, replay }, found);
     }
@@ -232,9 +231,9 @@ export class Trials {
 
 /** Returns a function that lists the targets with a pod on a node at a time. */
 function targetFinder({ targets }: TrialSetup, run: TrialRun): (node: string, atUs: number) => TrialTarget[] {
-  const podsOn = groupedBy(run.result.pods, ({ node }) => node);
+  const podsOn = Map.groupBy(run.result.pods, ({ node }) => node);
   const pairs = targets.flatMap((target) => target.involved.map((workload) => ({ workload, target })));
-  const byWorkload = groupedBy(pairs, ({ workload }) => workload);
+  const byWorkload = Map.groupBy(pairs, ({ workload }) => workload);
   return (node, atUs) => [
     ...new Set(
       podsAt(podsOn.get(node), atUs).flatMap(

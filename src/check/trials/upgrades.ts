@@ -1,5 +1,4 @@
 /** Writes a node upgrade as the steps of an actor, pool by pool, as each provider runs it. */
-import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration, HOUR, MINUTE, type Micros } from "../../base/units/time.js";
 import { drainLimitOf, drainsAtOnce, expires, type ProviderPool } from "../../kube/providers/pools.js";
 import { PROVIDERS } from "../../kube/providers/table.js";
@@ -87,6 +86,6 @@ function byPool(
   { managedPools }: TrialSetup,
   nodes: readonly string[],
 ): [ProviderPool | undefined, string[]][] {
-  const pools = groupedBy(nodes, (node) => managedPools.get(node)?.key);
+  const pools = Map.groupBy(nodes, (node) => managedPools.get(node)?.key);
   return [...pools.values()].map((own) => [managedPools.get(own[0] ?? ""), own]);
 }

@@ -2,7 +2,6 @@
 
 import type { Omission, OmissionType } from "../../base/problem.js";
 import { newOmission } from "../../base/problem.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { keepsRunning } from "../../kube/rules/pod-index.js";
 import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.js";
@@ -47,7 +46,7 @@ export function contextOf(
     cluster,
     backends,
     clients: serviceClients(objects),
-    servicesOf: groupedBy(pairs, ({ workload }) => workload),
+    servicesOf: Map.groupBy(pairs, ({ workload }) => workload),
     missingSchedulers: new Map(
       usersOfSchedulers(cluster, "missing").map(([one, name]) => [subjectOf(one), name]),
     ),

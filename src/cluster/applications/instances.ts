@@ -1,6 +1,5 @@
 /** An application whose clusters do not replicate to each other is simulated once for each of them. */
 import type { Measurement } from "../../base/metrics/metric-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { ApplicationModel } from "./rules/model.js";
 
 export function separateInstances(model: ApplicationModel): ApplicationModel[] {
@@ -18,7 +17,7 @@ export function separateInstances(model: ApplicationModel): ApplicationModel[] {
 
 /** Lost writes add up over the instances. For times, the worst instance that had any writes stands for all. */
 export function combinedMetrics(metrics: readonly Measurement[]): Measurement[] {
-  const groups = groupedBy(metrics, ({ metric, of }) => `${metric} ${of}`);
+  const groups = Map.groupBy(metrics, ({ metric, of }) => `${metric} ${of}`);
   return Array.from(groups.values(), (values) => values.reduce(combined));
 }
 

@@ -1,6 +1,6 @@
 /** Follows the brokers to which Kafka's partitions are assigned. Kafka moves no replica when brokers come, move or go. */
 import { sum } from "d3-array";
-import { everyPair, groupedBy } from "../../base/units/lists.js";
+import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { isZoneLabel } from "../../kube/api/provisioners.js";
 import type { ClusterCore } from "../core.js";
@@ -209,7 +209,7 @@ export class Partitions implements PartitionedWrites {
   #measure(live: readonly Member[], silentCount: number): void {
     const members = this.#members;
     let [confirmed, stopped, totalUs] = [0, silentCount, 0];
-    for (const [centre, { length }] of groupedBy(live, (one) => members.homeOf(one))) {
+    for (const [centre, { length }] of Map.groupBy(live, (one) => members.homeOf(one))) {
       for (const part of this.plans.get(centre) ?? []) {
         const weight = length * part.fraction;
         if (part.kind === "confirmed") {

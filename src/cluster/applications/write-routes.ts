@@ -1,5 +1,4 @@
 /** Decides the path of a write through an application, from the member that has received it. */
-import { groupedBy } from "../../base/units/lists.js";
 import type { Member, Members } from "./members.js";
 import type { Replication } from "./replication.js";
 import type { ApplicationModel } from "./rules/model.js";
@@ -39,7 +38,7 @@ function throughShards(
   const from = members.homeOf(member);
   const holders = members.primary.running.filter((one) => one.holdsData && replication.isInStep(one));
   if (holders.length === 0) return undefined;
-  return [...groupedBy(holders, (one) => members.homeOf(one))].map(([centre, there]) => {
+  return [...Map.groupBy(holders, (one) => members.homeOf(one))].map(([centre, there]) => {
     const waits = replication.waitsFrom(there[0] ?? member);
     const forwarded = forwardsReads ? toPrimary(from, centre) : allOf(from, [centre]);
     const stages = centre === from ? [waits] : [[forwarded], waits];

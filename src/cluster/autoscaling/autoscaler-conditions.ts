@@ -1,6 +1,5 @@
 /** Records what a node autoscaler did during a run, and turns its reasons at the end into rows of conditions.csv. */
 import type { ConditionRow, LaunchCount } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Launch, NodeGroups } from "./node-groups.js";
@@ -39,7 +38,7 @@ export class AutoscalerConditions {
       changes: readonly Change[],
     ): ConditionRow[] => {
       const counts = Array.from(
-        groupedBy(changes, ({ group }) => group),
+        Map.groupBy(changes, ({ group }) => group),
         ([name, own]) => `${own.length} in ${name}`,
       );
       const period = { fromUs: changes[0]?.atUs ?? 0, untilUs: changes.at(-1)?.atUs ?? 0 };
@@ -63,7 +62,7 @@ export class AutoscalerConditions {
       })),
       ...changed("nodesRemoved", this.#removed),
       ...Array.from(
-        groupedBy(pods, ({ text }) => text + this.#exhaustedText()),
+        Map.groupBy(pods, ({ text }) => text + this.#exhaustedText()),
         ([detail, own]): ConditionRow => {
           const workloads = [...new Set(own.flatMap(({ workload }) => workload ?? []))];
           const facts = {
@@ -78,7 +77,7 @@ export class AutoscalerConditions {
         },
       ),
       ...Array.from(
-        groupedBy(lasting, ({ reason }) => reason),
+        Map.groupBy(lasting, ({ reason }) => reason),
         ([reason, own]): ConditionRow => {
           const { node = "", text = "" } = own[0] ?? {};
           const facts = { autoscaler, reason, nodes: node };
@@ -98,7 +97,7 @@ export class AutoscalerConditions {
   /** When each launched node got its first pod, other than those of DaemonSets. */
   #firstPodsUs(launches: readonly Launch[]): Micros[] {
     if (launches.length === 0) return [];
-    const pods = groupedBy(
+    const pods = Map.groupBy(
       this.#core.store.pods.filter(({ owner }) => owner.kind !== "DaemonSet"),
       ({ node }) => node,
     );
@@ -118,9 +117,9 @@ export class AutoscalerConditions {
 }
 
 function launchCounts(launches: readonly Launch[]): LaunchCount[] {
-  return [...groupedBy(launches, ({ outcome }) => outcome)].flatMap(([outcome, own]) =>
+  return [...Map.groupBy(launches, ({ outcome }) => outcome)].flatMap(([outcome, own]) =>
     Array.from(
-      groupedBy(own, ({ group }) => group),
+      Map.groupBy(own, ({ group }) => group),
       ([pool, { length }]) => ({ pool, outcome, count: length }),
     ),
   );

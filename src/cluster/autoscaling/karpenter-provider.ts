@@ -1,6 +1,5 @@
 /** Karpenter's cloud provider in a simulation. Each pool of the scenario is one offering of an instance type. */
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { LABEL_CAPACITY_TYPE, LABEL_NODE_POOL } from "../../kube/api/karpenter.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.js";
 import { LABEL_INSTANCE_TYPE } from "../../kube/machines/allocatable.js";
@@ -45,7 +44,7 @@ export class KarpenterProvider {
       .flatMap((group) => [...labelRequirements(this.#machineOf(group).labels).keys()]);
     this.wellKnownLabels = new Set([...WELL_KNOWN_LABELS, ...keys.filter((key) => key !== LABEL_HOSTNAME)]);
     this.#pools = nodePools.map(({ object }, index) => {
-      const alike = groupedBy(members[index] ?? [], (group) => {
+      const alike = Map.groupBy(members[index] ?? [], (group) => {
         const { labels, allocatable } = this.#machineOf(group);
         return JSON.stringify([this.#typeNameOf(group), amountsOf(allocatable), Object.keys(labels).sort()]);
       });

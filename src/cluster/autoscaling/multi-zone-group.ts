@@ -1,6 +1,5 @@
 /** A node group whose zones the provider balances. rules/cluster-autoscaler/zones.ts describes the behaviour. */
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { ClusterCore } from "../core.js";
 import type { Group, NodeGroups } from "./node-groups.js";
 import { emptiestZone } from "./rules/cluster-autoscaler/zones.js";
@@ -8,7 +7,7 @@ import { emptiestZone } from "./rules/cluster-autoscaler/zones.js";
 export function multiZoneGroups(core: ClusterCore, groups: NodeGroups): MultiZoneGroup[] {
   const parts = groups.groups.filter(({ model }) => model.parent?.describedZones !== undefined);
   return Array.from(
-    groupedBy(parts, ({ model }) => model.parent?.name).values(),
+    Map.groupBy(parts, ({ model }) => model.parent?.name).values(),
     (own) => new MultiZoneGroup(core, groups, own),
   );
 }

@@ -4,7 +4,6 @@ import type { EventKind } from "../../base/metrics/event-kinds.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue, Replication, SeriesTable } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { RunDigest } from "../../engine/digest.js";
 
 export interface ClusterRun {
@@ -92,7 +91,7 @@ function metricsOf(set: Replication, clusters: readonly ClusterRun[]): MetricVal
     // A stage that the set lacks was not part of the users' recovery.
     .filter((one) => !known.has(keyOf(one)) && !one.metric.startsWith("rto"));
   return [
-    ...Array.from(groupedBy([...set.metrics, ...others], keyOf).values(), (values) =>
+    ...Array.from(Map.groupBy([...set.metrics, ...others], keyOf).values(), (values) =>
       values.reduce(combined),
     ),
     ...clusters.flatMap(({ name, run }) =>

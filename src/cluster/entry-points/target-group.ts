@@ -5,7 +5,6 @@
  * With `externalTrafficPolicy: Local`, the health check of a node goes to the Service's healthCheckNodePort, which
  * succeeds only while the node's kube-proxy knows a ready endpoint on that node.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Provider } from "../core.js";
 import type { EndpointGroup } from "../traffic/endpoint-selection.js";
@@ -271,7 +270,7 @@ export class TargetGroup {
       works(target) && this.#pathChecks?.passes(target.id) !== false;
     const all = [...this.#targets.values()];
     const isOpen = failsOpen === "centre" || (failsOpen === "all" && !all.some(isHealthy));
-    const byCentre = groupedBy(all, ({ centre }) => centre);
+    const byCentre = Map.groupBy(all, ({ centre }) => centre);
     return core.model.topology.centres.map(({ id: centre }) => {
       const targets = byCentre.get(centre) ?? [];
       const healthy = targets.filter(isHealthy);
@@ -325,7 +324,7 @@ export function podsBehindNodes(
     .filter((pods) => pods.length > 0 || !(redispatches && isLocal));
   const elsewhere = isLocal ? [] : selection.ofKubeProxy(service, centre, true, -1);
   // The pods of nodes that have equally many get equal fractions, so they form one group.
-  const groups = [...groupedBy(lists, ({ length }) => length)].map(([podCount, equal]) => ({
+  const groups = [...Map.groupBy(lists, ({ length }) => length)].map(([podCount, equal]) => ({
     pods: podCount === 0 ? elsewhere : equal.flat(),
     fraction: equal.length / lists.length,
     ...(balancer && { balancer }),

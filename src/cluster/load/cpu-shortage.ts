@@ -5,7 +5,7 @@
 
 import type { CpuShortage } from "../../base/metrics/cause-facts.js";
 import type { Cause } from "../../base/metrics/causes.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { milliValue } from "../../base/units/quantity.js";
 import { SECOND } from "../../base/units/time.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -70,8 +70,8 @@ export class CpuShortages {
     const inUse = new Set([...pods.all].flatMap(({ pod, cores }) => (cores > 1e-6 ? [centreOf(pod)] : [])));
     const running = [...pods.running].filter((pod) => inUse.has(centreOf(pod)));
     const [byWorkload, byNode] = [
-      groupedBy(running, (pod) => pod.workload),
-      groupedBy(running, (pod) => pod.node),
+      Map.groupBy(running, (pod) => pod.workload),
+      Map.groupBy(running, (pod) => pod.node),
     ];
     const own = byWorkload.get(workload);
     if (own === undefined) return undefined;
@@ -93,7 +93,7 @@ export class CpuShortages {
     const ofPods: CpuShortage = {
       limitedBy: "pods",
       workCores: this.#workOf(workload, own),
-      cores: sumOf([...groupedBy(own, ({ node }) => node)], ([node, here]) =>
+      cores: sumOf([...Map.groupBy(own, ({ node }) => node)], ([node, here]) =>
         Math.min(
           pods.coresOf(node),
           sumOf(here, (pod) => Math.min(cpuLimitOf(model, pod), pods.availableCoresOf(pod))),

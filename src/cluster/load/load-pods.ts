@@ -1,6 +1,6 @@
 /** Tracks each pod's request queue, and the throughput that the pod's CPU limit and its node allow. */
 
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { milliValue } from "../../base/units/quantity.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Commit } from "../applications/commit.js";
@@ -244,7 +244,7 @@ export class PodLoads {
       if (cores > 0)
         claims.push({ pod, cores, wantedCores: cores, requestCores: cpuRequestOf(pod.template.spec) });
     }
-    for (const [node, own] of groupedBy(claims, ({ pod }) => pod.node)) {
+    for (const [node, own] of Map.groupBy(claims, ({ pod }) => pod.node)) {
       this.#used[node] = sumOf(own, ({ cores }) => cores);
       this.#requested[node] = sumOf(own, ({ requestCores }) => weightOf(requestCores));
       // If each pod with a backlog took the idle cores, they would be handed out several times.

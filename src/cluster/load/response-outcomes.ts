@@ -3,7 +3,7 @@
  * in turn. The results depend only on the call routes and on the queues as they were last observed, so they are
  * kept until either changes.
  */
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Commit } from "../applications/commit.js";
 import type { ClusterCore } from "../core.js";
@@ -297,10 +297,10 @@ export class ResponseOutcomes {
     if (pods.length === 0 && refused + silent === 0) return [[1, INSTANT]];
     const cache = this.#cache;
     const reached = Array.from(
-      groupedBy(pods, ({ pod, hop }) => (byPod ? pod : hop)).values(),
+      Map.groupBy(pods, ({ pod, hop }) => (byPod ? pod : hop)).values(),
       (group): WeightedOutcome => {
         // The queues of pods that continue in the same way are combined too.
-        const byRest = groupedBy(group, ({ pod, commit }) =>
+        const byRest = Map.groupBy(group, ({ pod, commit }) =>
           cache.sequence(
             this.ofCalls(pod).outcome,
             (writer ? commitOutcome(commit, writer) : commit?.ofReads?.outcome()) ?? INSTANT,

@@ -6,7 +6,6 @@
  * queue and its calls. A call is followed to the callee, and a queue to whatever limits the pod's throughput.
  */
 import type { LatencyBound, Slowness } from "../../base/metrics/state-facts.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { milliValue } from "../../base/units/quantity.js";
 import type { Commit } from "../applications/commit.js";
 import type { ClusterCore } from "../core.js";
@@ -109,7 +108,7 @@ export class SlowResponses {
     if (!this.#neighbours.has(workload)) {
       const onNode = [...this.#pods.all].filter(({ pod }) => pod.node === node);
       const [busiest] = Array.from(
-        groupedBy(onNode, ({ pod }) => pod.workload),
+        Map.groupBy(onNode, ({ pod }) => pod.workload),
         ([of, loads]) => ({ of, cores: loads.reduce((sum, { cores }) => sum + cores, 0) }),
       ).sort((a, b) => b.cores - a.cores);
       this.#neighbours.set(workload, busiest?.of === workload ? undefined : busiest?.of);

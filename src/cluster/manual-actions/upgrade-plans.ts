@@ -1,6 +1,5 @@
 /** Decides how the nodes of an `upgrade` step are upgraded: as the step says, or pool by pool as their providers do. */
 import type { DrainLimit } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { drainLimitOf, drainsAtOnce, poolFinder } from "../../kube/providers/pools.js";
@@ -50,9 +49,9 @@ export function upgradePlans(
   if (byProvider === undefined || model.provider === undefined) return [{ ...written, nodes: selected }];
   const poolOf = poolFinder(model);
   const existing = model.topology.nodes.filter(({ id }) => exists(id));
-  const pools = groupedBy(existing, ({ labels }) => poolOf(labels).key);
+  const pools = Map.groupBy(existing, ({ labels }) => poolOf(labels).key);
   const chosen = selected.flatMap((id) => model.topology.nodes[id] ?? []);
-  return [...groupedBy(chosen, ({ labels }) => poolOf(labels).key)].map(([key, own]): UpgradePlan => {
+  return [...Map.groupBy(chosen, ({ labels }) => poolOf(labels).key)].map(([key, own]): UpgradePlan => {
     const pool = poolOf(own[0]?.labels ?? {});
     const { provider } = pool;
     const { gap, launch, mayChangeZone, cordonsPool } = provider.upgrade;
@@ -61,7 +60,7 @@ export function upgradePlans(
     const all = pools.get(key) ?? own;
     const atOnce = surge ? concurrency : drainsAtOnce(pool, all.length);
     const drainLimit = drainLimitOf(pool);
-    const byZone = [...groupedBy(own, ({ centre }) => centre).values()];
+    const byZone = [...Map.groupBy(own, ({ centre }) => centre).values()];
     const first = cordonsPool ? byZone.flatMap((inZone) => inZone.slice(0, SURGE_PER_ZONE)) : [];
     return {
       nodes,

@@ -1,6 +1,6 @@
 /** Calculates the requests that reach each workload while nothing has failed, from users and along calls. */
 
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { compileMatchLabels } from "../../kube/api/selectors.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
@@ -39,7 +39,9 @@ const CALL_DEPTH_MAX = 1_000;
 
 /** By workload. `factorOf` multiplies the users' rate of a Service, given as `namespace/name`. */
 export function requestRates(model: Model, factorOf: (service: string) => number): Map<string, RequestRate> {
-  const instances = groupedBy(clustersOf(model).flatMap(instancesIn), ({ workload }) => subjectOf(workload));
+  const instances = Map.groupBy(clustersOf(model).flatMap(instancesIn), ({ workload }) =>
+    subjectOf(workload),
+  );
   let arrived = new Map<Instance, number>();
   const send = (to: ServiceName, from: string | undefined, cluster: ClusterModel, rate: number): void => {
     for (const { workloads, fraction } of destinationsOf(model, to, from)) {
@@ -63,7 +65,7 @@ export function requestRates(model: Model, factorOf: (service: string) => number
     }
   }
   const { calls = [], dns } = model.discovery ?? {};
-  const callsFrom = groupedBy(calls, ({ from }) => from);
+  const callsFrom = Map.groupBy(calls, ({ from }) => from);
   for (let depth = 0; arrived.size > 0 && depth < CALL_DEPTH_MAX; depth++) {
     const callers = arrived;
     arrived = new Map();

@@ -2,7 +2,7 @@
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { QueuePreemptions, QueueRow } from "../../base/metrics/queues.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy, meanOf } from "../../base/units/lists.js";
+import { meanOf } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { whyWaiting } from "../../policies/kueue/explain.js";
 import type { Kueue, Preemption } from "../../policies/kueue/kueue.js";
@@ -90,7 +90,7 @@ export class QueueResults {
 
   get warnings(): string[] {
     const deactivations = Array.from(
-      groupedBy(this.#deactivated, ({ reason }) => reason),
+      Map.groupBy(this.#deactivated, ({ reason }) => reason),
       ([reason, all]) => `Kueue deactivated ${namesOf(all.map(({ workload }) => workload))}: ${reason}`,
     );
     return [...this.#inadmissible(), ...deactivations];
@@ -99,7 +99,7 @@ export class QueueResults {
   /** Names the Workloads that no release of quota could help. */
   #inadmissible(): string[] {
     const waiting = [...this.#unfinished.keys()].filter(({ admission }) => admission === undefined);
-    const alike = groupedBy(
+    const alike = Map.groupBy(
       waiting,
       ({ namespace, queueName, demand }) => `${namespace}/${queueName}/${demand.shape}`,
     );
@@ -114,7 +114,7 @@ export class QueueResults {
   metrics(): Measurement[] {
     if (this.#all.length === 0) return [];
     const { waitingAtEnd, preemptions } = this.#totals(this.#all);
-    const byQueue = groupedBy(this.#all, ({ queue }) => queue && `queue/${queue.node.name}`);
+    const byQueue = Map.groupBy(this.#all, ({ queue }) => queue && `queue/${queue.node.name}`);
     const { waitSubjects = [] } = this.#core.model.metrics;
     return [
       ...this.#meanWait("cluster", this.#all),
@@ -132,7 +132,7 @@ export class QueueResults {
 
   queueRows(): QueueRow[] {
     const { warmUpUs, horizonUs } = this.#core.model;
-    const byQueue = groupedBy(this.#all, ({ queue }) => queue);
+    const byQueue = Map.groupBy(this.#all, ({ queue }) => queue);
     return [...this.#meters].flatMap(([queue, { pairs }]) => {
       this.#measure(queue, horizonUs);
       const { node, spec } = queue;
@@ -209,7 +209,7 @@ export class QueueResults {
 
 function countPreemptions(histories: readonly History[]): QueuePreemptions[] {
   const all = histories.flatMap(({ preemptions }) => preemptions);
-  const alike = groupedBy(all, ({ reason, by }) => `${reason} ${by}`);
+  const alike = Map.groupBy(all, ({ reason, by }) => `${reason} ${by}`);
   return [...alike.values()].flatMap((same) =>
     same.slice(0, 1).map((one) => ({ ...one, count: same.length })),
   );

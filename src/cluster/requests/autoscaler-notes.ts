@@ -2,7 +2,6 @@
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { AutoscalerState, HorizontalController } from "../autoscaling/horizontal.js";
 
@@ -50,7 +49,7 @@ export class AutoscalerNotes {
         (row.effect === "overload" || OVERLOADS.has(row.kind)),
     );
     const notes = new Map<CauseRow, Note>();
-    for (const group of groupedBy(overloads, ({ object, kind }) => `${kind}\n${object}`).values()) {
+    for (const group of Map.groupBy(overloads, ({ object, kind }) => `${kind}\n${object}`).values()) {
       const scaled = this.#controller.scaled.find(({ target }) => target.workload === group[0]?.object);
       if (scaled === undefined) continue;
       const note = this.#noteOn(scaled, group);

@@ -6,7 +6,7 @@
  * because it ignores how pods of several sizes pack, and the rules between pods.
  */
 import type { Bottleneck, CapacityFit } from "../../base/metrics/remaining-capacity.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { untoleratedTaints } from "../../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
@@ -36,7 +36,7 @@ export interface FreeNode extends Pick<TopologyNode, "name" | "labels" | "taints
 }
 
 export function capacityFit(demands: readonly WorkloadDemand[], nodes: readonly FreeNode[]): CapacityFit {
-  const alike = groupedBy(demands, ({ spec, peers = [], clusters }) =>
+  const alike = Map.groupBy(demands, ({ spec, peers = [], clusters }) =>
     JSON.stringify(
       [spec, ...peers].map((one) => [
         clusters,

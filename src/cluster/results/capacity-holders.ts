@@ -4,7 +4,6 @@ import type { ConditionFacts } from "../../base/metrics/conditions.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { CapacityHolder } from "../../base/metrics/state-facts.js";
 import { parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import type { TopologyNode } from "../../topology/topology.js";
@@ -72,7 +71,7 @@ export class CapacityHolders {
     const sumOf = (pods: readonly PodRecord[]): number => pods.reduce((sum, one) => sum + requestOf(one), 0);
     const isAtEnd = atUs === this.#model.horizonUs;
     const nodes = this.#nodesOf(pod).filter(({ id }) => !isAtEnd || this.#store.node(id).ready === "True");
-    const byNode = groupedBy(
+    const byNode = Map.groupBy(
       this.#store.pods.filter(({ boundUs, endedUs }) => boundUs <= atUs && (endedUs < 0 || endedUs > atUs)),
       ({ node }) => node,
     );
@@ -84,7 +83,7 @@ export class CapacityHolders {
     const others = nodes.flatMap(({ id }) => byNode.get(id) ?? []);
     const total = sumOf(others);
     const owners = Array.from(
-      groupedBy(others, (one) => this.#ownerOf(one)),
+      Map.groupBy(others, (one) => this.#ownerOf(one)),
       ([of, pods]) => ({
         holder: { of, resource, fraction: sumOf(pods) / total },
         jobs: new Set(pods.map(({ workload }) => workload)).size,

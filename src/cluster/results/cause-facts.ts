@@ -8,7 +8,6 @@ import { isSlowPath } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { isOfClusterRole } from "../../base/metrics/conditions.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { selectsOnePod } from "../../kube/rules/service-clients.js";
 import { isScalable, podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -276,7 +275,7 @@ type PodFinder = (workloads: readonly string[], atUs: Micros) => PodRecord[];
 function podFinder(pods: readonly PodRecord[]): PodFinder {
   let records: ReadonlyMap<string, readonly PodRecord[]> | undefined;
   return (workloads, atUs) => {
-    records ??= groupedBy(pods, ({ workload }) => workload);
+    records ??= Map.groupBy(pods, ({ workload }) => workload);
     return workloads
       .flatMap((workload) => records?.get(workload) ?? [])
       .filter(

@@ -6,7 +6,6 @@
  * as their nodes.
  */
 import type { Bottleneck } from "../../base/metrics/remaining-capacity.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Model } from "../model/model.js";
@@ -33,7 +32,7 @@ export function sharesOf(
 ): { readonly pods: readonly PodRecord[]; readonly clusters?: readonly number[] }[] {
   if (model.clusters === undefined) return [{ pods }];
   if (countIn(leftClusters, pods) === 0) {
-    return [...groupedBy(pods, ({ cluster = 0 }) => cluster)].flatMap(([cluster, own]) =>
+    return [...Map.groupBy(pods, ({ cluster = 0 }) => cluster)].flatMap(([cluster, own]) =>
       affectedClusters.includes(cluster) ? { pods: own, clusters: [cluster] } : [],
     );
   }

@@ -2,7 +2,6 @@
 
 import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
 import { NO_REASONS, pendingReasonSet, pendingReasonText } from "../../base/metrics/pending-reasons.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { Model } from "../model/model.js";
@@ -74,7 +73,7 @@ export function latePodRows(
     const untilUs = pod.boundUs >= 0 ? pod.boundUs : pod.endedUs;
     return untilUs - fromUs > REPORT_MIN_US && untilUs > warmUpUs ? { pod, reasons, fromUs, untilUs } : [];
   });
-  const groups = groupedBy(
+  const groups = Map.groupBy(
     waits,
     ({ pod, reasons }) => `${pod.workload}\n${pendingReasonSet(reasons.filters)}`,
   );

@@ -1,7 +1,6 @@
 /** The conditions that concern user requests. They are derived from the request counts. */
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
 import { failedFraction, type SuccessHistory } from "../requests/success-history.js";
@@ -85,7 +84,7 @@ export function earlyStopRows(
 ): ConditionRow[] {
   const early = causes.filter(({ kind }) => kind === "exitedEarly");
   return Array.from(
-    groupedBy(early, ({ object }) => object),
+    Map.groupBy(early, ({ object }) => object),
     ([of, rows]): ConditionRow => ({
       of,
       condition: "stoppedEarly",

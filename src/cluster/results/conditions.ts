@@ -8,7 +8,6 @@ import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions
 import { isQuorumOutage } from "../../base/metrics/conditions.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { waitOfCondition } from "../../base/metrics/wait-reasons.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { LEADERLESS_MIN_US } from "../../etcd/leaderless.js";
 import type { Model } from "../model/model.js";
@@ -339,7 +338,7 @@ export class Conditions {
   #unprobedRows(): ConditionRow[] {
     const [model, store] = [this.#model, this.#store];
     if (model.rollouts.length === 0) return [];
-    const podsOf = groupedBy(store.pods, ({ workload }) => workload);
+    const podsOf = Map.groupBy(store.pods, ({ workload }) => workload);
     return unprobedRows(model, store, podsOf);
   }
 

@@ -1,6 +1,5 @@
 /** Lists where pods ran. The summary of a run, which has no table of pods, keeps these lists. */
 import type { DataPod, FailureRow, WorkloadPods } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { claimNameOf, podVolumesOf } from "../../policies/framework/volumes.js";
 import { instancesOf } from "../applications/rules/model.js";
 import type { Cluster } from "../cluster.js";
@@ -30,7 +29,7 @@ export function workloadPodsOf(
   clusters: readonly Cluster[],
   rows: readonly FailureRow[],
 ): WorkloadPods[] {
-  const losses = groupedBy(
+  const losses = Map.groupBy(
     rows.filter(({ capacity }) => capacity?.lostPods),
     ({ workload }) => workload,
   );
@@ -47,7 +46,7 @@ export function workloadPodsOf(
     })),
   );
   return Array.from(
-    groupedBy(pods, ({ workload }) => workload),
+    Map.groupBy(pods, ({ workload }) => workload),
     ([of, own]) => {
       const atUs = losses.get(of)?.[0]?.atUs ?? 0;
       const before = own.filter(

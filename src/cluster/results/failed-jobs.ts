@@ -1,6 +1,5 @@
 /** Reports the Jobs that failed during the run. */
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../model/model.js";
 import { cronJobsByJob } from "../model/workload.js";
 import type { JobRecord } from "../store/records.js";
@@ -14,7 +13,7 @@ export function failedJobRows(
   const failed = store.jobs.flatMap((job) => (job.failure === undefined ? [] : { job, ...job.failure }));
   if (failed.length === 0) return [];
   const owners = cronJobsByJob(cronJobs);
-  const disrupted = groupedBy(
+  const disrupted = Map.groupBy(
     store.pods.filter(({ owner, disruptionReason }) => owner.kind === "Job" && disruptionReason !== ""),
     ({ owner }) => (owner.kind === "Job" ? owner.id : -1),
   );
@@ -25,7 +24,7 @@ export function failedJobRows(
       atUs,
     }))
     .sort((a, b) => a.atUs - b.atUs);
-  return [...groupedBy(described, ({ of, cause }) => `${of} ${cause}`).values()].flatMap(
+  return [...Map.groupBy(described, ({ of, cause }) => `${of} ${cause}`).values()].flatMap(
     ([first, ...others]): ConditionRow[] => {
       if (first === undefined) return [];
       const { of, cause, atUs } = first;

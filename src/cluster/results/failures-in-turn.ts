@@ -13,7 +13,6 @@
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
 import type { PartOfFailure } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Suspect } from "../attribution/counterfactuals.js";
 import type { RunBlame } from "../attribution/run-blame.js";
@@ -30,7 +29,7 @@ export function withRtosByFailure(
   servicesOf: (workload: string) => readonly string[],
 ): readonly Measurement[] {
   const { suspects } = blame.context;
-  const byName = groupedBy(suspects, nameOf);
+  const byName = Map.groupBy(suspects, nameOf);
   if (byName.size < 2 || suspects.length > OCCURRENCES_MAX) return metrics;
   return metrics.map((metric) => {
     if (metric.metric !== "rto" || (metric.value === 0 && !metric.censored)) return metric;

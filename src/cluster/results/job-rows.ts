@@ -1,6 +1,5 @@
 /** Builds the rows of jobs.csv. */
 import type { JobAttempt, JobRow } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import type { Model } from "../model/model.js";
@@ -39,7 +38,7 @@ function attemptOf({ topology }: Model, period: Period, parallelism: number, unt
   const lengthUs = Math.min(endUs, untilUs) - startUs;
   const presence = ({ boundUs, endedUs }: PodRecord): number =>
     lengthUs === 0 ? 1 : ((endedUs < 0 ? untilUs : endedUs) - boundUs) / lengthUs;
-  const nodes = [...groupedBy(period.pods, ({ node }) => node)].sort(([a], [b]) => a - b);
+  const nodes = [...Map.groupBy(period.pods, ({ node }) => node)].sort(([a], [b]) => a - b);
   const pods = nodes.map(([, own]) =>
     Number(own.reduce((sum, pod) => sum + presence(pod), 0).toPrecision(3)),
   );

@@ -5,7 +5,7 @@
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
-import { groupedBy, meanOf } from "../../base/units/lists.js";
+import { meanOf } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { DURATION_ANNOTATION } from "../../kube/api/well-known.js";
 import { managedBy } from "../../kube/rules/workload-kinds.js";
@@ -160,7 +160,7 @@ function sortedGroups(
   jobs: readonly JobOutcome[],
   nameOf: (job: JobOutcome) => string | undefined,
 ): (readonly [name: string, jobs: JobOutcome[]])[] {
-  return [...groupedBy(jobs, nameOf)]
+  return [...Map.groupBy(jobs, nameOf)]
     .flatMap(([name, own]) => (name === undefined ? [] : [[name, own] as const]))
     .sort(([a], [b]) => (a < b ? -1 : 1));
 }

@@ -7,7 +7,6 @@
  */
 
 import type { Domain, NodeRule, PlacementCause } from "../../base/metrics/cause-facts.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import type { PodSpec } from "../../kube/api/pods.js";
@@ -45,7 +44,7 @@ export class Placements {
   constructor(model: Model) {
     const down = new Set(model.downNodes);
     this.#model = model;
-    this.#objects = groupedBy(model.objects, ({ kind }) => kind);
+    this.#objects = Map.groupBy(model.objects, ({ kind }) => kind);
     this.#nodes = model.topology.nodes.filter(({ id, replaces }) => !down.has(id) && replaces === undefined);
   }
 

@@ -3,7 +3,6 @@ import type { Eviction } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { PodProblem } from "../../base/metrics/state-facts.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { faultText } from "../../kube/api/pod-faults.js";
 import { isActive } from "../controllers/pods.js";
@@ -153,7 +152,7 @@ export class PodProblems {
       return { pod, problem, of: this.#owners.get(pod.workload) ?? pod.workload };
     });
     return [
-      ...groupedBy(unready, ({ of, problem }) => [of, problem.kind, problem.detail].join("\n")).values(),
+      ...Map.groupBy(unready, ({ of, problem }) => [of, problem.kind, problem.detail].join("\n")).values(),
     ].flatMap(([first, ...others]): ConditionRow[] => {
       if (first === undefined) return [];
       const { of, problem } = first;

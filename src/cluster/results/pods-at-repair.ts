@@ -2,7 +2,6 @@
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { isActive } from "../controllers/pods.js";
 import { nodesOf } from "../failures/failure-targets.js";
@@ -23,7 +22,7 @@ export function podsAtRepair(
   const waiting = [...store.livePods].filter(
     (pod) => isActive(pod) && (isRejected(pod) || (lost.has(pod.node) && pod.owner.kind === "ReplicaSet")),
   );
-  const groups = groupedBy(waiting, ({ workload, cluster, node }) => [workload, cluster, node < 0].join());
+  const groups = Map.groupBy(waiting, ({ workload, cluster, node }) => [workload, cluster, node < 0].join());
   return Array.from(groups.values(), (pods) => {
     const cluster = clusters?.[pods[0]?.cluster ?? 0]?.name;
     return {

@@ -1,7 +1,6 @@
 /** Reports the preempted pods and the workloads that preempted them. */
 import type { Eviction } from "../../base/metrics/cause-facts.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -13,8 +12,8 @@ export function preemptionRows(
 ): ConditionRow[] {
   const preempted = pods.filter(({ disruptionReason }) => disruptionReason === "PreemptionByScheduler");
   if (preempted.length === 0) return [];
-  const onNodes = groupedBy(pods, ({ node }) => node);
-  return [...groupedBy(preempted, ({ workload }) => workload)].map(([of, victims]): ConditionRow => {
+  const onNodes = Map.groupBy(pods, ({ node }) => node);
+  return [...Map.groupBy(preempted, ({ workload }) => workload)].map(([of, victims]): ConditionRow => {
     const times = victims.map(preemptedUs).sort((a, b) => a - b);
     const preemptors = new Set(
       victims.flatMap((pod) => preemptorOf(pod, onNodes.get(pod.node) ?? [])?.workload ?? []),

@@ -19,7 +19,6 @@
  */
 
 import type { CentreLoss, InjectedFailure, StageName } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { shortLived } from "../../base/units/short-lived.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
@@ -134,7 +133,7 @@ export class RecoveryTracker {
 
   /** The pods of a lost cluster need no successors once the other clusters have as many as the load needs. */
   #awaitTakeover(open: Occurrence, now: Micros): void {
-    const podsOf = groupedBy([...this.#store.livePods].filter(isActive), ({ workload }) => workload);
+    const podsOf = Map.groupBy([...this.#store.livePods].filter(isActive), ({ workload }) => workload);
     for (const [workload, loss] of open.workloads) {
       const hasReplicas = loss.owner.kind === "ReplicaSet" || loss.owner.kind === "StatefulSet";
       if (!hasReplicas || !open.lostClusters.some((cluster) => loss.clusters.has(cluster))) continue;

@@ -13,7 +13,6 @@ import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { podSelection } from "../../base/name-pattern.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { amountOf, podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
@@ -125,7 +124,7 @@ export class RemainingCapacities {
     const carriers = new Set(
       [...new Set(affected)].flatMap((name) => [name, ...peersOf(name).map(({ workload }) => workload)]),
     );
-    const carried = [...groupedBy(replicas, ({ workload }) => workload)]
+    const carried = [...Map.groupBy(replicas, ({ workload }) => workload)]
       .filter(([workload]) => carriers.has(workload))
       .map(([workload, pods]) => ({ workload, pods, peers: peersOf(workload) }));
     if (carried.length === 0) return;
@@ -223,7 +222,7 @@ export class RemainingCapacities {
     );
     if (!live.some(isRejected)) return;
     const omitted = [...loss.stopped, ...last.withoutNodes].filter((one) => !needed.has(one));
-    const podsOf = groupedBy(live, ({ workload }) => workload);
+    const podsOf = Map.groupBy(live, ({ workload }) => workload);
     const loadOf = new Map(loss.load.map((one) => [one.workload, one]));
     const sizeOf = (pods: readonly PodRecord[]) => ({ ...this.#totalOf(pods), pods: pods.length });
     const loads = [...carriers]
@@ -251,7 +250,7 @@ export class RemainingCapacities {
     const demands = load.flatMap((one) =>
       sharesOf(this.#model, one, loss).flatMap(({ pods, ...where }) =>
         Array.from(
-          groupedBy(pods, ({ template }) => template.spec),
+          Map.groupBy(pods, ({ template }) => template.spec),
           ([spec, alike]): WorkloadDemand => {
             const peers = [
               ...one.peers.map(({ template }) => template.spec),

@@ -5,7 +5,7 @@
 import { max, min, rollup } from "d3-array";
 import { present } from "../../base/assert.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import type { TopologyNode } from "../../topology/topology.js";
 import { isActive } from "../controllers/pods.js";
 import type { Model } from "../model/model.js";
@@ -23,7 +23,7 @@ export function skewMetrics(model: Model, store: ClusterStore): Measurement[] {
   const replicas = [...store.livePods].filter(
     (pod) => isActive(pod) && ["ReplicaSet", "StatefulSet"].includes(pod.owner.kind),
   );
-  const byWorkload = groupedBy(replicas, ({ workload }) => workload);
+  const byWorkload = Map.groupBy(replicas, ({ workload }) => workload);
   const placements = new Placements(model);
   const workloads = sortTexts([...byWorkload.keys()]).flatMap((of) => {
     const pods = present(byWorkload.get(of), "a workload has pods");
@@ -33,7 +33,7 @@ export function skewMetrics(model: Model, store: ClusterStore): Measurement[] {
   });
   const existing = model.topology.nodes.filter(({ id }) => store.nodes[id]?.exists);
   return DOMAINS.flatMap(([metric, domainOf]) => {
-    const domains = [...groupedBy(existing, domainOf)];
+    const domains = [...Map.groupBy(existing, domainOf)];
     const skews = workloads.map(({ of, nodes, accepts }) => {
       const counts = rollup(nodes, ({ length }) => length, domainOf);
       const hasEmpty = domains.some(([domain, own]) => !counts.has(domain) && own.some(accepts));

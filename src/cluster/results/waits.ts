@@ -2,7 +2,7 @@
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
 import { WAIT_BUCKETS_S, type WaitHistogram } from "../../base/metrics/waits.js";
-import { countBelow, groupedBy } from "../../base/units/lists.js";
+import { countBelow } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Job } from "../../kube/api/workloads.js";
 import { ownerSubjectOf } from "../../kube/rules/workload-kinds.js";
@@ -31,13 +31,13 @@ export function waitsBySubject<One extends Wait>(model: Model, waits: readonly O
   if (waitSubjects === undefined || waits.length === 0) return new Map();
   const jobs = new Set(waits.map(({ job }) => job?.manifest));
   const queues = clusterQueuesOf(model, jobs);
-  const byPriority = groupedBy(waits, ({ source }) => source.template.spec.priority ?? 0);
+  const byPriority = Map.groupBy(waits, ({ source }) => source.template.spec.priority ?? 0);
   const groups = new Map([
-    ...groupedBy(waits, ({ source, job }) =>
+    ...Map.groupBy(waits, ({ source, job }) =>
       job === undefined || job.arrival !== undefined ? source.workload : ownerSubjectOf(job.manifest),
     ),
     ...Array.from(byPriority, ([priority, own]) => [`priority/${priority}`, own] as const),
-    ...groupedBy(waits, ({ job }) => queues.get(job?.manifest)),
+    ...Map.groupBy(waits, ({ job }) => queues.get(job?.manifest)),
   ]);
   return new Map(
     waitSubjects.map((of) => [of, groups.get(of) ?? []] as const).filter(([, own]) => own.length > 0),

@@ -8,7 +8,6 @@
  */
 
 import { IndexedMap } from "../../base/units/indexed-map.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import { TAINT_OUT_OF_SERVICE } from "../../kube/api/well-known.js";
@@ -258,7 +257,7 @@ export class AttachDetachController implements Controller {
     const { observer, model, store } = this.#core;
     const { claim, node } = volume;
     const isHeld = activePods.some((pod) => pod.node === node) && store.node(node).ready === "True";
-    const waiting = groupedBy(
+    const waiting = Map.groupBy(
       isHeld ? activePods.filter((pod) => pod.node !== node && pod.phase === "Pending") : [],
       ({ workload }) => workload,
     );

@@ -2,7 +2,6 @@
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Application } from "../applications/application.js";
 import { combinedMetrics } from "../applications/instances.js";
@@ -20,7 +19,7 @@ export function volumeLosses(
   const pods = store.pods.filter(
     (pod) => workloads.has(pod.workload) && pod.readyUs >= 0 && decidesLoss(pod, applicationOf(pod)),
   );
-  return [...groupedBy(pods, (pod) => applicationOf(pod)?.model.name ?? pod.workload)].flatMap(
+  return [...Map.groupBy(pods, (pod) => applicationOf(pod)?.model.name ?? pod.workload)].flatMap(
     ([of, own]) => {
       const stores = new Set(own.flatMap((pod) => volumes.volumesOf(pod)).map((one) => one.store));
       const copies = model.data?.find((one) => one.of === of);
@@ -62,7 +61,7 @@ export function withVolumeLosses<Value extends MetricValue>(
   metrics: readonly Value[],
   losses: readonly Value[],
 ): Value[] {
-  const groups = groupedBy([...metrics, ...losses], ({ metric, of }) => `${metric} ${of}`);
+  const groups = Map.groupBy([...metrics, ...losses], ({ metric, of }) => `${metric} ${of}`);
   const isWorse = (a: Value, b: Value): boolean => !b.censored && (a.censored === true || a.value > b.value);
   return Array.from(groups.values(), (values) =>
     values.reduce((own, other) => (isWorse(other, own) ? other : own)),

@@ -1,5 +1,4 @@
 /** Finds one incident in a cluster's events, which also hold whatever happened before it, beside it and after it. */
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -154,7 +153,10 @@ function affectedNodes(
   pods: readonly PodHistory[],
   gaps: ReportingGaps,
 ): AffectedNode[] {
-  const [changesOf, podsOf] = [groupedBy(changes, ({ node }) => node), groupedBy(pods, ({ node }) => node)];
+  const [changesOf, podsOf] = [
+    Map.groupBy(changes, ({ node }) => node),
+    Map.groupBy(pods, ({ node }) => node),
+  ];
   const hasOwnEvents = changes.some(({ change }) => change === "notReady" || change === "cordoned");
   const nodes = [...new Set([...changesOf.keys(), ...podsOf.keys()])].flatMap((name) => {
     if (name === undefined) return [];

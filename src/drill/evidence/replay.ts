@@ -1,6 +1,5 @@
 /** Chooses what to simulate for an incident that a cluster's events show. */
 import type { FailureTarget } from "../../base/failures/targets.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { countText } from "../../base/words.js";
 import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.js";
@@ -68,7 +67,7 @@ function drainActors(
     steps,
   });
   const cordonsUs = [0, ...nodes.map(({ out }) => exactUs(out) ?? 0)];
-  const commands = groupedBy(
+  const commands = Map.groupBy(
     nodes,
     ({ out }) => cordonsUs.find((us) => Math.abs((exactUs(out) ?? 0) - us) <= gapUs) ?? 0,
   );

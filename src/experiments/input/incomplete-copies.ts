@@ -8,7 +8,6 @@
  * For example, kubeadm's ConfigMap says that every kubelet uses the API server of one node. A copy lacks that text, and its
  * kubelets would use any API server.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { Problems } from "../../kube/read/problems.js";
 import { reducedModel } from "../../kube/read/reduce/reduce-model.js";
@@ -68,8 +67,8 @@ export function comparableModel(opened: OpenedScenario): unknown {
   return reducedModel(
     model && {
       ...model,
-      objects: Object.fromEntries(groupedBy(model.objects, subjectOf)),
-      applications: Object.fromEntries(groupedBy(applications, ({ name }) => name)),
+      objects: Object.fromEntries(Map.groupBy(model.objects, subjectOf)),
+      applications: Object.fromEntries(Map.groupBy(applications, ({ name }) => name)),
     },
   );
 }

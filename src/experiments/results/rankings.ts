@@ -7,7 +7,7 @@ import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
 import { isOneCluster, parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { labelsOf, type StudyPlan, valueIndicesOf } from "../execution/study-plan.js";
 import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../statistics/clearly-better.js";
 import {
@@ -61,7 +61,7 @@ export function policyRankings(
  */
 function skewRankings(policies: readonly string[], summary: readonly SummaryRow[]): Ranking[] {
   const rows = summary.filter((row) => isSkew(row) && parseSubject(row.of).kind !== "cluster");
-  const differing = [...groupedBy(rows, ({ metric, of }) => `${wholeRunMetric(metric)} ${of}`).values()]
+  const differing = [...Map.groupBy(rows, ({ metric, of }) => `${wholeRunMetric(metric)} ${of}`).values()]
     .flatMap((own) => {
       const { metric, of } = present(own[0], "a group has a row");
       const name = rankedMetric({ metric: wholeRunMetric(metric), of }, own);
@@ -175,7 +175,7 @@ function waitMetrics(
     summary.flatMap((row) => (row.metric === "fullCapacity" && row.untilRepair ? row.of : [])),
   );
   const total = (own: readonly SummaryRow[]): number => own.reduce((sum, { mean }) => sum + (mean ?? 0), 0);
-  return [...groupedBy(workloads.length > 0 ? workloads : rows, ({ of }) => of).values()]
+  return [...Map.groupBy(workloads.length > 0 ? workloads : rows, ({ of }) => of).values()]
     .filter((own) => !own.some(({ of }) => placeholders.includes(of) || untilRepair.has(of)))
     .filter((own) => own.length === policies.length && own.some(isWaiting))
     .sort((a, b) => total(b) - total(a))
@@ -209,7 +209,7 @@ function suitableMetrics(summary: readonly SummaryRow[], waits: readonly MetricR
 /** Of the workloads with traffic that lost pods and got them back in every run, finds the one in which the policies differ most. */
 function capacityMetric(summary: readonly SummaryRow[]): MetricRef | undefined {
   const rowsOf = (metric: string) =>
-    groupedBy(
+    Map.groupBy(
       summary.filter((row) => row.metric === metric),
       ({ of }) => of,
     );
@@ -257,7 +257,7 @@ export function studyContests(plan: StudyPlan, { rows }: StudySummary): Contest[
 /** Returns a function that names a combination of a variant and a policy. No two combinations get the same name. */
 export function variantNamer(plan: StudyPlan): (row: Pick<VariantRow, "variant" | "policy">) => string {
   const labels = labelsOf(plan);
-  const changed = groupedBy(
+  const changed = Map.groupBy(
     plan.axes.flatMap(({ values }) => values.slice(1)),
     (label) => label,
   );
@@ -306,7 +306,7 @@ export function etcdContests({ study, summary }: EtcdExperimentResult): Contest[
   return contests.map((contest): Contest => {
     if (study.rankBy === undefined) return contest;
     const rankedAs = ({ name }: Candidate): string => etcdRankedName(study, names.indexOf(name));
-    const candidates = [...groupedBy(contest.candidates, rankedAs)].map(([name, variants]) => ({
+    const candidates = [...Map.groupBy(contest.candidates, rankedAs)].map(([name, variants]) => ({
       name,
       runs: worstCandidate(contest.metric, variants)?.runs ?? [],
     }));
@@ -333,7 +333,7 @@ export function etcdRival(
   const ofWinner = variants.filter(({ ranked }) => ranked === ranking.rows[0]?.name);
   const winnerCosts = new Map(ofWinner.map(({ circumstance, cost }) => [circumstance, cost]));
   const better = variants.filter(({ circumstance, cost }) => cost < (winnerCosts.get(circumstance) ?? cost));
-  const [rival] = [...groupedBy(better, ({ ranked }) => ranked)]
+  const [rival] = [...Map.groupBy(better, ({ ranked }) => ranked)]
     .map(([name, wins]) => ({ name, wins: wins.length, circumstances: ofWinner.length }))
     .sort((a, b) => b.wins - a.wins);
   return rival !== undefined && rival.wins > rival.circumstances / 2 ? rival : undefined;

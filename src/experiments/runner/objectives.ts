@@ -19,7 +19,6 @@ import { worseFirst } from "../../base/metrics/run-values.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { isWaitOfGroup } from "../../base/metrics/waits.js";
 import { boundedBy } from "../../base/objective-subjects.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import { isRtoOfService, type Objective } from "../../scenario/objectives.js";
 import { rowsByFailure } from "../statistics/failure-runs.js";
@@ -387,7 +386,7 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
   const verdict = verdictOfSample(objective, row, finishedRuns);
   if (!verdict.met || objective.runsFraction === 1) return verdict;
   const inStates = (row.chosenRuns ?? []).filter(({ state }) => state?.isOwnRun);
-  const byState = Array.from(groupedBy(inStates, ({ state }) => stateKey(state)).values(), (runs) => {
+  const byState = Array.from(Map.groupBy(inStates, ({ state }) => stateKey(state)).values(), (runs) => {
     const sample = summaryRow(row.policy, row, new Map(runs.map((run) => [run.replication, run])));
     const inState = verdictOfSample(objective, sample, runs.length);
     return { ...inState, sampled: { runs: inState.runs, missedRuns: inState.missedRuns } };

@@ -5,7 +5,6 @@
 
 import { failureNameOf, NORMAL_OPERATION } from "../../base/failures/occurrence-names.js";
 import { type InjectedFailure, isOfStep, type Replication } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import { type SummaryRow, summaryRow } from "./summary.js";
@@ -45,7 +44,7 @@ export function runsByFailure<Run extends Pick<Replication, "replication" | "fai
   separateFailures: readonly string[] = [],
 ): FailureRuns<Run>[] {
   if (separateFailures.length > 1) {
-    const groups = groupedBy(runs, ({ replication }) => failureOfRun(replication, separateFailures));
+    const groups = Map.groupBy(runs, ({ replication }) => failureOfRun(replication, separateFailures));
     return failureTurnsOf(separateFailures).flatMap((failure) => {
       const own = groups.get(failure);
       return own === undefined ? [] : [{ failure, runs: own }];
@@ -74,7 +73,9 @@ function namesIn(
 
 /** Returns the row's statistics over the runs of each failure that has a value. The row must have kept its `runs`. */
 export function rowsByFailure(row: SummaryRow, separateFailures: readonly string[]): Map<string, SummaryRow> {
-  const groups = groupedBy(row.runs ?? [], ({ replication }) => failureOfRun(replication, separateFailures));
+  const groups = Map.groupBy(row.runs ?? [], ({ replication }) =>
+    failureOfRun(replication, separateFailures),
+  );
   return new Map(
     separateFailures.flatMap((failure) => {
       const values = groups.get(failure)?.map(({ replication, ...value }) => [replication, value] as const);

@@ -4,7 +4,6 @@
  */
 import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Criterion } from "./choice.js";
 import { isClearlyLower, testedDifference } from "./clearly-better.js";
 import { hasExactValue, NEGLIGIBLE } from "./ranking.js";
@@ -153,7 +152,7 @@ export function pendingRisk(rows: readonly WorkRow[], chosen: readonly string[])
 function allocationsOf(rows: readonly WorkRow[]): WorkRow[][] {
   const isResized = rowsOf(rows, "nodeScalings").some(({ mean }) => mean !== 0);
   const metric = rowsOf(rows, EARLIER_ALLOCATION).length > 0 ? EARLIER_ALLOCATION : "utilisation";
-  return isResized ? [] : [...groupedBy(rowsOf(rows, metric), ({ of }) => of).values()];
+  return isResized ? [] : [...Map.groupBy(rowsOf(rows, metric), ({ of }) => of).values()];
 }
 
 /** The lowest mean comes first. */

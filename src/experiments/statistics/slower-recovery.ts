@@ -6,7 +6,6 @@
  * the second with the second, and so on. A failure that no variant survives then hides no other.
  */
 import type { MetricValue } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "./clearly-better.js";
 
 export interface Recovery {
@@ -34,7 +33,7 @@ export function recoveriesOf(name: string, rounds: Iterable<Round>): Recoveries 
   const rtos = new Map<string, MetricValue[]>();
   for (const round of rounds) {
     const values = round.flatMap(({ metrics }) => metrics.filter(({ metric }) => metric === "rto"));
-    for (const [of, own] of groupedBy(values.sort(slowerFirst), (one) => one.of)) {
+    for (const [of, own] of Map.groupBy(values.sort(slowerFirst), (one) => one.of)) {
       const worst = rtos.get(of) ?? [];
       for (const [rank, rto] of own.entries())
         if (slowerFirst(rto, worst[rank] ?? rto) <= 0) worst[rank] = rto;
@@ -49,7 +48,7 @@ export function roundsOf<Run extends { readonly replication: number }>(
   runs: readonly Run[],
   turns = 1,
 ): Run[][] {
-  return [...groupedBy(runs, ({ replication }) => Math.floor(replication / (turns || 1))).values()];
+  return [...Map.groupBy(runs, ({ replication }) => Math.floor(replication / (turns || 1))).values()];
 }
 
 /** Returns undefined if the runs had no failure or no traffic. */

@@ -2,7 +2,6 @@
  * Decides whether one policy is less safe than another. Each Service or store is compared by itself, so that one which
  * is always slow hides no other. Only its worst failure counts, because it does not matter which centre that is.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "./clearly-better.js";
 
 /** The smallest difference that counts for each measure, the most serious measure first. */
@@ -41,7 +40,7 @@ export function harmsAbove(
   rival: readonly Harm[],
   resolutions = HARM_RESOLUTIONS,
 ): Harm[] {
-  const rivals = groupedBy(rival, harmKey);
+  const rivals = Map.groupBy(rival, harmKey);
   const measures = Object.keys(resolutions);
   return own
     .filter((one) =>

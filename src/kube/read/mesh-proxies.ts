@@ -3,7 +3,6 @@
  * template that has the proxy already keeps it. In both cases, `meshProxy` says how the proxy starts and stops.
  * Dapr's sidecar is added here too, so that every command sees the same pods.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { parseCompactDuration, SECOND } from "../../base/units/time.js";
 import type { Container, Probe } from "../api/containers.js";
 import {
@@ -106,7 +105,7 @@ export function newlyInjected(
     return spec && meshIn(spec);
   };
   const changed = after.filter((object, index) => object !== before[index] && !meshOf(before[index]));
-  return [...groupedBy(changed, meshOf)].flatMap(([mesh, own]) => (mesh ? [[mesh, own]] : []));
+  return [...Map.groupBy(changed, meshOf)].flatMap(([mesh, own]) => (mesh ? [[mesh, own]] : []));
 }
 
 /** Whether the mesh of a cluster injects native sidecars, or undefined if the objects do not show that. */

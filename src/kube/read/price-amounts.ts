@@ -4,7 +4,6 @@
  * the amounts then decides: those that look hourly are read so, with a warning. The others are converted if the hint is
  * in a unit column, and are otherwise refused, because a wrong period makes every cost wrong by a factor such as 730.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import type { CsvRow } from "./csv.js";
 import { decimalMarkOf, parseAmount } from "./csv-numbers.js";
@@ -89,7 +88,7 @@ function likelyPeriods(
   decimalMark: string | undefined,
 ): Map<ParsedCell, LikelyPeriod> {
   const result = new Map<ParsedCell, LikelyPeriod>();
-  for (const group of groupedBy(cells, ({ hint }) => `${hint?.kind} ${hint?.hours}`).values()) {
+  for (const group of Map.groupBy(cells, ({ hint }) => `${hint?.kind} ${hint?.hours}`).values()) {
     const hint = group[0]?.hint;
     if (hint === undefined) continue;
     const amounts = group.map((cell) => {

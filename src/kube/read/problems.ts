@@ -7,7 +7,6 @@ import type { Assumption } from "../../base/assumption.js";
 import type { Omission, Problem, ProblemFacts } from "../../base/problem.js";
 import { unmodelledAmong } from "../../base/problem.js";
 import { type UnmodelledRecord, unmodelledRecord } from "../../base/released-problems.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { qualifiesEveryVerdict } from "../../base/warnings.js";
 import { isEncryptedValue, SOPS_ADVICE } from "./sops.js";
 
@@ -169,7 +168,7 @@ export function formatProblem(problem: ProblemFacts): string {
 
 /** Keeps the first of the problems that the user would see as the same line. */
 export function distinctProblems(problems: readonly Problem[]): Problem[] {
-  return [...groupedBy(problems, formatProblem).values()].flatMap((group) => group.slice(0, 1));
+  return [...Map.groupBy(problems, formatProblem).values()].flatMap((group) => group.slice(0, 1));
 }
 
 const SHOWN_LENGTH_MAX = 60;

@@ -5,7 +5,6 @@
  */
 import type { Problem } from "../../base/problem.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { isMapping, textAt } from "../../base/units/plain-data.js";
 import type { Problems } from "./problems.js";
 import type { YamlDocument } from "./yaml-document.js";
@@ -30,7 +29,7 @@ export function withReleaseNamespaces(
   problems: Problems,
 ): readonly YamlDocument[] {
   if (!HELM_OUTPUT.test(text)) return documents;
-  const releases = groupedBy(documents, releaseOf);
+  const releases = Map.groupBy(documents, releaseOf);
   const hasOneRelease = [...releases.keys()].filter((release) => release !== "").length <= 1;
   const changed = new Map<YamlDocument, YamlDocument>();
   for (const members of hasOneRelease ? [documents] : releases.values()) {

@@ -1,5 +1,4 @@
 /** Warns about a claim that several pods need although only one node can use it. */
-import { groupedBy } from "../../base/units/lists.js";
 import type { KubernetesObject } from "../api/objects.js";
 import { isScalable } from "../rules/workload-kinds.js";
 import type { Field } from "./field.js";
@@ -20,7 +19,7 @@ export function warnOfSharedClaims(all: readonly { object: KubernetesObject; fie
         }),
       ),
     );
-  const byClaim = groupedBy(uses, ({ claim }) => claim);
+  const byClaim = Map.groupBy(uses, ({ claim }) => claim);
   for (const { object, field } of all) {
     // A bound claim comes from a running cluster, or names a volume whose kind of storage decides.
     if (object.kind !== "PersistentVolumeClaim" || object.spec.volumeName !== undefined) continue;

@@ -3,7 +3,6 @@
  * json). It also renders the snapshot as manifests for a scenario.
  */
 
-import { groupedBy } from "../../base/units/lists.js";
 import { mappingAt } from "../../base/units/plain-data.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 import { LABEL_NODE_POOL } from "../api/karpenter.js";
@@ -158,7 +157,7 @@ export function reducedSnapshot(given: Snapshot, { owned = false } = {}): Manife
     const raw = snapshot.raw[index];
     return raw !== undefined && isKept(object) ? [{ object, raw }] : [];
   });
-  return [...groupedBy(kept, ({ object }) => object.kind)].map(([kind, group]) => ({
+  return [...Map.groupBy(kept, ({ object }) => object.kind)].map(([kind, group]) => ({
     name: fileNameOf(kind),
     manifests: group.map(({ object, raw }) => cleaned(object, raw, owned, state)),
   }));

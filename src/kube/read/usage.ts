@@ -3,7 +3,6 @@
  * `kubectl top pods`, PodMetrics objects, a response of the Prometheus query API, or a Grafana panel's CSV export
  * with one column per pod.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { parseQuantity } from "../../base/units/quantity.js";
 import { withoutFence } from "../../base/units/text.js";
 import { Field } from "./field.js";
@@ -52,7 +51,7 @@ export function readUsage(content: string, file: string, problems: Problems): Po
       file,
       "expected the use of pods from kubectl top pods, PodMetrics, Prometheus or Grafana, found none",
     );
-  const byPod = groupedBy(all, ({ namespace, pod, resource }) => `${namespace}/${pod}/${resource}`);
+  const byPod = Map.groupBy(all, ({ namespace, pod, resource }) => `${namespace}/${pod}/${resource}`);
   return [...byPod.values()].flatMap((ofPod) =>
     ofPod
       .slice(0, 1)
@@ -62,7 +61,7 @@ export function readUsage(content: string, file: string, problems: Problems): Po
 
 /** cAdvisor reports a pod both as a whole and by container, so the two must not be added. */
 function totalOf(ofPod: readonly Measurements[]): Pick<PodUsage, "amount" | "samples" | "times"> {
-  const containers = groupedBy(ofPod, ({ container }) => container);
+  const containers = Map.groupBy(ofPod, ({ container }) => container);
   const whole = byTime(containers.get("") ?? []);
   containers.delete("");
   const totals = new Map<number, number>();

@@ -1,5 +1,4 @@
 /** Finds the VirtualService and the DestinationRules by which Istio's proxies route the requests for a Service. */
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import {
   type DestinationRule,
@@ -54,18 +53,18 @@ export class IstioRoutes {
     const services = objects.filter((object) => object.kind === "Service");
     const virtualServices = objects.filter((object) => object.kind === "VirtualService");
     const byHost = (hostsOf: (object: VirtualService) => readonly string[]) =>
-      groupedBy(
+      Map.groupBy(
         virtualServices.flatMap((object) => [...new Set(hostsOf(object))].map((host) => ({ host, object }))),
         ({ host }) => host,
       );
     this.#services = new Map(services.map((service) => [hostOf(service), service]));
-    this.#destinationRules = groupedBy(
+    this.#destinationRules = Map.groupBy(
       objects.filter((object) => object.kind === "DestinationRule"),
       ({ host }) => host,
     );
     this.#ofProxies = byHost(({ meshHosts }) => meshHosts);
     this.#ofGateways = byHost(gatewayDestinations);
-    this.#otherNames = groupedBy(objects.filter(isMeshObject).flatMap(otherNamesIn), ({ host }) => host);
+    this.#otherNames = Map.groupBy(objects.filter(isMeshObject).flatMap(otherNamesIn), ({ host }) => host);
   }
 
   /** With `viaGateway`, a Service that the proxies of pods have no rules for gets those of the gateways. */

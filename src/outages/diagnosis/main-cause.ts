@@ -1,6 +1,5 @@
 /** Selects and groups the rows of causes.csv by the requests that they failed. */
 import { type CauseRow, failedIn } from "../../base/metrics/causes.js";
-import { groupedBy } from "../../base/units/lists.js";
 
 /** Returns the largest row of the kind, object, cluster and effect that failed the most requests. */
 export function mainCause<Row extends CauseRow>(rows: readonly Row[]): Row | undefined {
@@ -16,7 +15,7 @@ export function largestFirst<Row extends CauseRow>(
   rows: readonly Row[],
   keyOf: (row: Row) => unknown,
 ): Row[][] {
-  return [...groupedBy(rows, keyOf).values()]
+  return [...Map.groupBy(rows, keyOf).values()]
     .map((group) => ({ group, failed: failedIn(group) }))
     .sort((a, b) => b.failed - a.failed)
     .map(({ group }) => group);

@@ -1,7 +1,6 @@
 /** Finds the conditions of a run by their subject and period. */
 import { ownerOf } from "../../base/metrics/bad-states.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { databaseChain } from "./diagnose.js";
 import type { Root } from "./types.js";
 
@@ -12,7 +11,7 @@ export class RunConditions {
   readonly #ofNodes: readonly ConditionRow[];
 
   constructor(rows: readonly ConditionRow[]) {
-    this.#byOwner = groupedBy(rows, ownerOf);
+    this.#byOwner = Map.groupBy(rows, ownerOf);
     this.#ofNodes = rows.filter(
       ({ condition, facts }) => condition === "noNewNode" || facts?.provider || facts?.blockedBy,
     );

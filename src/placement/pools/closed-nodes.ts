@@ -12,7 +12,7 @@
 
 import { deviation, greatest, least, max, min } from "d3-array";
 import { present } from "../../base/assert.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { type RandomStream, RandomStreams } from "../../engine/random.js";
 import type { NamedLoss } from "../../outages/survivals.js";
 import { afterLoss } from "../after-loss.js";
@@ -102,7 +102,7 @@ function tenantsOf(unplaced: PlacementCluster, { rivals, pending }: LossRules): 
   );
   const separated = [...new Set(mustRun.map(workloadKeyOf))].filter((key) => rivals.has(key));
   const tenants = Array.from(
-    groupedBy(separated, (key) => rivals.get(key)?.join()).values(),
+    Map.groupBy(separated, (key) => rivals.get(key)?.join()).values(),
     (workloads) => ({
       workloads: new Set(workloads),
       rivals: new Set(workloads.flatMap((key) => rivals.get(key) ?? [])),
@@ -167,7 +167,7 @@ function estimatedShortfall(attempts: readonly OpenSlots[], rules: LossRules): L
 }
 
 function byWorkload(attempts: readonly OpenSlots[]): OpenSlots[][] {
-  return [...groupedBy(attempts, ({ pod }) => workloadKeyOf(pod)).values()];
+  return [...Map.groupBy(attempts, ({ pod }) => workloadKeyOf(pod)).values()];
 }
 
 function rivalsFirst({ workloads, rivals }: CheckedTenant, index: number, random: RandomStream): Sorting {
@@ -236,7 +236,7 @@ function openSlotsIn(state: ScheduledState, tenant: CheckedTenant, { pending }: 
 }
 
 function replicasOf({ workloads }: CheckedTenant, pods: Iterable<PlacedPod>): PlacedPod[][] {
-  return [...groupedBy(pods, workloadKeyOf)].flatMap(([key, replicas]) =>
+  return [...Map.groupBy(pods, workloadKeyOf)].flatMap(([key, replicas]) =>
     workloads.has(key) ? [replicas] : [],
   );
 }

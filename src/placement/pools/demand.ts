@@ -3,7 +3,6 @@
  * Neither depends on the node counts. Every figure errs on the side of fitting, so that a lower bound can be built
  * from them.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { formatQuantity, fromMilli, fromWhole } from "../../base/units/quantity.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { Pod } from "../../kube/api/pods.js";
@@ -77,7 +76,7 @@ export function demandOf(
   const pending = [...cluster.pods].filter(
     (pod) => pod.node === undefined && !pod.info.terminating && !rules.mayStayPending(pod),
   );
-  const daemons = groupedBy(pending, ({ object }) =>
+  const daemons = Map.groupBy(pending, ({ object }) =>
     isDaemonPod(object) && object.requestedNode === undefined ? targetNodeOf(object.spec) : undefined,
   );
   const { devices } = cluster.cache;
@@ -105,7 +104,7 @@ export function demandOf(
   });
   const needed = daemons.get(undefined) ?? [];
   const isDrainable = drainable([...nodes.values()]);
-  const byClass = groupedBy(
+  const byClass = Map.groupBy(
     needed,
     (pod) => `${pod.info.shape.id} ${rules.isReplaced(pod)} ${rules.isReplacedInDrain(pod)}`,
   );

@@ -1,6 +1,5 @@
 /** Decides whether the drains of a planned cluster end. A PodDisruptionBudget holds a drain until replacements run. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
@@ -29,9 +28,12 @@ export function drainSets(placed: PlacementCluster, count: number, lost: readonl
     .sort((a, b) => b.cpu - a.cpu || b.pods - a.pods);
   // If the loss leaves no node, it must still be checked.
   if (alive.length === 0) return [[]];
-  const sets = [...groupedBy(alive, ({ metadata }) => metadata.labels[LABEL_ZONE]).values()].flatMap(
+  const sets = [...Map.groupBy(alive, ({ metadata }) => metadata.labels[LABEL_ZONE]).values()].flatMap(
     (zone) => {
-      const pools = groupedBy(zone.filter(isWorker), ({ metadata }) => metadata.labels[LABEL_POOL]).values();
+      const pools = Map.groupBy(
+        zone.filter(isWorker),
+        ({ metadata }) => metadata.labels[LABEL_POOL],
+      ).values();
       return [zone, ...pools].map((nodes) => nodes.slice(0, count).map(({ metadata }) => metadata.name));
     },
   );
@@ -43,7 +45,7 @@ export function drainSets(placed: PlacementCluster, count: number, lost: readonl
  * replace a pool share its label, and only the largest of them is drained.
  */
 export function drainable(nodes: readonly Node[]): boolean[] {
-  const pools = groupedBy(nodes, poolOf);
+  const pools = Map.groupBy(nodes, poolOf);
   return nodes.map((node) => isWorker(node) && pools.get(poolOf(node))?.length === 1);
 }
 

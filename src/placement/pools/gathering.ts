@@ -5,7 +5,7 @@
  * placements. If today's placements all keep a rule, the planned ones must all keep it. If today's differ from each
  * other, the planned ones may be worse by as much as chance explains, so that a plan buys no nodes for luck.
  */
-import { groupedBy, meanOf } from "../../base/units/lists.js";
+import { meanOf } from "../../base/units/lists.js";
 import type { KnownOutage, NamedLoss } from "../../outages/survivals.js";
 import type { PodLayout } from "../sampling/placer.js";
 import type { ReplicaRule } from "./replica-rules.js";
@@ -44,7 +44,7 @@ export function exposuresOf(
   losses: readonly NamedLoss[],
   samples: readonly LayoutSample[],
 ): RuleExposure[] {
-  return [...groupedBy(losses, ({ scope }) => scope)].flatMap(([scope, own]) => {
+  return [...Map.groupBy(losses, ({ scope }) => scope)].flatMap(([scope, own]) => {
     const lossOf = new Map(own.flatMap(({ name, nodes }) => nodes.map((node) => [node, name])));
     return rules.flatMap((rule) => {
       const exposure = (
@@ -69,7 +69,7 @@ function riskOf(rule: ReplicaRule, layout: PodLayout, lossOf: ReadonlyMap<string
   const own = layout.filter(
     ({ workload, pod }) => workloads.includes(workload) && (pods?.includes(pod) ?? true),
   );
-  const domains = [...groupedBy(own, ({ node }) => lossOf.get(node))];
+  const domains = [...Map.groupBy(own, ({ node }) => lossOf.get(node))];
   const taking = (most: number): string[] =>
     domains.flatMap(([loss, inside]) => (inside.length > most ? (loss ?? []) : []));
   if (own.length < needed) return { severity: size + 1, fatal: [] };
@@ -83,7 +83,7 @@ export function gatheringOf(
   today: readonly RuleExposure[],
   planned: readonly RuleExposure[],
 ): Gathering | undefined {
-  const byRule = groupedBy(today, ({ rule }) => rule);
+  const byRule = Map.groupBy(today, ({ rule }) => rule);
   for (const { rule, scope, isDrained, samples } of planned) {
     const before = byRule
       .get(rule)

@@ -1,5 +1,4 @@
 /** After a loss, the pods that are hardest to replace are the largest of each pool, while their largest nodes are drained. */
-import { groupedBy } from "../../base/units/lists.js";
 import type { NamedLoss } from "../../outages/survivals.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
 import { asCreated, fateOnFailedNode, type ObjectLookup } from "../displacement.js";
@@ -52,7 +51,7 @@ export function* hardCases(
     const lost = largestFirst(replacedOn(placed, loss.nodes, objectAt)).filter(
       (pod) => !pending.mayStayPending(pod.key, pod.object) && !alwaysFits?.(pod, loss),
     );
-    const byPool = groupedBy(lost, ({ node = "" }) => pools.get(node));
+    const byPool = Map.groupBy(lost, ({ node = "" }) => pools.get(node));
     for (const largest of [...byPool.values()].flatMap((pods) => choose(pods))) {
       const { id } = largest.info.shape;
       const alike = lost.filter(({ info }) => info.shape.id === id);

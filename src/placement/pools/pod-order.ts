@@ -1,5 +1,5 @@
 /** The order of the manifests is an accident, so a plan gives the pods orders of its own. */
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
@@ -9,7 +9,7 @@ import { schedulePending } from "../schedule.js";
 
 /** Sorts the pods by their controllers. Those of one controller keep the order of their creation. */
 export function withoutFileOrder(objects: readonly KubernetesObject[]): KubernetesObject[] {
-  const byController = groupedBy(
+  const byController = Map.groupBy(
     objects.filter(({ kind }) => kind === "Pod"),
     (pod) => controllerKeyOf(pod.metadata) ?? keyOf(pod),
   );
@@ -19,7 +19,7 @@ export function withoutFileOrder(objects: readonly KubernetesObject[]): Kubernet
 
 /** The pods of DaemonSets come first, as on a node that joins a cluster. */
 export function inPlanOrder(pods: readonly PlacedPod[], sorting: Sorting): PlacedPod[] {
-  const byKind = groupedBy(pods, ({ object }) => isDaemonPod(object));
+  const byKind = Map.groupBy(pods, ({ object }) => isDaemonPod(object));
   return [...(byKind.get(true) ?? []), ...sorting(byKind.get(false) ?? [])];
 }
 

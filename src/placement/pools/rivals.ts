@@ -1,5 +1,4 @@
 /** Finds the workloads that close nodes to each other, or to their own pods, by a required anti-affinity. */
-import { groupedBy } from "../../base/units/lists.js";
 import { LABEL_HOSTNAME } from "../../kube/api/well-known.js";
 import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.js";
 import { hasReason, isLackOfResources, type Rejection } from "../../policies/framework/decision.js";
@@ -20,7 +19,7 @@ export function rivalsIn(unplaced: PlacementCluster): RivalWorkloads {
   const pods = [...unplaced.pods].filter(({ object }) => !isDaemonPod(object));
   const rivals = new Map<string, string[]>();
   if (pods.every(({ info }) => info.shape.requiredAntiAffinity.length === 0)) return rivals;
-  const workloads = [...groupedBy(pods, workloadKeyOf)].flatMap(([key, replicas]) =>
+  const workloads = [...Map.groupBy(pods, workloadKeyOf)].flatMap(([key, replicas]) =>
     replicas.slice(0, 1).map(({ info }) => ({
       key,
       shape: info.shape,

@@ -9,7 +9,7 @@
 
 import { deviation, greatest, least, mean, range } from "d3-array";
 import { present } from "../../base/assert.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { type RandomStream, RandomStreams, shuffled } from "../../engine/random.js";
 import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.js";
 import { afterLoss } from "../after-loss.js";
@@ -129,7 +129,7 @@ export function leftWithoutSlots(
 /** Any resource can be the one that runs out, so the overall size of a pod does not tell which is hardest to place. */
 function largestInEachResource(pods: readonly PlacedPod[]): PlacedPod[] {
   const requests = pods.flatMap((pod) => pod.info.shape.requests.map((one) => ({ ...one, pod })));
-  const byResource = [...groupedBy(requests, ({ resource }) => resource).values()];
+  const byResource = [...Map.groupBy(requests, ({ resource }) => resource).values()];
   const largest = byResource.flatMap((own) => greatest(own, ({ amount }) => amount)?.pod ?? []);
   return [...new Set([...pods.slice(0, 1), ...largest])];
 }
@@ -140,7 +140,7 @@ function largestInEachResource(pods: readonly PlacedPod[]): PlacedPod[] {
  */
 function casesOf(placed: PlacementCluster, rules: LossRules): NodesCase[] {
   const cases: NodesCase[] = [];
-  for (const [one] of groupedBy(
+  for (const [one] of Map.groupBy(
     [...hardCases(placed, rules, largestInEachResource)],
     ({ kind }) => kind,
   ).values()) {

@@ -1,5 +1,4 @@
 /** Carries the limits on attached volumes over to planned nodes, whose names no CSINode of a snapshot has. */
-import { groupedBy } from "../../base/units/lists.js";
 import { newMetadata } from "../../kube/api/metadata.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -22,7 +21,7 @@ export function withVolumeLimits(
 export function strictestDrivers(objects: readonly KubernetesObject[]): CSINode["drivers"] {
   const all = objects.flatMap((object) => (object.kind === "CSINode" ? object.drivers : []));
   const limitOf = ({ volumesMax = Number.MAX_VALUE }: CSINode["drivers"][number]): number => volumesMax;
-  return [...groupedBy(all, ({ name }) => name).values()].map((same) =>
+  return [...Map.groupBy(all, ({ name }) => name).values()].map((same) =>
     same.reduce((a, b) => (limitOf(b) < limitOf(a) ? b : a)),
   );
 }

@@ -1,6 +1,5 @@
 /** Lets the scenario's descheduler correct a placement, as it would in the time between two events. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { BoundPod, ClusterView } from "../../cluster/isolation/rules/descheduler/cluster-view.js";
 import { deschedule } from "../../cluster/isolation/rules/descheduler/deschedule.js";
 import { controllerKeyOf, controllerOf } from "../../kube/rules/snapshot/controllers.js";
@@ -34,7 +33,7 @@ export function settleDescheduler(rehearsal: Rehearsal): void {
 
 function viewOf({ cluster, started: { objects } }: Rehearsal): ClusterView {
   const budgets = new Budgets(objects);
-  const siblings = groupedBy([...cluster.pods], ({ object }) => controllerKeyOf(object.metadata));
+  const siblings = Map.groupBy([...cluster.pods], ({ object }) => controllerKeyOf(object.metadata));
   const podView = ({ object, info }: PlacedPod, node: number): BoundPod => {
     const { metadata, spec } = object;
     const own = siblings.get(controllerKeyOf(metadata)) ?? [];

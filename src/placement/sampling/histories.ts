@@ -4,7 +4,6 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { keepsQuorumWithout } from "../../cluster/network/rules/locations.js";
 import { shuffled } from "../../engine/random.js";
 import type { Pod } from "../../kube/api/pods.js";
@@ -151,7 +150,7 @@ function loseOneOf(rehearsal: Rehearsal, places: readonly (readonly string[])[])
   const [names = []] = shuffled(places, random);
   const nodes = names.map((name) => present(cluster.node(name), "a lost node exists"));
   const lost = shuffled(rehearsal.replicasOn(names), random);
-  const byFate = groupedBy(lost, (one) => fateOnFailedNode(rehearsal.podOf(one), () => undefined));
+  const byFate = Map.groupBy(lost, (one) => fateOnFailedNode(rehearsal.podOf(one), () => undefined));
   rehearsal.failOver(lost);
   for (const node of nodes) new Displacement(cluster).markUnreachable(node);
   rehearsal.replace(byFate.get("replaced") ?? []);
@@ -162,7 +161,7 @@ function loseOneOf(rehearsal: Rehearsal, places: readonly (readonly string[])[])
 /** Returns the nodes of each centre whose loss leaves a control plane that evicts its pods. */
 function centresThatEvict({ started: { model }, cluster }: Rehearsal): string[][] {
   const nodes = model.topology.nodes.filter(({ name }) => cluster.node(name));
-  const centres = [...groupedBy(nodes, ({ centre }) => centre)];
+  const centres = [...Map.groupBy(nodes, ({ centre }) => centre)];
   return centres.flatMap(([centre, own]) =>
     centres.length > 1 && keepsQuorumWithout(model, [centre]) ? [own.map(({ name }) => name)] : [],
   );

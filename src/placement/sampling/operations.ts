@@ -7,7 +7,7 @@
 import { range } from "d3-array";
 import { present } from "../../base/assert.js";
 import type { Operation } from "../../base/operations.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import { rollingLimits } from "../../cluster/controllers/deployment-sizes.js";
 import { RandomStreams } from "../../engine/random.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -107,10 +107,10 @@ function drainOperation(
   { cluster, workload, pods }: PlacedWorkload,
   drains: RehearsedDrains,
 ): RehearsedOperation {
-  const byNode = groupedBy(runningOf(pods, cluster), (pod) => cluster.pod(podKey(pod)).node ?? "");
+  const byNode = Map.groupBy(runningOf(pods, cluster), (pod) => cluster.pod(podKey(pod)).node ?? "");
   const held = [...byNode].filter(([node, onNode]) => onNode.some((pod) => drains.holds(node, pod)));
   // Nodes of one pool and zone that hold as many of the pods stand for each other.
-  const alike = groupedBy(held, ([node, onNode]) => {
+  const alike = Map.groupBy(held, ([node, onNode]) => {
     const { labels } = present(cluster.node(node), "a pod's node exists").metadata;
     return [labels[LABEL_ZONE], labels[LABEL_POOL], onNode.length].join();
   });
@@ -143,7 +143,7 @@ class RehearsedDrains {
     // If every budget lets all its pods on the node go at once, the drain waits for no replacement.
     const isAtOnce =
       budgets.every(({ length }) => length <= 1) &&
-      [...groupedBy(budgets.flat(), (budget) => budget)].every(
+      [...Map.groupBy(budgets.flat(), (budget) => budget)].every(
         ([{ status }, pods]) => pods.length <= status.disruptionsAllowed,
       );
     const staying = isAtOnce ? [] : drainOf(this.#cluster, this.#objects, [node]).cluster.podsOn(node);

@@ -1,6 +1,5 @@
 /** Replaces the pods of a workload in the order of its update strategy, while no time passes. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import { shuffled } from "../../engine/random.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { podKey } from "../cluster.js";
@@ -42,7 +41,7 @@ export function deletionOrder(
   { cluster, random }: Pick<Rehearsal, "cluster" | "random">,
   pods: readonly Pod[],
 ): Pod[] {
-  const byNode = groupedBy(shuffled(pods, random), (pod) => cluster.pod(podKey(pod)).node);
+  const byNode = Map.groupBy(shuffled(pods, random), (pod) => cluster.pod(podKey(pod)).node);
   const ranked = [...byNode.values()].flatMap((own) => own.map((pod, rank) => ({ pod, rank })));
   return ranked.sort((a, b) => b.rank - a.rank).map(({ pod }) => pod);
 }

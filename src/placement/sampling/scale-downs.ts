@@ -8,7 +8,6 @@
 
 import { range } from "d3-array";
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { shuffled } from "../../engine/random.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { podKey } from "../cluster.js";
@@ -44,7 +43,7 @@ export function scaleDown(rehearsal: Rehearsal, index: number): void {
 /** In a single step, the ReplicaSet ranks the pods only once, so it empties the nodes that have the most. */
 function orderInOneStep({ cluster, random }: Rehearsal, pods: readonly Pod[]): Pod[] {
   const nodeOf = (pod: Pod): string | undefined => cluster.pod(podKey(pod)).node;
-  const byNode = groupedBy(pods, nodeOf);
+  const byNode = Map.groupBy(pods, nodeOf);
   const sharingCount = (pod: Pod): number => byNode.get(nodeOf(pod))?.length ?? 0;
   return shuffled(pods, random).sort((a, b) => sharingCount(b) - sharingCount(a));
 }

@@ -1,7 +1,7 @@
 /** Finds the losses after which a placement has no node for some replacements, because its free capacity is fragmented. */
 import { max, sum } from "d3-array";
 import { present } from "../../base/assert.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import { nodeNamesOf } from "../../cluster/failures/failure-targets.js";
 import type { Model } from "../../cluster/model/model.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
@@ -65,7 +65,7 @@ export function shortagesOf(
   const shortages = shortagesAfterEviction(rehearsal, countsPods, drains, isWanted, counted);
   if (!counted.hasStatefulSets || rehearsal.updatedDaemonSets !== undefined) return shortages;
   const all = [...shortages, ...racesOfStatefulSets(rehearsal, drains, isWanted, counted)];
-  const byLoss = groupedBy(all, ({ topologyKey, node }) => `${topologyKey} ${node}`);
+  const byLoss = Map.groupBy(all, ({ topologyKey, node }) => `${topologyKey} ${node}`);
   return [...byLoss.values()].flatMap(([first, second]) => {
     if (first === undefined || second === undefined) return first ?? [];
     const race = mergedRace(first.race, second.race);
@@ -91,14 +91,14 @@ function shortagesAfterEviction(
     membersWithoutQuorum(nodes, rehearsal, counted.quorums).filter((workload) => keysOf.has(workload));
   return TOPOLOGY_KEYS.flatMap((topologyKey) => {
     const domainOf = (node = ""): string | undefined => cluster.node(node)?.metadata.labels[topologyKey];
-    const gathered = groupedBy(
+    const gathered = Map.groupBy(
       [...keysOf].flatMap(([workload, keys]) => {
         const [domain, ...others] = new Set(keys.map((key) => domainOf(cluster.pod(key).node)));
         return others.length === 0 ? { workload, keys, domain } : [];
       }),
       ({ domain }) => domain,
     );
-    const domains = groupedBy(
+    const domains = Map.groupBy(
       cluster.nodes.map(({ metadata }) => metadata.name),
       domainOf,
     );
@@ -169,7 +169,7 @@ function racesOfStatefulSets(
   };
   return TOPOLOGY_KEYS.flatMap((topologyKey) => {
     const domainOf = (node = ""): string | undefined => cluster.node(node)?.metadata.labels[topologyKey];
-    const domains = groupedBy(
+    const domains = Map.groupBy(
       cluster.nodes.map(({ metadata }) => metadata.name),
       domainOf,
     );
@@ -260,7 +260,7 @@ export class LossProofs {
   /** Whether the pods differ in size, and counting leaves the loss of a zone open. */
   get dependsOnOrder(): boolean {
     const { nodes, pods } = this.#cluster;
-    const zones = groupedBy(nodes, ({ metadata }) => metadata.labels[LABEL_ZONE]);
+    const zones = Map.groupBy(nodes, ({ metadata }) => metadata.labels[LABEL_ZONE]);
     return (
       differInSize([...pods].filter(({ object }) => !isDaemonPod(object))) &&
       [...zones.values()].some((zone) => !this.survives(zone.map(({ metadata }) => metadata.name)))
@@ -330,7 +330,7 @@ function tightest(
 ): (readonly string[])[] {
   const poolOf = (name = ""): string =>
     JSON.stringify([cluster.node(name)?.metadata.labels[LABEL_POOL], cluster.node(name)?.taints]);
-  const pools = groupedBy(
+  const pools = Map.groupBy(
     losses.length > 0 ? cluster.nodes.map(({ metadata }) => metadata.name) : [],
     poolOf,
   );
@@ -339,7 +339,7 @@ function tightest(
     const pods = emptied
       .flatMap((node) => cluster.podsOn(node))
       .filter(({ key }) => started.replicas.has(key));
-    const byPool = groupedBy(pods, ({ node }) => poolOf(node));
+    const byPool = Map.groupBy(pods, ({ node }) => poolOf(node));
     return {
       nodes,
       missing: sum(byPool, ([pool, own]) => missingSlots(cluster, own, pools.get(pool) ?? [], emptied)),
@@ -358,7 +358,7 @@ function missingSlots(
   pool: readonly string[],
   lost: readonly string[],
 ): number {
-  const requests = groupedBy(
+  const requests = Map.groupBy(
     pods.flatMap(({ info }) => info.shape.requests),
     ({ resource }) => resource,
   );

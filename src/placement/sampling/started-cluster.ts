@@ -2,7 +2,7 @@
 
 import { assert, present } from "../../base/assert.js";
 import type { ScaleDown } from "../../base/metrics/cluster-state.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import type { Application } from "../../cluster/applications/application.js";
 import { ROLES } from "../../cluster/applications/rules/model.js";
 import { majorityOf } from "../../cluster/applications/rules/quorum.js";
@@ -142,7 +142,7 @@ function workloadsOf(
     model.objects.flatMap((one) => (one.kind === "Pod" && one.spec.nodeName ? podKey(one) : [])),
   );
   const budgets = new Budgets(objects);
-  const byWorkload = groupedBy(records, ({ workload }) => workload);
+  const byWorkload = Map.groupBy(records, ({ workload }) => workload);
   return sortTexts([...byWorkload.keys()]).map((name) => {
     const own = (byWorkload.get(name) ?? []).toSorted((a, b) => a.ordinal - b.ordinal);
     const { owner, services, readyUs } = present(own[0], "a group is not empty");

@@ -1,5 +1,4 @@
 /** Groups ResourceSlices into the pools of devices that a node can use (GatherPools in the structured allocator). */
-import { groupedBy } from "../../base/units/lists.js";
 import { type Device, isPerNode, type NodeSelection, type ResourceSlice } from "../../kube/api/devices.js";
 import type { ResourceList } from "../../kube/api/metadata.js";
 import { compileNodeSelectorTerms, type NodePredicate } from "../framework/node-selector.js";
@@ -43,8 +42,8 @@ export class DevicePools {
 
   constructor(slices: readonly ResourceSlice[]) {
     const sorted = slices.toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
-    this.#byNodeName = groupedBy(sorted, ({ nodeName }) => nodeName);
-    this.#byPool = groupedBy(
+    this.#byNodeName = Map.groupBy(sorted, ({ nodeName }) => nodeName);
+    this.#byPool = Map.groupBy(
       sorted.filter((slice) => !isPerNode(slice)),
       poolIdOf,
     );
@@ -59,7 +58,7 @@ export class DevicePools {
         ...(this.#byNodeName.get(node.name) ?? []),
         ...others.map((slice) => (isPerNode(slice) ? sliceForNode(slice, node.name) : slice)),
       ];
-      pools = Array.from(groupedBy(slices, poolIdOf), ([id, own]) =>
+      pools = Array.from(Map.groupBy(slices, poolIdOf), ([id, own]) =>
         poolOf(id, own, this.#byPool.get(id) ?? own, node),
       ).sort((a, b) => ((a.driver === b.driver ? a.name < b.name : a.driver < b.driver) ? -1 : 1));
       this.#known.set(node, pools);

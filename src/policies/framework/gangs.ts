@@ -8,7 +8,6 @@
  */
 
 import { podLevelReason } from "../../base/metrics/pending-reasons.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { SchedulerCache } from "./cache.js";
 import type { Decision, Rejection } from "./decision.js";
 import { failureText } from "./failure.js";
@@ -157,7 +156,7 @@ export class Gangs {
       const used = usedNodes
         .filter((node) => cache.nodePosition(node) >= 0)
         .map((node) => domainOf(cache.node(node)));
-      const trials = [...groupedBy(cache.nodeOrder, (node) => domainOf(cache.node(node)))]
+      const trials = [...Map.groupBy(cache.nodeOrder, (node) => domainOf(cache.node(node)))]
         .filter(([domain]) => domain !== undefined && used.every((other) => other === domain))
         .map(([, nodes]) => this.#try(attempt, nodes, false));
       const best = bestTrial(
@@ -250,7 +249,7 @@ function keyOf({ shape }: PodInfo): string {
 function isEnough({ pending, counted }: Attempt, placed: readonly PodInfo[]): boolean {
   const all = [...counted, ...placed];
   const taskOf = ({ shape }: PodInfo) => shape.podGroup?.gang?.task;
-  const byTask = groupedBy(all, (pod) => taskOf(pod)?.name);
+  const byTask = Map.groupBy(all, (pod) => taskOf(pod)?.name);
   return (
     placed.length > 0 &&
     all.length >= (placed[0]?.shape.podGroup?.minMember ?? 1) &&

@@ -13,7 +13,6 @@ import {
   type SchedulerReason,
   untoleratedTaintReason,
 } from "../../base/metrics/pending-reasons.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { untoleratedTaints } from "../../kube/api/tolerations.js";
 import type { SchedulerCache } from "./cache.js";
@@ -48,7 +47,7 @@ export function withObstacles(
   const immediateClass = misplacingClass(cluster, pod, all);
   const keyOf = (one: Obstacle): string =>
     [...one.reasons.map(({ reason }) => reason), ...one.rules, one.isTooLarge].join("\n");
-  const obstacles = [...groupedBy(all, keyOf).values()].flatMap((same) =>
+  const obstacles = [...Map.groupBy(all, keyOf).values()].flatMap((same) =>
     same.slice(-1).map((one) => ({
       ...one,
       nodes: same.length,

@@ -1,7 +1,6 @@
 /** The user's files with a sequence of changes. A change is kept as its proposal, so that an earlier one can be dropped. */
 
 import { assert, present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { isMapping } from "../../base/units/plain-data.js";
 import { listText } from "../../base/words.js";
 import { distinctQuestions, mayWrite, type Question, questionText } from "../safety.js";
@@ -157,7 +156,7 @@ export class ChangeSet {
     const made = this.moves.flatMap((move) => this.changesOf(move).map((change) => ({ move, change })));
     const isPatched = (part: MadeChange): boolean => patched.has({ parts: [part] });
     const byObject = (changes: readonly MadeChange[]): ShownChange[] =>
-      Array.from(groupedBy(changes, ({ change }) => change.of ?? change.topic ?? change).values(), merged);
+      Array.from(Map.groupBy(changes, ({ change }) => change.of ?? change.topic ?? change).values(), merged);
     const byHand = byObject(made.filter((change) => !isPatched(change)));
     return [
       ...byObject(made.filter(isPatched)),

@@ -5,7 +5,6 @@
  *
  * The steps of several changes are printed one after the other, so each says whether it comes before or after the apply.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { valueAt } from "../../base/units/plain-data.js";
 import { listText } from "../../base/words.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
@@ -69,7 +68,7 @@ export function editsPatroniBootstrap(edit: Edit): boolean {
 
 /** It leaves out the scenario and the objects that the edits create. */
 function updatesOf(files: EditedFiles, edits: readonly Edit[]): Update[] {
-  return [...groupedBy(edits, ({ object }) => object)].flatMap(([key, own]) => {
+  return [...Map.groupBy(edits, ({ object }) => object)].flatMap(([key, own]) => {
     const { manifest } = files.manifests().written.get(key) ?? {};
     if (manifest === undefined) return [];
     const [type = "", namespace, name] = key.split("/");

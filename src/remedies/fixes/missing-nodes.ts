@@ -4,7 +4,7 @@
  */
 import { isPending } from "../../base/metrics/bad-states.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { nodesOf } from "../../cluster/failures/failure-targets.js";
 import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.js";
 import { lostCentresOf, requiredCapacity } from "../../cluster/model/requirements.js";
@@ -88,7 +88,7 @@ class Estimate {
   extendPool(): void {
     const pod = this.#podOf(this.#situation.subject);
     if (pod === undefined || this.#survivorsFor(pod).length > 0) return;
-    for (const options of groupedBy(this.#optionsFor(pod), ({ centre }) => centre).values())
+    for (const options of Map.groupBy(this.#optionsFor(pod), ({ centre }) => centre).values())
       this.#add(options);
   }
 

@@ -7,7 +7,6 @@
  * - The first other step after the stores, such as a shift of traffic or the way back, waits for all teams.
  */
 import { parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import { fullReference } from "../../scenario/scalars.js";
@@ -71,7 +70,7 @@ export function inTeams(actor: ActorInput, model: Model): ActorInput[] {
     index <= prepared && !startsAtOnce(storeOf(step) ?? "");
   const shared = steps.filter(isShared);
   const byStore = [
-    ...groupedBy(
+    ...Map.groupBy(
       steps.filter((step, index) => !isShared(step, index)),
       (step) => storeOf(step) ?? "",
     ),

@@ -5,7 +5,6 @@
  * For example, `web` has 1 replica in the west, 4 in the east, and none in a standby. The fix sees the western copy. Its second
  * replica reaches only that one, and its spread reaches all three.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual, mappingAt, valueAt } from "../../base/units/plain-data.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
@@ -19,8 +18,8 @@ export function weakestCopies(documents: readonly YamlDocument[]): YamlDocument[
     const [count = 1] = REPLICA_FIELDS.flatMap((field) => mappingAt(data, "spec")[String(field)] ?? []);
     return count === 0 ? Number.MAX_SAFE_INTEGER : Number(count);
   };
-  return [...groupedBy(documents, ({ data }) => keyOfManifest(mappingAt(data))).values()].flatMap((copies) =>
-    copies.toSorted((a, b) => replicasOf(a) - replicasOf(b)).slice(0, 1),
+  return [...Map.groupBy(documents, ({ data }) => keyOfManifest(mappingAt(data))).values()].flatMap(
+    (copies) => copies.toSorted((a, b) => replicasOf(a) - replicasOf(b)).slice(0, 1),
   );
 }
 

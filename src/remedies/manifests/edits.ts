@@ -5,7 +5,6 @@
 
 import { assert } from "../../base/assert.js";
 import type { Location } from "../../base/check/result.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { isMapping, valueAt, withValue } from "../../base/units/plain-data.js";
 import { groupOf } from "../../kube/read/api-groups.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
@@ -85,8 +84,8 @@ export function applyEdits(documents: readonly YamlDocument[], edits: readonly E
 }
 
 export function editDocuments(documents: readonly YamlDocument[], edits: readonly Edit[]): EditedDocument[] {
-  const byObject = groupedBy(edits, ({ object }) => object);
-  const creations = groupedBy(edits, (edit) => (edit.op === "create" ? edit.beside : undefined));
+  const byObject = Map.groupBy(edits, ({ object }) => object);
+  const creations = Map.groupBy(edits, (edit) => (edit.op === "create" ? edit.beside : undefined));
   const edited = (key: string, start: unknown): unknown => (byObject.get(key) ?? []).reduce(applyEdit, start);
   return documents.map((original) => {
     let { data } = original;
@@ -119,7 +118,7 @@ export class WrittenObjects {
 
   /** Returns what `edits` change, given that the `earlier` edits have been applied. */
   changes(edits: readonly Edit[], earlier: readonly Edit[] = []): ObjectChange[] {
-    return [...groupedBy(edits, ({ object }) => object)].map(([key, own]) => {
+    return [...Map.groupBy(edits, ({ object }) => object)].map(([key, own]) => {
       const done = earlier.filter(({ object }) => object === key);
       const before = done.reduce<unknown>(applyEdit, this.get(key)?.manifest) as Mapping | undefined;
       return { before, after: own.reduce<unknown>(applyEdit, before) as Mapping };

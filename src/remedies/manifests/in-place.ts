@@ -1,5 +1,4 @@
 /** Applies edits to the user's own YAML and JSON files. The caller reads and writes the files. */
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual, textAt, valueAt, withValue } from "../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../base/units/text.js";
 import { spliceJson } from "../../kube/read/json-splice.js";
@@ -53,7 +52,7 @@ export function editInPlace(
   const changed = editDocuments(documents, edits).filter(
     ({ original, data, created }) => data !== original.data || created.length > 0,
   );
-  const results = [...groupedBy(changed, ({ original }) => original.file)].map(([file, own]) => {
+  const results = [...Map.groupBy(changed, ({ original }) => original.file)].map(([file, own]) => {
     if (file === "-")
       return ["standard input cannot be edited: change the chart or the files that produce it"];
     if (exported.has(file))

@@ -1,6 +1,5 @@
 /** Finds the pods of a snapshot that do not serve now, and stay so. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { NOT_READY, type PodFault, UNSCHEDULABLE } from "../../kube/api/pod-faults.js";
 import { isTerminal, type Pod } from "../../kube/api/pods.js";
@@ -32,7 +31,7 @@ export function brokenWorkloads(given: readonly KubernetesObject[]): BrokenWorkl
   const { faults, unscheduled } = presentState(given);
   const down = new Set(given.flatMap((one) => (one.kind === "Node" && !one.ready ? one.metadata.name : [])));
   if (faults.size + unscheduled.size + down.size === 0 && !pods.some(isEvicted)) return [];
-  return [...groupedBy(pods, ownerObjectFinder(given))].flatMap(([owner, own]) => {
+  return [...Map.groupBy(pods, ownerObjectFinder(given))].flatMap(([owner, own]) => {
     const live = own.filter(({ status }) => !isTerminal(status));
     const faulty = own.flatMap((pod) => {
       const fault = faults.get(pod);
@@ -65,7 +64,7 @@ export function outageTest(
   workloads: readonly BrokenWorkload[],
 ): (service: Service) => boolean {
   const reasons = new Map(workloads.flatMap(({ broken }) => broken.map(({ pod, reason }) => [pod, reason])));
-  const pods = groupedBy(
+  const pods = Map.groupBy(
     given.filter((object) => object.kind === "Pod"),
     ({ metadata }) => metadata.namespace,
   );

@@ -1,6 +1,5 @@
 /** Connects a simulated workload with the objects that the user wrote for it, so that a remedy can edit them. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import { valueAt } from "../../base/units/plain-data.js";
 import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
 import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
@@ -75,12 +74,12 @@ export class Manifests {
     this.written = new WrittenObjects(documents);
     this.configuration = configuration ?? new PodConfiguration();
     this.applications = applications;
-    this.#namespaces = groupedBy(objects, ({ metadata }) => metadata.namespace);
+    this.#namespaces = Map.groupBy(objects, ({ metadata }) => metadata.namespace);
     this.#workloads = new Map(objects.filter(isWorkload).map((one) => [subjectOf(one), one]));
     this.#frozen = frozenWorkloads(objects);
     const broken = [...presentState(objects).faults].map(([pod, fault]) => ({ pod, fault }));
     const ownerOf = ownerFinder(broken.length === 0 ? [] : objects);
-    this.#faults = groupedBy(broken, ({ pod }) => ownerOf(pod));
+    this.#faults = Map.groupBy(broken, ({ pod }) => ownerOf(pod));
   }
 
   /** Returns undefined for a bare pod, and for a controller that a snapshot lacks. */

@@ -4,7 +4,6 @@
  * took from a variable or a ConfigMap, so the model is compiled again and compared.
  */
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { isPiped } from "../../experiments/input/files.js";
 import { comparableModel, modelOfCopy } from "../../experiments/input/incomplete-copies.js";
@@ -77,7 +76,7 @@ function editedWorkload(
     ),
   );
   const rendered = new Set([...sources.keys()].flatMap((rendering) => rendering?.documents ?? []));
-  const byFile = groupedBy(
+  const byFile = Map.groupBy(
     files.documents.filter((document) => !rendered.has(document)),
     (document) => document.file,
   );

@@ -1,7 +1,6 @@
 /** Words what a check found in a repository, and how it was rendered. */
 import type { CheckedEnvironment, CheckReview, RenderedSource } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 
 export const ENVIRONMENTS_TITLE = "Environments, and how they were rendered";
@@ -20,12 +19,12 @@ export function environmentTexts({ environments = [] }: CheckReview, max: number
 function environmentText({ name, isProduction, sources, services }: CheckedEnvironment, max: number): string {
   const [own, deployed] = [sources.filter((one) => !one.deployer), sources.filter((one) => one.deployer)];
   const named = sources.length <= max ? sources : own;
-  const counts = [...groupedBy(sources.length <= max ? [] : deployed, ({ deployer }) => deployer?.kind)].map(
-    ([kind, alike]) => {
-      const done = alike.filter(({ isRendered }) => isRendered).length;
-      return `${done === alike.length ? "" : `${done} of `}${counted(alike.length, `${kind} source`)}`;
-    },
-  );
+  const counts = [
+    ...Map.groupBy(sources.length <= max ? [] : deployed, ({ deployer }) => deployer?.kind),
+  ].map(([kind, alike]) => {
+    const done = alike.filter(({ isRendered }) => isRendered).length;
+    return `${done === alike.length ? "" : `${done} of `}${counted(alike.length, `${kind} source`)}`;
+  });
   const parts = [...(named.length === 0 ? [] : [listText(named.map(sourceText), max)]), ...counts];
   return `${name} (${counted(services.length, "Service")}${isProduction ? "" : ", not production"}): ${parts.join("; ")}.`;
 }

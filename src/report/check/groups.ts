@@ -1,7 +1,6 @@
 /** Decides which findings a text shows in full, so that it stays readable with hundreds of Services. */
 
 import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { ruleOf } from "../../check/rules/list.js";
 import { isSerious } from "../../check/status.js";
@@ -48,7 +47,7 @@ function mainGroups(findings: readonly ReviewedFinding[]): FindingGroup[] {
 
 function groupsOf(findings: readonly ReviewedFinding[]): FindingGroup[] {
   return [
-    ...groupedBy(findings, ({ severity, rule, fails }) => `${severity} ${rule} ${fails}`).values(),
+    ...Map.groupBy(findings, ({ severity, rule, fails }) => `${severity} ${rule} ${fails}`).values(),
   ].flatMap(([first, ...similar]): FindingGroup[] => (first === undefined ? [] : [[first, ...similar]]));
 }
 

@@ -7,7 +7,6 @@
 import type { Finding, Location } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { omissionPlace } from "../../base/problem.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { lacksIntent, NO_INTENT } from "./gate.js";
 import { OUTSIDE_TITLE, placedTitle } from "./production.js";
 import { LOST_TITLE, uncheckedParts } from "./unchecked.js";
@@ -90,7 +89,7 @@ function testCases(review: CheckReview, pathOf: (file: string) => string): TestC
       .filter((service) => !involved.has(service))
       .map((classname) => ({ classname, name: "no findings" })),
     // An object can have several reasons, but a test case must be unique.
-    ...[...groupedBy([...gaps, ...harmless], (one) => `${one.type} ${one.subject}`).values()].flatMap(
+    ...[...Map.groupBy([...gaps, ...harmless], (one) => `${one.type} ${one.subject}`).values()].flatMap(
       ([first, ...others]): TestCase[] => {
         if (first === undefined) return [];
         const message = `Not checked: ${[first, ...others].map((omission) => omission.message).join("; ")}`;

@@ -5,7 +5,6 @@ import type { Omission, OmissionType } from "../../base/problem.js";
 import { topicsText } from "../../base/problem.js";
 import { omissionsIn } from "../../base/released-problems.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText, subjectText } from "../../base/words.js";
 
 export const LOST_TITLE = "Checked in the baseline, but not now";
@@ -68,14 +67,14 @@ function onePerSubject(omissions: readonly Omission[]): Omission[] {
 
 /** Groups the omissions by their message, as `Service shop/a and shop/b: MESSAGE.` `max` limits the names in a group. */
 export function uncheckedTexts(omissions: readonly Omission[], max: number): string[] {
-  return [...groupedBy(omissions, ({ message }) => message)].map(
+  return [...Map.groupBy(omissions, ({ message }) => message)].map(
     ([message, group]) => `${subjectsText(group, max)}: ${message}.`,
   );
 }
 
 /** Lists the subjects by kind. If there are more than `max`, the kinds share that number of names equally. */
 function subjectsText(omissions: readonly Omission[], max: number): string {
-  const kinds = [...groupedBy(omissions, ({ kind }) => kind)];
+  const kinds = [...Map.groupBy(omissions, ({ kind }) => kind)];
   const namesMax = omissions.length <= max ? max : Math.max(NAMES_MIN, Math.floor(max / kinds.length));
   const shown = kinds.slice(0, max).map(([kind, ofKind]) => {
     const names = ofKind.map(({ subject }) => (kind === undefined ? subject : objectName(subject)));

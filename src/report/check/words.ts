@@ -26,7 +26,6 @@ import {
 import { percentText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText, subjectText } from "../../base/words.js";
 import { checkStatus, isSerious } from "../../check/status.js";
 import { intentText } from "./gate.js";
@@ -252,7 +251,7 @@ export function fixText({ summary, applicability, obstacle }: Fix): string {
 
 /** The line of the fix already names a single place that is not a value. */
 function placesText({ places = [] }: Fix): string | undefined {
-  const files = groupedBy(places, ({ file }) => file);
+  const files = Map.groupBy(places, ({ file }) => file);
   if (files.size <= 1 && places.every(({ value }) => value === undefined)) return undefined;
   const texts = [...files].map(([file, own]) => {
     const values = [...new Set(own.flatMap(({ value }) => value ?? []))];
@@ -299,7 +298,7 @@ function outcomesText(finding: Finding): string {
     outcome.isAvoidable && !finding.isAvoidable && outcome.trial.kind === "drain"
       ? outcomeText(outcome, finding, " in an unlucky order of drains")
       : outcomeText(outcome, finding, where);
-  const parts = [...groupedBy(finding.otherTrials, (one) => textOf(one)).values()].flatMap((alike) => {
+  const parts = [...Map.groupBy(finding.otherTrials, (one) => textOf(one)).values()].flatMap((alike) => {
     const trials = alike.map(({ trial }) => `a ${TRIAL_NOUNS[trial.kind]}`);
     return alike.slice(0, 1).map((one) => textOf(one, ` in ${listText(trials, trials.length)}`));
   });

@@ -3,7 +3,6 @@
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { countText, listText, rangeText } from "../../base/words.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
@@ -79,7 +78,7 @@ function verdictsByRow(
   verdicts: readonly VariantVerdict[],
 ): Map<string | undefined, VariantVerdict[]> {
   const rowNames = new Map(study.cells.map(({ name }, variant) => [name, etcdRankedName(study, variant)]));
-  return groupedBy(verdicts, ({ variant = "" }) => rowNames.get(variant));
+  return Map.groupBy(verdicts, ({ variant = "" }) => rowNames.get(variant));
 }
 
 /**

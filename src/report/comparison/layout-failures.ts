@@ -22,7 +22,6 @@ import type { LayoutCell } from "../../assessment/choice/layouts/layouts-view.js
 import type { FailureClass } from "../../base/failures/failure-selectors.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { termFor } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { COURSES, type StoreOutcome } from "../../outages/types.js";
@@ -87,10 +86,10 @@ function classGroups(cells: readonly LayoutCell[]): FailureGroup[] {
     anyLink: "link down",
     anyDrain: "drain",
   };
-  const byFailure = groupedBy(cells, ({ failure }) => failure);
+  const byFailure = Map.groupBy(cells, ({ failure }) => failure);
   const classOf = (failure: string): FailureClass | undefined =>
     byFailure.get(failure)?.flatMap((cell) => outcomeOf(cell)?.class ?? [])[0];
-  const byClass = groupedBy(byFailure.keys(), classOf);
+  const byClass = Map.groupBy(byFailure.keys(), classOf);
   return [
     ...CLASSES.flatMap((name) => {
       const failures = byClass.get(name);
@@ -161,7 +160,7 @@ function worstLosses(cells: readonly LayoutCell[]): StoreOutcome[] {
     .flatMap((cell) => outcomeOf(cell) ?? [])
     .flatMap(lossesOf)
     .sort((a, b) => Number(missesRpo(cells, b)) - Number(missesRpo(cells, a)) || secondsOf(b) - secondsOf(a));
-  return [...groupedBy(losses, ({ store }) => store).values()].flatMap((ofStore) => ofStore.slice(0, 1));
+  return [...Map.groupBy(losses, ({ store }) => store).values()].flatMap((ofStore) => ofStore.slice(0, 1));
 }
 
 function missesRpo(cells: readonly LayoutCell[], { store }: StoreOutcome): boolean {

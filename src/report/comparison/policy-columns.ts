@@ -8,7 +8,6 @@ import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { isJobMetric } from "../../base/metrics/job-metrics.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import { PENDING_METRIC } from "../../experiments/statistics/placed-work.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
@@ -74,7 +73,7 @@ function basisSentence(table: PolicyTable, { rows }: Ranking): string {
 /** For example ` under the failure that is worst for each: a for default; b for BestFit`. */
 function worstFailuresText({ rows }: PolicyTable): string {
   const measured = rows.filter(({ failure }) => failure !== undefined);
-  const groups = [...groupedBy(measured, ({ failure }) => failure)];
+  const groups = [...Map.groupBy(measured, ({ failure }) => failure)];
   if (groups.length === 0) return "";
   if (groups.length === 1) return ` under ${measured[0]?.failure}, the worst failure for each`;
   if (groups.length > FAILURES_MAX) return ` under the failure that is worst for each (${POLICIES_FILE})`;

@@ -4,7 +4,6 @@ import { capacityRemedy, harmsToRemedy } from "../../assessment/fixes/harms-to-r
 import { REQUEST_METRICS } from "../../assessment/judgement/requirements.js";
 import { fails, statusOf } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
@@ -108,7 +107,7 @@ function helpfulChanges(improvements: Improvements): Advice["items"] {
 /** Of the failures that share a remedy, the worst one gives the cause. */
 function remedies(byFailure: readonly FailureResults[], improvements?: Improvements): Advice["items"] {
   const causes = byFailure.flatMap(causesToRemedy).filter((cause) => !wasTriedInVain(cause, improvements));
-  return [...groupedBy(causes, ({ remedy, sentence }) => remedy || sentence).values()]
+  return [...Map.groupBy(causes, ({ remedy, sentence }) => remedy || sentence).values()]
     .slice(0, ITEMS_MAX)
     .map((alike) => {
       const { harm, failure, sentence, remedy } = present(alike[0], "a group has a member");

@@ -13,7 +13,6 @@
 
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { Replication } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 
 /** A shorter pause between two periods of failed requests is no recovery. It is the default of `recoveryHold`. */
@@ -53,7 +52,7 @@ export function calleeDowntimes(
 
   const ofCallers = causes.filter(({ of }) => callers.includes(of));
   const ofFailures = ofCallers.filter(({ failure }) => failure !== undefined);
-  return [...groupedBy(ofFailures, ({ failure }) => failure).values()].flatMap((own) => {
+  return [...Map.groupBy(ofFailures, ({ failure }) => failure).values()].flatMap((own) => {
     const rows = withSequels(own, ofCallers);
     // One Service whose requests get through is enough to show whether the callee works.
     const [hiding = []] = callers

@@ -2,7 +2,6 @@
 
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { ConditionName } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { boundsText, subjectText } from "../../base/words.js";
 import type { AnyChart, HeatCell } from "./chart-types.js";
 import type { PolicySummary } from "./compare-matrices.js";
@@ -40,8 +39,8 @@ function outcomesByOwner({
   metrics,
   conditions = [],
 }: ScenarioResults["runs"][number]): Map<string, Outcomes> {
-  const rowsOf = groupedBy(conditions, ({ of }) => of);
-  const jobs = groupedBy(
+  const rowsOf = Map.groupBy(conditions, ({ of }) => of);
+  const jobs = Map.groupBy(
     metrics.filter(({ metric }) => metric === "completion"),
     ({ of }) => ownerOf(of),
   );

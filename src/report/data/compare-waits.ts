@@ -4,7 +4,6 @@ import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { WAIT_BUCKETS_S, type WaitHistogram } from "../../base/metrics/waits.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, nameText, subjectText } from "../../base/words.js";
 import type { AnyChart, DistributionCurve, DistributionGroup } from "./chart-types.js";
 
@@ -16,7 +15,7 @@ export function waitChart({ runs, policies, rankings = [] }: ScenarioResults): A
   const histograms = runs.flatMap(
     ({ policy, facts }) => facts?.waits?.map((one) => ({ ...one, policy })) ?? [],
   );
-  const groups = [...groupedBy(histograms, keyOf)].flatMap(([key, own]) =>
+  const groups = [...Map.groupBy(histograms, keyOf)].flatMap(([key, own]) =>
     own.slice(0, 1).map(({ unit, of }) => ({
       key,
       of,
@@ -34,7 +33,7 @@ export function waitChart({ runs, policies, rankings = [] }: ScenarioResults): A
   const first = groups.find(({ key }) => key === ranked) ?? waiting[0];
   if (first === undefined || waiting.length === 0) return [];
   // Where each job is one pod, the same waits would be offered twice.
-  const distinct = groupedBy(
+  const distinct = Map.groupBy(
     [first, ...groups],
     ({ of, curves }) => `${of} ${curves.map(({ count }) => count)}`,
   );

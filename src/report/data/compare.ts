@@ -9,7 +9,6 @@ import {
 import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import { comparisonTexts, pageVerdictOf } from "../comparison/notes.js";
 import { clusterText, policyComparison } from "../comparison/policies.js";
@@ -72,7 +71,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   const named = (chart: AnyChart): AnyChart => ({ ...chart, title: titleUnder(chart.title, basis) });
   const further = furtherRankings(input.policies, ranked.summary, rankings);
   const [varying, constant] = [further.filter(varies), further.filter((ranking) => !varies(ranking))];
-  const candidates = groupedBy(objectives, ({ policy }) => policy);
+  const candidates = Map.groupBy(objectives, ({ policy }) => policy);
   const reports = policies.map(({ name, input: own, summary: ofPolicy }) => ({
     name,
     report: runReportOf({

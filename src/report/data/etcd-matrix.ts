@@ -1,7 +1,6 @@
 /** The heat map of an etcd study that varies two or more parameters. */
 
 import type { MetricRef } from "../../base/metrics/ranking.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
 import { lowerCased } from "../summary/spread.js";
@@ -39,12 +38,12 @@ export function etcdMatrix(
   const columnAxes = varied.filter((axis) => axis !== rowAxis);
   const labelOf = (variant: number, axis: (typeof axes)[number]): string =>
     cells[variant]?.labels[axes.indexOf(axis)] ?? "";
-  const rows = [...groupedBy(cells.keys(), (variant) => labelOf(variant, rowAxis))];
+  const rows = [...Map.groupBy(cells.keys(), (variant) => labelOf(variant, rowAxis))];
   const scale = heatScale(
     primary,
     cells.map((_, variant) => results.row(variant, primary)),
   );
-  const missed = groupedBy(
+  const missed = Map.groupBy(
     verdicts.filter(({ met }) => !met),
     ({ variant }) => variant,
   );

@@ -2,7 +2,6 @@
 
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdExperimentResult } from "../../experiments/results/etcd-result.js";
 import { etcdRankedName } from "../../experiments/results/rankings.js";
@@ -19,7 +18,7 @@ export class EtcdResults {
   constructor({ study, summary }: EtcdExperimentResult) {
     this.study = study;
     this.#rows = new SummaryIndex(summary);
-    this.#variantsByRankedName = groupedBy(study.cells.keys(), (variant) => etcdRankedName(study, variant));
+    this.#variantsByRankedName = Map.groupBy(study.cells.keys(), (variant) => etcdRankedName(study, variant));
   }
 
   row(variant: number, { metric, of }: MetricRef): SummaryRow | undefined {

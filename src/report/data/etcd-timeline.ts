@@ -1,6 +1,5 @@
 /** The timeline of one run of an etcd study: its faults, each member's role and term, and the clients' outages. */
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { EtcdVariant } from "../../etcd/standalone/model.js";
@@ -87,7 +86,7 @@ function rangeOf(fromUs: Micros, toUs: Micros): TimeRange {
 }
 
 function memberLanes({ etcd }: EtcdVariant, { changes, untilUs }: EtcdHistory): Lane[] {
-  const byMember = groupedBy(changes, ({ member }) => member);
+  const byMember = Map.groupBy(changes, ({ member }) => member);
   return etcd.members.map(({ name }, member) => {
     const own = byMember.get(member) ?? [];
     const segments: Segment[] = [];
@@ -105,7 +104,7 @@ function memberLanes({ etcd }: EtcdVariant, { changes, untilUs }: EtcdHistory): 
 
 /** A segment names all the faults that are in effect. */
 function faultLane(faults: readonly OccurrenceRow[], untilUs: Micros): Lane {
-  const starting = groupedBy(faults, ({ atUs }) => atUs);
+  const starting = Map.groupBy(faults, ({ atUs }) => atUs);
   const timesUs = [...new Set(faults.flatMap(({ atUs, endedUs }) => [atUs, endedUs ?? untilUs]))]
     .filter((atUs) => atUs < untilUs)
     .sort((a, b) => a - b);
@@ -137,7 +136,7 @@ function outageLane({ of, periods }: OutagePeriods, warmUpUs: Micros, untilUs: M
 }
 
 function marksOf({ elections, occurrences }: EtcdReplication): Mark[] {
-  const byEvent = groupedBy(occurrences, ({ event }) => event);
+  const byEvent = Map.groupBy(occurrences, ({ event }) => event);
   const events = occurrences.map(({ event, kind, target, atUs, refusal }): Mark => {
     const isLabelled = kind !== "backup" && (byEvent.get(event)?.length ?? 0) <= LABELLED_MAX;
     const what = kind in FAULTS ? `${FAULTS[kind]} of ${target}` : `${kind} ${target} (${event})`;

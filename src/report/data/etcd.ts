@@ -3,7 +3,6 @@
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import { etcdComparison, etcdVariantTable } from "../comparison/etcd.js";
@@ -95,7 +94,7 @@ export function etcdReport(
     )
     .slice(0, LARGE_NUMBERS_MAX);
   const details = variantDetails(results, result.runs, primary, firstVariant);
-  const candidates = groupedBy(verdicts, ({ variant = "" }) => variant);
+  const candidates = Map.groupBy(verdicts, ({ variant = "" }) => variant);
   const comparison = etcdComparison(etcdDetails, verdicts);
   const variants = study.cells.map(({ name }, variant) => ({
     name,
@@ -156,7 +155,7 @@ function variantDetails(
   firstVariant: number,
 ): Map<number, VariantDetail> {
   const { name: study, cells } = results.study;
-  const runsByVariant = groupedBy(runs, ({ cell }) => cell);
+  const runsByVariant = Map.groupBy(runs, ({ cell }) => cell);
   let itemsLeft = TIMELINE_ITEMS_MAX;
   const detailOf = (index: number): VariantDetail => {
     const variant = cells[index];

@@ -1,7 +1,6 @@
 /** The data of the Gantt chart, which shows one run of each policy. */
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { JobRow } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import { incidentsOf } from "../incidents.js";
 import type { AnyChart, GanttJob } from "./chart-types.js";
@@ -31,7 +30,7 @@ export function ganttChart(
   const cpuOfNodes = new Map(allNodes.map(({ name, cpuCores }) => [name, cpuCores]));
   const ownerTitle = jobs.some(({ user }) => user !== null) ? "user" : "namespace";
   const ownerOf = (job: JobRow): string => (ownerTitle === "user" ? (job.user ?? "(none)") : job.namespace);
-  const owners = [...groupedBy(jobs, ownerOf)]
+  const owners = [...Map.groupBy(jobs, ownerOf)]
     .map(([name, own]) => ({ name, work: own.reduce((sum, job) => sum + workOf(job), 0) }))
     .sort((a, b) => b.work - a.work)
     .map(({ name }) => name);

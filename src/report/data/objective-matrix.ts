@@ -6,7 +6,6 @@ import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { exceptionText, type ObjectiveSubjects } from "../../base/objective-subjects.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { objectiveHealth, worstVerdict } from "../summary/objectives.js";
 import { metricTitle } from "../summary/spread.js";
@@ -83,7 +82,7 @@ export function limitFor(
 export function byObjective<Verdict extends ObjectiveMeasurement>(
   verdicts: readonly Verdict[],
 ): Map<string, Verdict[]> {
-  return groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
+  return Map.groupBy(verdicts, ({ objective }) => JSON.stringify(objective));
 }
 
 /** For example `Success rate of web`. A wildcard is left out, because the cells name their subjects. */

@@ -1,6 +1,5 @@
 /** The table `tenants.csv` of a plan with prices. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { TenantCost } from "../../capacity/tenant-costs.js";
 import { moneyOf, pricesOfPlan } from "../plan/money.js";
@@ -30,7 +29,7 @@ export function tenantsCsv(plan: CapacityPlan, tenants: readonly TenantCost[]): 
   const prices = pricesOfPlan(plan);
   const money = moneyOf(prices);
   const byMonth = plan.kind === "multiPool" ? plan.report.byMonth : undefined;
-  const months = groupedBy(shownTenantCosts(tenants, money), ({ month = 0 }) => month);
+  const months = Map.groupBy(shownTenantCosts(tenants, money), ({ month = 0 }) => month);
   const rows = [...months].flatMap(([month, costs]) =>
     [...costs.map(rowOf), ...(money.fixed > 0 ? [{ cost: money.fixed }] : [])].map(
       (row): TenantRow => ({

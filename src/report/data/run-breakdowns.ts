@@ -7,7 +7,6 @@ import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import type { FailureRow, Replication } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
@@ -50,7 +49,7 @@ const BARS_MAX = 8;
 
 export function breakdownsOf(runs: readonly Run[]): Breakdown[] {
   const rows = runs.flatMap(({ replication, failures }) => failures.map((row) => ({ replication, row })));
-  const workloads = [...groupedBy(rows, ({ row }) => row.workload)];
+  const workloads = [...Map.groupBy(rows, ({ row }) => row.workload)];
   return (["users", "capacity"] as const).flatMap((kind) => {
     const bars = workloads
       // Only a workload with a number of replicas is expected to replace its pods while a node is down.

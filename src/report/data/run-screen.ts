@@ -2,7 +2,6 @@
 
 import { isChosen } from "../../assessment/challenge/chosen-runs.js";
 import { formatSubject, parseSubject, qualifiedName } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised } from "../../base/words.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import { furtherPlaybacks, reportPlaybacks, worstPlaybacks } from "../playback/choose-runs.js";
@@ -45,7 +44,7 @@ export function runScreenOf(
   const { name, warmUpUs, horizonUs, replications, separateFailures = [] } = input;
   const failureOf = ({ replication }: RunId): string | undefined =>
     failureOfRun(replication, separateFailures);
-  const runsOf = groupedBy(runs, failureOf);
+  const runsOf = Map.groupBy(runs, failureOf);
   const playbacks =
     byFailure.length > 1
       ? worstPlaybacks(byFailure.map((one) => ({ ...one.summary, runs: runsOf.get(one.failure) ?? [] })))

@@ -2,7 +2,6 @@
 
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { formatSubject } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { nameText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import { workloadsBehind } from "../../cluster/model/request-rates.js";
@@ -50,7 +49,7 @@ export function tableSubjects(input: ScenarioResults, summary: Summary, model: M
 
 /** The model has only the calls that a request requires. A route of the mesh can lead to workloads that its Service does not select. */
 function callGraphOf(services: readonly TableSubject[], { discovery, mesh }: Model): CallGraph {
-  const callsFrom = groupedBy(discovery?.calls ?? [], ({ from }) => from);
+  const callsFrom = Map.groupBy(discovery?.calls ?? [], ({ from }) => from);
   return new Map(
     services.map(({ of, aliases }) => {
       const routed = (mesh?.routes ?? [])

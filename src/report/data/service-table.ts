@@ -13,7 +13,6 @@ import type { VerdictStatus } from "../../assessment/label.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
 import { FAILURE_CLASSES, type FailureClass } from "../../base/failures/failure-selectors.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { FailureOutcome } from "../../outages/types.js";
@@ -134,7 +133,7 @@ export function boundsOf(
   const bounded = columns.flatMap((column, index) =>
     bounds[index] ? { ...column, bound: bounds[index] } : [],
   );
-  const groups = [...groupedBy(bounded, ({ bound }) => bound)].sort(([, a], [, b]) => b.length - a.length);
+  const groups = [...Map.groupBy(bounded, ({ bound }) => bound)].sort(([, a], [, b]) => b.length - a.length);
   return groups.map(([bound, own], index) => {
     const isAmbiguous = (noun: string): boolean =>
       bounded.some((one) => one.noun === noun && one.bound !== bound);
@@ -182,7 +181,7 @@ function columnsOf(outcomes: readonly FailureOutcome[], input: ScenarioResults, 
   const titleOf = (outcome: FailureOutcome): string =>
     kindTitle(outcome, input, model) ??
     (withoutKind.length > OWN_COLUMNS_MAX ? `${outcome.kind ?? "Other"} failures` : outcome.failure);
-  return Array.from(groupedBy(ordered, titleOf), ([title, members]) => ({
+  return Array.from(Map.groupBy(ordered, titleOf), ([title, members]) => ({
     title,
     noun: members[0]?.class ? classNoun(members[0].class, input.terms) : title,
     // Among equal values, the verdict names the failure that comes first in the recovery table.

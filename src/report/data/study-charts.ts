@@ -1,7 +1,6 @@
 /** The charts that show how a study's metrics respond to its parameters. */
 
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import { valueIndicesOf } from "../../experiments/execution/study-plan.js";
 import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
@@ -27,7 +26,7 @@ export function tornadoChart({ head, summary }: StudyDetails, ranking: Ranking):
   const rows = summary.tornado.filter(
     ({ comparison }) => isOf(ranking, comparison) && !comparison.difference.infinite,
   );
-  const groups = [...groupedBy(rows, ({ axis, policy }) => `${axis} ${policy}`).values()].map((own) => {
+  const groups = [...Map.groupBy(rows, ({ axis, policy }) => `${axis} ${policy}`).values()].map((own) => {
     const { axis = 0, policy } = own[0] ?? {};
     const { name = "", values = [] } = head.axes[axis] ?? {};
     const bars = thinned(own).map((row) => {

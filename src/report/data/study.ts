@@ -2,7 +2,6 @@
 
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { variantNamer } from "../../experiments/results/rankings.js";
 import type { Confirmation } from "../../experiments/results/tuning.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
@@ -35,7 +34,7 @@ export function studyReport(details: StudyDetails): StudyReport {
     const rows = new Map(summary.rows.filter((row) => isOf(ranking, row)).map((row) => [nameOf(row), row]));
     return { ranking, rowOf: (name) => rows.get(name), limit: limitFor(ranking, verdicts) };
   });
-  const candidates = groupedBy(
+  const candidates = Map.groupBy(
     verdicts,
     ({ variant, policy }) => `${variant}${head.policies.length > 1 ? `, ${policy}` : ""}`,
   );
@@ -65,7 +64,7 @@ export function studyReport(details: StudyDetails): StudyReport {
 function confirmedNumbers({ rankings, values, seeds, baseline, winner }: Confirmation): LargeNumber[] {
   const runs = [baseline, winner].flatMap(({ name }) => {
     const own = values.filter(({ entrant }) => entrant.name === name);
-    return [...groupedBy(own, ({ replication }) => replication)].map(([replication, metrics]) => ({
+    return [...Map.groupBy(own, ({ replication }) => replication)].map(([replication, metrics]) => ({
       policy: name,
       replication,
       metrics,

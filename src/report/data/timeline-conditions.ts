@@ -3,7 +3,6 @@
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { type ConditionName, type ConditionRow, conditionCauseText } from "../../base/metrics/conditions.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, countText, nameText } from "../../base/words.js";
 import { causeText } from "../phrases/roots.js";
@@ -14,7 +13,7 @@ const CAUSE_FRACTION_MIN = 0.005;
 
 /** Returns a lane for each Service with failed requests. Where causes overlap, it shows the one that failed more. */
 export function causeLanes(causes: readonly CauseRow[]): Lane[] {
-  return [...groupedBy(causes, ({ of }) => of)].flatMap(([service, rows]) => {
+  return [...Map.groupBy(causes, ({ of }) => of)].flatMap(([service, rows]) => {
     const total = rows.reduce((sum, { failedRequests }) => sum + failedRequests, 0);
     if (total < 1) return [];
     const segments = withoutOverlaps(

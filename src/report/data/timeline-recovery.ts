@@ -9,7 +9,6 @@ import {
 } from "../../base/metrics/recovery-breakdown.js";
 import { type FailureRow, outageStartUs, type Replication } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { countText, nameText } from "../../base/words.js";
 import type { Lane, Segment, StageGroup } from "./timeline-types.js";
@@ -78,7 +77,7 @@ export function recoveryLanes(
 ): Lane[] {
   const longest = (rows: readonly FailureRow[], lengthUs: (row: FailureRow) => number): number =>
     rows.reduce((max, row) => Math.max(max, lengthUs(row)), 0);
-  const workloads = [...groupedBy(failures, ({ workload }) => workload)]
+  const workloads = [...Map.groupBy(failures, ({ workload }) => workload)]
     .map(([workload, rows]) => ({
       workload,
       rows,
@@ -87,7 +86,7 @@ export function recoveryLanes(
     }))
     .filter(({ users, capacity }) => users > 0 || capacity > 0)
     .sort((a, b) => b.users - a.users || b.capacity - a.capacity);
-  const servicesOf = groupedBy(
+  const servicesOf = Map.groupBy(
     Object.keys(backends),
     (service) => workloads.find(({ workload }) => backends[service]?.includes(workload))?.workload,
   );

@@ -2,7 +2,6 @@
 import { FAILURE_KINDS, kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import { type InjectedFailure, outageStartUs, type Replication } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
 import { textIn } from "../playback/clusters.js";
@@ -40,7 +39,7 @@ export function runTimelineOf(run: TimelineRun, whole: TimeRange): RunTimeline {
 
 function failureMarks(injected: readonly InjectedFailure[]): Mark[] {
   const marksAt = (kind: Mark["kind"], timeOf: (failure: InjectedFailure) => number | null): Mark[] =>
-    [...groupedBy(injected, timeOf)].flatMap(([atUs, failures]) => {
+    [...Map.groupBy(injected, timeOf)].flatMap(([atUs, failures]) => {
       if (atUs === null) return [];
       const names = listText([...new Set(failures.map(({ failure }) => failure))]);
       const kinds = listText([
@@ -65,7 +64,7 @@ function failureMarks(injected: readonly InjectedFailure[]): Mark[] {
 function leaderlessLane({ conditions = [] }: TimelineRun, endSeconds: number): Lane[] {
   const rows = conditions.filter(({ of, condition }) => of === "etcd" && condition === "noLeader");
   return Array.from(
-    groupedBy(rows, ({ cluster }) => cluster),
+    Map.groupBy(rows, ({ cluster }) => cluster),
     ([cluster, own]) => ({
       label: textIn("etcd", cluster),
       segments: own

@@ -1,7 +1,6 @@
 /** Builds the data of the timeline from the runs of a scenario. */
 
 import type { SeriesTable } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import { chosenColumns, columnTitle, withCost } from "./timeline-columns.js";
@@ -82,9 +81,9 @@ function seriesOf(
 ): Series {
   const measured = tables.filter(({ table }) => table.columns.includes(column));
   const alike = [
-    ...groupedBy(measured, ({ run }) => failureOfRun(run.replication, separateFailures)),
+    ...Map.groupBy(measured, ({ run }) => failureOfRun(run.replication, separateFailures)),
   ].flatMap(([failure, all]) =>
-    [...groupedBy(all, ({ run }) => run.policy)].map(([policy, own]) => ({ failure, policy, own })),
+    [...Map.groupBy(all, ({ run }) => run.policy)].map(([policy, own]) => ({ failure, policy, own })),
   );
   const groups = alike.map(({ failure, policy, own }): RunGroup => {
     const samples = own.map(({ table }) => {

@@ -5,7 +5,6 @@ import { present } from "../../base/assert.js";
 import { isUnfinishedDrain } from "../../base/metrics/conditions.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { Replication } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import type { DifferenceData, DifferenceRow } from "./chart-types.js";
@@ -129,7 +128,7 @@ function runsUnder({ runs, separateFailures = [] }: Side, failure: string): Side
 
 /** Returns the metrics that differ, the largest change first. A change is a fraction of the larger of the two values. */
 function relativeChanges(summary: readonly MetricSummary[]): (MetricRef & { change: number })[] {
-  return [...groupedBy(summary, keyOf).values()]
+  return [...Map.groupBy(summary, keyOf).values()]
     .flatMap((rows) => {
       const [before = 0, after = 0] = SIDES.map((side) => sizeOf(rows.find(({ policy }) => policy === side)));
       const change = Math.abs(after - before) / Math.max(before, after);

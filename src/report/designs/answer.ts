@@ -3,7 +3,6 @@
 import type { Reason } from "../../assessment/judgement/reasons.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { TextTable } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import { worstLike } from "../../capacity/designs/misses.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
@@ -125,7 +124,7 @@ function reasonsOf(plan: DesignPlan): DesignAnswer["reasons"] {
           isCheaper: isCheaper || assessment.design.layout === "today",
         };
   });
-  return [...groupedBy(failed, ({ why }) => why)]
+  return [...Map.groupBy(failed, ({ why }) => why)]
     .map(([why, same]) => ({
       text: `${listText(
         same.map(({ name }) => name),

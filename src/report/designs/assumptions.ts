@@ -1,7 +1,6 @@
 import { type Assumption, assumed } from "../../base/assumption.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { assumptionPhrases } from "../../base/released-assumptions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { currentCounts } from "../../capacity/pools.js";
@@ -30,7 +29,7 @@ type Entries = (Assumption | false)[];
 
 function omittedLayoutAssumptions(plan: DesignPlan): Entries {
   const explained = plan.omitted.filter((omission) => omissionText(omission) !== undefined);
-  return Array.from(groupedBy(explained, omissionText), ([reason, omissions]) => {
+  return Array.from(Map.groupBy(explained, omissionText), ([reason, omissions]) => {
     const layouts = listText(omissions.map(({ layout }) => layoutName(layout, plan)));
     return assumed(`not tried: ${layouts}, because ${reason}`);
   });

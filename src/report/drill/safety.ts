@@ -1,6 +1,5 @@
 /** What a sheet says about the harm of a drill, when to abort it, and how to undo it. */
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import { objectivesOf } from "../../drill/objectives.js";
@@ -151,7 +150,7 @@ function noCopySentences({ results }: Prediction): string[] {
   const rows = results.runs
     .flatMap(({ conditions = [] }) => conditions)
     .filter(({ facts }) => facts?.damage !== undefined && facts.damage.copy === undefined);
-  return [...groupedBy(rows, ({ of }) => of).values()]
+  return [...Map.groupBy(rows, ({ of }) => of).values()]
     .flatMap((group) => group.slice(0, 1))
     .map((row) => cleanCopySentences(row).join(" "));
 }
@@ -172,7 +171,7 @@ function limitSentences(stages: readonly Stage[], lastUs: Micros, prediction: Pr
     return limitUs < lastUs ? { of: stage.of, text } : [];
   });
   return Array.from(
-    groupedBy(limits, ({ text }) => text),
+    Map.groupBy(limits, ({ text }) => text),
     ([text, own]) =>
       `${own.length > 1 ? "One of " : ""}${listText(
         own.map(({ of }) => nameText(of)),

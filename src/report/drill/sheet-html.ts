@@ -1,5 +1,4 @@
 /** Renders a drill's sheet as a page to print. It needs no script, and all text from the user's files is escaped. */
-import { groupedBy } from "../../base/units/lists.js";
 import { escaped, pageHead } from "../report-html.js";
 import { command } from "./commands.js";
 import { SHEET_FILE, type Sheet, type SheetRow } from "./sheet.js";
@@ -50,7 +49,7 @@ export function sheetHtml(sheet: Sheet, comparison: string, version: string): st
       ? "one run"
       : `the slowest of ${runs} runs${rank === 0 ? "" : `, leaving out ${rank} that miss an objective which the others meet`}`;
   const bodies = Array.from(
-    groupedBy(rows, ({ section }) => section),
+    Map.groupBy(rows, ({ section }) => section),
     ([section, own]) => {
       const title =
         section === "Kubernetes" ? "Kubernetes (optional; the cluster's events have these times)" : section;

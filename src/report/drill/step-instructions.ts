@@ -5,7 +5,6 @@ import { percentText } from "../../base/metrics/metric-text.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { isStep } from "../../base/step-kinds.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import { bytesText, listText, nameText } from "../../base/words.js";
 import type { DataStep } from "../../cluster/applications/rules/model.js";
@@ -366,7 +365,7 @@ function scaleCommand({ workload, namespace, name, replicas }: WorkloadSize): st
 
 function restartCommands(workloads: readonly RestartedWorkload[]): string[] {
   return Array.from(
-    groupedBy(workloads, ({ namespace }) => namespace),
+    Map.groupBy(workloads, ({ namespace }) => namespace),
     ([namespace, inNamespace]) =>
       command(
         "restart",

@@ -6,7 +6,6 @@ import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { LastingOutage } from "../../outages/survivals.js";
 
@@ -56,7 +55,7 @@ const OUTAGE_CLAUSES: Readonly<Record<LastingOutage["kind"], (names: string) => 
 export function outagesText(outages: readonly LastingOutage[]): string {
   const firstOfEach = outages.filter((outage) => outages.find(({ of }) => of === outage.of) === outage);
   const clauses = Array.from(
-    groupedBy(firstOfEach, ({ kind }) => kind),
+    Map.groupBy(firstOfEach, ({ kind }) => kind),
     ([kind, ofKind]) => {
       const names = ofKind.map(({ of }) => qualifiedName(of));
       return OUTAGE_CLAUSES[kind](listText(names));

@@ -2,7 +2,6 @@
 
 import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
 import type { Commitment } from "../../capacity/months/costs.js";
@@ -28,7 +27,7 @@ export function commitmentLines(report: MultiPoolReport, plan: MonthlyPlan, mone
   const termText = (same: readonly Commitment[]): string => {
     const nodes = kinds.flatMap(({ name, pools }) => {
       const own = same.filter((one) => pools.some((pool) => one.pools.includes(pool.name)));
-      return [...groupedBy(own, ({ site }) => (site === undefined ? name : `${name} in ${site}`))].map(
+      return [...Map.groupBy(own, ({ site }) => (site === undefined ? name : `${name} in ${site}`))].map(
         ([kind, some]) => `${sum(some, (one) => one.nodes)} x ${kind}`,
       );
     });
@@ -37,9 +36,9 @@ export function commitmentLines(report: MultiPoolReport, plan: MonthlyPlan, mone
       : "";
     return `${listText(nodes)} for ${counted(same[0]?.termMonths ?? 0, "month")}${price}`;
   };
-  const starts = [...groupedBy(plan.commitments, ({ month }) => month)];
+  const starts = [...Map.groupBy(plan.commitments, ({ month }) => month)];
   return starts.slice(0, 2).map(([month, same], index) => {
-    const terms = [...groupedBy(same, ({ termMonths }) => termMonths).values()]
+    const terms = [...Map.groupBy(same, ({ termMonths }) => termMonths).values()]
       .map(termText)
       .join(", and to ");
     const saving = sum(same, (one) => one.saving);
@@ -146,7 +145,7 @@ function keptLines({ costsIfKept, commitments, months, orders }: MonthlyPlan, mo
 function yearLines({ months }: MonthlyPlan, money: Money): string[] {
   const planned = months.slice(1);
   if (!money.isMonthly || planned.length <= 12) return [];
-  const years = [...groupedBy(planned, ({ month }) => Math.ceil(month / 12))].map(([year, own]) => {
+  const years = [...Map.groupBy(planned, ({ month }) => Math.ceil(month / 12))].map(([year, own]) => {
     const period = own.length === 12 ? `year ${year}` : `the last ${counted(own.length, "month")}`;
     return `${money.format(totalOf(own, money))} in ${period}`;
   });

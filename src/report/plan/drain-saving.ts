@@ -1,7 +1,6 @@
 /** Says which nodes a plan has only for its drain, and what the alternative saves and risks. */
 import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { DrainSaving } from "../../capacity/drain-saving.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
@@ -14,7 +13,7 @@ export function drainSavingText(report: MultiPoolReport): string | undefined {
   const { drainSaving } = report;
   if (drainSaving === undefined) return undefined;
   const { planned, alternative, allowPendingIfEvicted } = drainSaving;
-  const groups = [...groupedBy(report.pools, ({ group }) => group)].flatMap(([group, own]) =>
+  const groups = [...Map.groupBy(report.pools, ({ group }) => group)].flatMap(([group, own]) =>
     workersIn(own, alternative.counts) < workersIn(own, planned.counts) ? group : [],
   );
   const nodes = sum(report.breakdown?.sets ?? [], ({ steps }) => steps.drain);

@@ -1,7 +1,6 @@
 /** Lists the inputs of a plan for its report. */
 
 import { counted, type TextTable } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import { boundsText, listText } from "../../base/words.js";
@@ -45,7 +44,7 @@ function poolTable(plan: CapacityPlan): TextTable {
     const facts = [type === undefined ? size : `${type}: ${size}`, basis === "none" ? "no price" : priceText];
     return byMonth ? [...facts, procurementText(byMonth, name, price, money)] : facts;
   };
-  const alike = groupedBy(priced.pools, (pool) => [pool.group, ...factsOf(pool)].join());
+  const alike = Map.groupBy(priced.pools, (pool) => [pool.group, ...factsOf(pool)].join());
   const rows = [...alike.values()].map((pools) => {
     const today = pools.map(({ name }) => `${priced.now[name] ?? 0} in ${name.split("/")[0]}`);
     return pools.slice(0, 1).flatMap((pool) => [pool.group, today.join(", "), ...factsOf(pool)]);

@@ -1,7 +1,6 @@
 /** The tables of a plan over several months: the orders, and the months in which the nodes change. */
 
 import { greatest, sum } from "d3-array";
-import { groupedBy } from "../../base/units/lists.js";
 import type { NodeOrder } from "../../capacity/months/orders.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
@@ -31,7 +30,7 @@ export function orderTable(
     [hasLeadTime ? orderBy : undefined, month, count, zones, hasCost ? price : undefined, why].filter(
       (cell) => cell !== undefined,
     );
-  const same = groupedBy(orders, (order) => `${order.orderBy} ${order.month} ${kindOf(order)?.name}`);
+  const same = Map.groupBy(orders, (order) => `${order.orderBy} ${order.month} ${kindOf(order)?.name}`);
   const rows = [...same.values()].flatMap(([first, ...others]) => {
     const kind = first && kindOf(first);
     if (first === undefined || kind === undefined) return [];

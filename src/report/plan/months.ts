@@ -2,7 +2,6 @@
 
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { hasYear, monthText } from "../../base/units/calendar.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
 import type { PlanPool, PricedPools } from "../../capacity/pools.js";
@@ -56,7 +55,7 @@ export interface NodeKind {
 
 /** Returns the kinds that the plan uses. Each is named after its machine type, unless another has that type too. */
 export function kindsOf(report: PricedPools, { months }: MonthlyPlan): NodeKind[] {
-  const groups = [...groupedBy(report.pools, ({ group }) => group)].filter(([, pools]) =>
+  const groups = [...Map.groupBy(report.pools, ({ group }) => group)].filter(([, pools]) =>
     months.some(({ counts }) => pools.some(({ name }) => counts[name])),
   );
   const types = groups.map(([, [pool]]) => pool?.type);

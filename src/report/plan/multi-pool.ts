@@ -3,7 +3,6 @@
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { MultiPoolReport, PlanAlternative } from "../../capacity/multi-pool-report.js";
@@ -112,7 +111,7 @@ function oneLessNotes({ plan, proofs }: MultiPoolReport, terms: Terms): Note[] {
         health: "down" as const,
       },
     }));
-  const byCause = groupedBy([...simulated, ...placed], ({ cause }) => cause);
+  const byCause = Map.groupBy([...simulated, ...placed], ({ cause }) => cause);
   return [...byCause.values()].flatMap(([first]) => first?.note ?? []);
 }
 
@@ -131,7 +130,7 @@ function plannedGrowthLines({ growth }: MultiPoolReport): string[] {
 
 /** For example `15 x m6i.2xlarge (5 per zone)`. Nodes of several kinds are only counted. */
 export function nodesText(report: MultiPoolReport, counts: Counts, terms: Terms): string {
-  const groups = [...groupedBy(report.pools, ({ group }) => group).values()];
+  const groups = [...Map.groupBy(report.pools, ({ group }) => group).values()];
   const [pools, ...others] = groups.filter((group) => workersIn(group, counts) > 0);
   const total = workersIn(report.pools, counts);
   if (pools === undefined || others.length > 0) return counted(total, "node");

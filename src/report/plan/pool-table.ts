@@ -1,7 +1,6 @@
 /** The nodes of a plan for today's load. It is the answer itself, so the terminal never leaves out a row. */
 
 import { sum } from "d3-array";
-import { groupedBy } from "../../base/units/lists.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
 import type { Counts } from "../../placement/pools/counts.js";
@@ -24,7 +23,7 @@ export function poolTable(report: MultiPoolReport, counts: Counts, money: Money,
   const { now } = report;
   const nodesOf = ({ pools }: NodeKind, of: Counts): number => sum(pools, ({ name }) => of[name]);
   const kinds = poolKindsOf(report.pools).filter((kind) => nodesOf(kind, now) + nodesOf(kind, counts) > 0);
-  const poolRows = [...groupedBy(kinds, ({ name }) => name).values()].flat().map(
+  const poolRows = [...Map.groupBy(kinds, ({ name }) => name).values()].flat().map(
     (kind): PoolRow => ({
       name: kind.name,
       type: kind.type,

@@ -1,7 +1,6 @@
 /** Says which pools a plan takes for owned and which for rented, and what it assumes where the file is silent. */
 
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { Procurement } from "../../capacity/months/procurement.js";
@@ -37,7 +36,7 @@ export function procurementAssumptions(report: MultiPoolReport, plan: MonthlyPla
   };
   const about = (some: typeof pools, text: (nodes: string) => string): string[] =>
     some.length === 0 ? [] : [text(nodesOf(some))];
-  const ownership = [...groupedBy(pools, ({ terms }) => terms.ownership)].map(([kind, same]) => {
+  const ownership = [...Map.groupBy(pools, ({ terms }) => terms.ownership)].map(([kind, same]) => {
     const basis = same.map(({ terms }) => terms.basis).find((one) => one !== "file") ?? "file";
     const fate = kind === "owned" ? "and stay until their end of life" : "and follow the load";
     return `${nodesOf(same)} are ${kind} ${fate}${BASES[basis]}`;

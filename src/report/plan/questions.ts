@@ -2,7 +2,6 @@
 
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { GrowthAnswer } from "../../capacity/months/growth.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
@@ -24,7 +23,7 @@ export function questionBlocks(report: MultiPoolReport, terms: Terms): PlanBlock
   const money = moneyOf(report);
   const { sizes, growth, headroom, replicas, rules } = report;
   const notes = (texts: readonly string[] = []): Note[] => texts.map((text) => ({ text }));
-  const sizesByPool = [...groupedBy(sizes ?? [], ({ pool }) => pool).values()];
+  const sizesByPool = [...Map.groupBy(sizes ?? [], ({ pool }) => pool).values()];
   const blocks = [
     { title: "One kind of node", notes: sizesByPool.flatMap((ofPool) => sizeNotes(ofPool, money, terms)) },
     { title: "Growth", notes: notes(growth && growthLines(growth, terms)) },

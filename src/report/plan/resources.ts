@@ -1,6 +1,5 @@
 /** The names and units of the resources and pools in a plan's sums. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { PlanPool } from "../../capacity/pools.js";
 
 const GIB = 1024 * 1024 * 1024;
@@ -20,7 +19,7 @@ export function resourceName(resource: string): string {
 
 /** Gives a group's name instead of its pools, if `names` has all of those in `pools`. */
 export function poolNames(pools: readonly PlanPool[], names: readonly string[]): string[] {
-  const whole = [...groupedBy(pools, ({ group }) => group).values()]
+  const whole = [...Map.groupBy(pools, ({ group }) => group).values()]
     .filter((group) => group.every(({ name }) => names.includes(name)))
     .flat();
   return [...new Set(names.map((name) => whole.find((pool) => pool.name === name)?.group ?? name))];

@@ -2,7 +2,6 @@
 
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { PricedPools } from "../../capacity/pools.js";
@@ -76,7 +75,7 @@ function tableOf({ month, withRules, dearest, others, untried }: RuleCosts, mone
 /** For example `the rule "cards" and the podAntiAffinity of shop/web`. */
 export function rulesText(rules: readonly RemovableRule[]): string {
   const texts = Array.from(
-    groupedBy(rules, ({ kind }) => kind),
+    Map.groupBy(rules, ({ kind }) => kind),
     ([kind, ofKind]) => {
       const names = ofKind.map(({ name }) => (kind === "isolation" ? `"${name}"` : qualifiedName(name)));
       const plural = names.length > 1 ? "s" : "";

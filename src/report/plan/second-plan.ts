@@ -4,7 +4,6 @@ import { sum } from "d3-array";
 import { present } from "../../base/assert.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { Blocker } from "../../capacity/blockers.js";
 import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
@@ -63,7 +62,7 @@ export function changesAnswer({ report, folder, changedFiles }: MultiPoolPlan): 
     return { changes: [...why, ...rejected, ...leftOut], aboutChanges: [] };
   }
   const lines = Array.from(
-    groupedBy(withChanges.changes, ({ cause, summary }) => `${cause} ${summary}`).values(),
+    Map.groupBy(withChanges.changes, ({ cause, summary }) => `${cause} ${summary}`).values(),
     (own) => {
       const first = present(own[0], "a group has a change");
       const change = `${namesOf(own, CHANGED_NAMES_MAX)}: ${first.summary}.`;
@@ -198,7 +197,7 @@ function leftOutNotes(changes: NonNullable<Excess["leftOut"]>): Note[] {
 }
 
 function excessText({ boundNodes, blockers }: Excess, isOfPeak: boolean): string {
-  const byCause = groupedBy(blockers, ({ cause, rule }) =>
+  const byCause = Map.groupBy(blockers, ({ cause, rule }) =>
     rule ? `the isolation rule ${rule} of` : CAUSES[cause],
   );
   const causes = Array.from(byCause, ([cause, own]) => `${cause} ${namesOf(own)}`);

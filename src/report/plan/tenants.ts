@@ -3,7 +3,6 @@
 import { sum } from "d3-array";
 import { present } from "../../base/assert.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
@@ -50,7 +49,7 @@ export function tenantsAnswer(plan: CapacityPlan): TenantsAnswer | undefined {
       money.format(totalOf(costs)),
     ];
   };
-  const namespaces = [...groupedBy(shown, ({ namespace }) => namespace)].sort(
+  const namespaces = [...Map.groupBy(shown, ({ namespace }) => namespace)].sort(
     ([, a], [, b]) => totalOf(b) - totalOf(a),
   );
   const fixed = (byMonth?.length ?? 1) * money.fixed;
@@ -89,7 +88,7 @@ export const TENANTS_NOTE = `Each pool's cost is shared by the requests of its p
  * rounded up until their month has its total. For example, three thirds of 100 become 34, 33 and 33.
  */
 export function shownTenantCosts(tenants: readonly TenantCost[], money: Money): TenantCost[] {
-  return [...groupedBy(tenants, ({ month }) => month).values()].flatMap((costs) => {
+  return [...Map.groupBy(tenants, ({ month }) => month).values()].flatMap((costs) => {
     const exact = costs.flatMap(({ requestCost, idleCost }) => [requestCost, idleCost]);
     // The plan's own cost is rounded in the same way, which drops the noise of floating point.
     const total = money.shown(Number(sum(exact).toPrecision(12)));

@@ -2,7 +2,6 @@
 
 import { sum } from "d3-array";
 import { termFor } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { PlanPool } from "../../capacity/pools.js";
 import { type Counts, centreOfPool } from "../../placement/pools/counts.js";
 import type { NodeKind } from "./months.js";
@@ -13,7 +12,7 @@ import type { Terms } from "./words.js";
  * replaces.
  */
 export function poolKindsOf(all: readonly PlanPool[]): (NodeKind & { readonly type: string | undefined })[] {
-  return [...groupedBy(all, ({ group, type = "" }) => `${group} ${type}`).values()].flatMap((pools) =>
+  return [...Map.groupBy(all, ({ group, type = "" }) => `${group} ${type}`).values()].flatMap((pools) =>
     pools[0] ? { name: pools[0].candidateFor ?? pools[0].group, type: pools[0].type, pools } : [],
   );
 }

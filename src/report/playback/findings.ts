@@ -1,6 +1,5 @@
 /** The parts of an inspection, and the pieces that several kinds of selection share. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import { subjectText } from "../../base/words.js";
 import { clusterOfPod, podSelection, podText, selectionIn } from "./clusters.js";
 import type { MapItem } from "./map-data.js";
@@ -44,7 +43,7 @@ export function itemList(title: string, items: readonly Item[]): ItemList {
 
 /** Lists pods, the unhealthy ones first. */
 export function podList(state: ClusterState, title: string, pods: readonly number[]): ItemList {
-  const byPhase = groupedBy(pods, (pod) => podPhase(state, pod) as string);
+  const byPhase = Map.groupBy(pods, (pod) => podPhase(state, pod) as string);
   const sorted = Object.keys(POD_STATUS).flatMap((phase) => byPhase.get(phase) ?? []);
   const primaries = state.playback.applications.map((_, id) => state.applications.of(id));
   const itemOf = (pod: number): Item => {
@@ -64,7 +63,7 @@ export function podList(state: ClusterState, title: string, pods: readonly numbe
 /** Lists the workloads of pods with their numbers, the largest first. */
 export function workloadList(state: ClusterState, title: string, pods: readonly number[]): ItemList {
   const { workloads, pods: table } = state.playback;
-  const groups = [...groupedBy(pods, (pod) => table.workload[pod] ?? -1)].sort(
+  const groups = [...Map.groupBy(pods, (pod) => table.workload[pod] ?? -1)].sort(
     (a, b) => b[1].length - a[1].length,
   );
   const itemOf = ([workload, own]: (typeof groups)[number]): Item => {

@@ -1,7 +1,6 @@
 /** The inspection of sites, centres, racks, nodes and links. */
 import { percentText } from "../../base/metrics/metric-text.js";
 import { termFor } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised } from "../../base/words.js";
 import {
   conditionSentencesOf,
@@ -82,7 +81,7 @@ export function centreItem(state: ClusterState, name: string): Item {
 }
 
 function nodeList(state: ClusterState, nodes: readonly number[]): ItemList {
-  const byLook = groupedBy(nodes, (node) => nodeLook(state.nodes.of(node)) as string);
+  const byLook = Map.groupBy(nodes, (node) => nodeLook(state.nodes.of(node)) as string);
   const sorted = Object.keys(NODE_LOOKS).flatMap((look) => byLook.get(look) ?? []);
   const itemOf = (node: number): Item => {
     const name = state.playback.nodes.name[node] ?? "";

@@ -3,7 +3,6 @@ import { percentText } from "../../base/metrics/metric-text.js";
 import type { RecordedFailure } from "../../base/playback/recording.js";
 import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, countText, nameText } from "../../base/words.js";
 import { clusterIds, clusterName, etcdSelection, textIn } from "./clusters.js";
@@ -194,7 +193,7 @@ function failureSentences(
     const isMomentary = to === null && targets.every((one) => one.kind === "pod" || one.kind === "workload");
     return !isMomentary || seconds - from <= RECENT_SECONDS;
   });
-  const sentences = [...groupedBy(lasting, ({ kind, from }) => `${kind} ${from}`).values()].flatMap(
+  const sentences = [...Map.groupBy(lasting, ({ kind, from }) => `${kind} ${from}`).values()].flatMap(
     (group) => {
       const targets = group.flatMap((one) => one.targets);
       return group

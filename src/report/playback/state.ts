@@ -14,7 +14,6 @@ import {
   type States,
   tablesOf,
 } from "../../base/playback/recording.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { clusterIds, subjectIn } from "./clusters.js";
 import type { Period, Playback, PlaybackCause } from "./playback.js";
 
@@ -179,14 +178,14 @@ export class PodsByNode {
         (this.#requested[node * width + resource] as number) += requests[resource] as number;
     }
     this.starting = starting;
-    this.pending = [...groupedBy(waiting, (pod) => states.of(pod).reason ?? NOT_TRIED)]
+    this.pending = [...Map.groupBy(waiting, (pod) => states.of(pod).reason ?? NOT_TRIED)]
       .map(([reason, group]) => ({ reason, reasons: states.of(group[0] ?? 0).reasons ?? [], pods: group }))
       .sort((a, b) => b.pods.length - a.pods.length);
   }
 
   podsOn(node: number): readonly number[] {
     const nodes = this.#playback.pods.node;
-    this.#podsOn ??= groupedBy(nodes.keys(), (pod) =>
+    this.#podsOn ??= Map.groupBy(nodes.keys(), (pod) =>
       isBound(this.#states.of(pod)) ? (nodes[pod] ?? -1) : -1,
     );
     return this.#podsOn.get(node) ?? [];

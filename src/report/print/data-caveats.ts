@@ -7,7 +7,6 @@
  */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { FailureOutcome, StoreOutcome } from "../../outages/types.js";
 import { rpoCell } from "../recovery-text.js";
@@ -25,7 +24,7 @@ export function uncoveredStoreSentences(
   outcomes: readonly Pick<FailureOutcome, "failure" | "stores">[],
 ): string[] {
   const all = outcomes.flatMap(({ failure, stores }) => stores.map((store) => ({ ...store, failure })));
-  return [...groupedBy(all, ({ store }) => store)].flatMap(([store, own]) => {
+  return [...Map.groupBy(all, ({ store }) => store)].flatMap(([store, own]) => {
     const open = own.filter(({ objective, isBoundedElsewhere }) => !objective && !isBoundedElsewhere);
     const losses = open.filter((loss) => sizeOf(loss) > 0).sort(largerFirst);
     const isExempt = open.length === own.length;
@@ -43,7 +42,7 @@ export function twoWritersSentences(results: readonly ConditionsUnder[]): string
     conditions.flatMap(({ of, condition }) => (condition === "twoWriters" ? { of, failure } : [])),
   );
   return Array.from(
-    groupedBy(found, ({ of }) => of),
+    Map.groupBy(found, ({ of }) => of),
     ([of, own]) => {
       const failures = [...new Set(own.flatMap(({ failure }) => failure ?? []))];
       const under = failures.length > 0 ? ` under ${listText(failures)}` : "";
@@ -61,7 +60,7 @@ const LOSSES_MAX = 2;
 /** `losses` has the largest first. */
 function lossesText(losses: readonly Loss[]): string {
   const groups = Array.from(
-    groupedBy(losses, amountOf),
+    Map.groupBy(losses, amountOf),
     ([amount, own]) => `${amount} under ${listText(own.map(({ failure }) => failure))}`,
   );
   const rest = groups.length > LOSSES_MAX ? ["less under other failures"] : [];

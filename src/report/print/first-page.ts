@@ -6,7 +6,7 @@
  * come before those of its further scenarios, and the missed ones before the others. The results of the rest are counted.
  */
 import { present } from "../../base/assert.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import {
   ABSENCES,
   type Alternative,
@@ -84,7 +84,7 @@ export function resultText({ result, spare }: PrintedObjective): string {
 function omittedText(objectives: readonly PrintedObjective[]): string {
   if (objectives.length === 0) return "";
   const counts = Array.from(
-    groupedBy(objectives, ({ result }) => result),
+    Map.groupBy(objectives, ({ result }) => result),
     ([result, same]) => `${same.length} ${result}`,
   );
   return `Objectives on later pages: ${counts.join(", ")}.`;

@@ -5,7 +5,6 @@ import { amountText, percentText } from "../../base/metrics/metric-text.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { isStep } from "../../base/step-kinds.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { valueAt } from "../../base/units/plain-data.js";
 import { milliValue } from "../../base/units/quantity.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
@@ -90,7 +89,7 @@ function leftoverTexts(leftovers: readonly Leftover[], inputs: readonly Input[])
   const within = ({ proposed }: Input) => leftovers.filter(({ value }) => proposed.includes(value));
   const shown = inputs.filter((input) => within(input).length > 0);
   return Array.from(
-    groupedBy(shown, ({ label }) => label),
+    Map.groupBy(shown, ({ label }) => label),
     ([label, own]) => {
       const questions = new Set(own.flatMap(within).flatMap((leftover) => leftover.questions));
       return [`${label}: ${valuesText(own)}.`, ...questions].join(" ");
@@ -99,9 +98,9 @@ function leftoverTexts(leftovers: readonly Leftover[], inputs: readonly Input[])
 }
 
 function rowsOf(inputs: readonly Input[]): SourcedInputs["rows"] {
-  return [...groupedBy(inputs, ({ label }) => label)].flatMap(([label, same]) =>
+  return [...Map.groupBy(inputs, ({ label }) => label)].flatMap(([label, same]) =>
     Array.from(
-      groupedBy(same, ({ source }) => source),
+      Map.groupBy(same, ({ source }) => source),
       ([source, own]) => [label, valuesText(own), source] as const,
     ),
   );
@@ -151,7 +150,7 @@ const NAMES_MAX = 12;
 /** For example `db and queue: 2s; cache: 5s`. */
 function valuesText(inputs: readonly { readonly of: string; readonly value: string }[]): string {
   return Array.from(
-    groupedBy(inputs, ({ value }) => value),
+    Map.groupBy(inputs, ({ value }) => value),
     ([value, own]) => {
       const names = listText([...new Set(own.map(({ of }) => of))], NAMES_MAX);
       return names === "" ? value : `${names}: ${value}`;
@@ -362,7 +361,7 @@ function nodes({ spec, model: { topology, objects }, add }: Context): void {
   const isSnapshot = objects.some((one) => one.kind === "Pod" && one.spec.nodeName !== undefined);
   const otherwise = isSnapshot ? "measured" : "stated";
   const first = topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined);
-  for (const own of groupedBy(first, ({ centre, pool }) => `${centre}/${pool}`).values())
+  for (const own of Map.groupBy(first, ({ centre, pool }) => `${centre}/${pool}`).values())
     for (const [index, { centre, pool, allocatable }] of own.entries()) {
       const place = topology.centres[centre]?.name ?? "";
       const at = (key: string) =>

@@ -14,7 +14,6 @@ import { coversAny } from "../../assessment/judgement/coverage.js";
 import { requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { present } from "../../base/assert.js";
 import { termFor } from "../../base/topology-terms.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, countText, listText } from "../../base/words.js";
 import { worstCell } from "../comparison/layout-failures.js";
 import { layoutsComparison } from "../comparison/layouts.js";
@@ -74,7 +73,7 @@ export function printedLayouts(details: LayoutsDetails): PrintedLayouts {
     .filter((layout) => priceText(layout) !== "" && layout.sketch?.omitsControlPlane)
     .map(({ name }) => (name === studyName ? "this study" : layoutTitle(name)));
   const outcomes = Array.from(
-    groupedBy(rows, ({ result }) => result),
+    Map.groupBy(rows, ({ result }) => result),
     ([result, same]) => `${result} with ${listText(same.map(({ name }) => name))}`,
   );
   return {
@@ -104,7 +103,7 @@ export function studyCells({ recovery }: Summary, byFailure: readonly FailureRes
 /** Every layout has the same three columns, so that the rows of several comparisons fit into one table. */
 function failureCells(cells: readonly LayoutCell[]): LayoutRow["cells"] {
   const terms = cells[0]?.result.terms;
-  const byClass = groupedBy(coveredCells(cells), (cell) =>
+  const byClass = Map.groupBy(coveredCells(cells), (cell) =>
     ["anyCentre", "anySite"].find((name) => name === outcomeOf(cell)?.class),
   );
   const columns = [

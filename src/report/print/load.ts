@@ -1,6 +1,5 @@
 /** Says whether the survivors of a lost centre, site or cluster carry the load: their cores against the work. */
 import { amountText } from "../../base/metrics/metric-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import {
@@ -33,7 +32,7 @@ export function loadRows(failures: readonly FailureOutcome[]): LoadRow[] {
       cells: [coresText(cores[0]), coresText(cores[1]), coresText(cores[2]), answer] as const,
     };
   });
-  return [...groupedBy(rows, ({ cells }) => cells.join()).values()].flatMap((same) =>
+  return [...Map.groupBy(rows, ({ cells }) => cells.join()).values()].flatMap((same) =>
     same
       .slice(0, 1)
       .map(({ cells }): LoadRow => [listText(same.map(({ outcome }) => outcome.failure)), ...cells]),

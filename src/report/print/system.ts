@@ -2,7 +2,7 @@
 
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { milliValue } from "../../base/units/quantity.js";
 import { countText, listText, nameText } from "../../base/words.js";
 import { backupCentresOf } from "../../cluster/applications/rules/model.js";
@@ -62,9 +62,9 @@ export function systemOf(model: Model, run: CompactRun | undefined): SystemDrawi
           voters > 0 && `● etcd: ${countText(voters, "member")}`,
           learners > 0 && `○ etcd: ${countText(learners, "learner")}`,
           ...Array.from(
-            groupedBy(held, ({ of }) => nameText(of)),
+            Map.groupBy(held, ({ of }) => nameText(of)),
             ([store, all]) => {
-              const roles = [...groupedBy(all, ({ role }) => role)];
+              const roles = [...Map.groupBy(all, ({ role }) => role)];
               return `■ ${store}: ${roles.map(([role, { length }]) => (role === "member" || length > 1 ? countText(length, role) : role)).join(", ")}`;
             },
           ),

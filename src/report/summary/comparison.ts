@@ -9,7 +9,6 @@ import { type PolicyTable, policyTableOf } from "../../assessment/choice/policie
 import { isJobFailure } from "../../assessment/judgement/run-conditions.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import { describedConditions } from "../condition-sentences.js";
 import { horizonText } from "../recovery-text.js";
@@ -197,7 +196,7 @@ function isolationSentences(policies: readonly PolicyHarm[]): string[] {
     .sort((a, b) => a.broken.length - b.broken.length);
   const total = counts[0]?.rules.length;
   if (total === undefined) return [];
-  const [best = [], ...others] = groupedBy(counts, ({ broken }) => broken.length).values();
+  const [best = [], ...others] = Map.groupBy(counts, ({ broken }) => broken.length).values();
   const held = (same: typeof counts): number => total - (same[0]?.broken.length ?? 0);
   const names = (same: typeof counts): string => listText(same.map(({ policy }) => policy));
   const broken = best[0]?.broken.map(nameText) ?? [];
@@ -242,7 +241,7 @@ function jobSentences(policies: readonly PolicyHarm[]): string[] {
     return jobs === undefined ? [] : [{ policy: results.policy, ...jobs }];
   });
   if (counts.every(({ areAllComplete }) => areAllComplete)) return [];
-  const parts = [...groupedBy(counts, ({ text }) => text)].map(
+  const parts = [...Map.groupBy(counts, ({ text }) => text)].map(
     ([count, same]) => `${count} with ${listText(same.map(({ policy }) => policy))}`,
   );
   return [`Jobs completed: ${parts.join("; ")}.`];

@@ -14,7 +14,6 @@ import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.js";
 import { releasedKindOf } from "../../assessment/released-reasons.js";
 import { present } from "../../base/assert.js";
 import { unmodelledIn } from "../../base/released-problems.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import type { RankedCause } from "../causes.js";
@@ -126,7 +125,7 @@ function reasonItems(summary: Summary, seen: SeenText): DetailItem[] {
   const reasons = judgement.reasons
     .filter(({ kind }) => !SHOWN_ELSEWHERE.includes(kind) && (isWarning || !OBSERVED.includes(kind)))
     .filter((reason) => !isSimulatedAsDoubt(reason, judgement.reasons));
-  const items = [...groupedBy(reasons, problemKey).values()].flatMap((alike): DetailItem[] => {
+  const items = [...Map.groupBy(reasons, problemKey).values()].flatMap((alike): DetailItem[] => {
     const [first] = alike;
     if (first === undefined || (stated !== undefined && alike.includes(stated))) return [];
     const fact = facts.find((candidate) => explainsReason(candidate, first));
@@ -218,10 +217,10 @@ function causeItems(summary: Summary, seen: SeenText): DetailItem[] {
   const causes = summary.causes.filter(({ matters, worst }) => matters || worst.failedRequests >= 1);
   const keyOf = ({ kind, objects: [object], roots }: RankedCause): string =>
     JSON.stringify([kind, object, roots]);
-  const major = groupedBy(causes.filter(isMajor), keyOf);
+  const major = Map.groupBy(causes.filter(isMajor), keyOf);
   const above = [...major.values()].find((alike) => alike.some(({ clause }) => seen.has(clause)));
   const items = Array.from(major.values(), (alike) => causeItem(alike, alike === above, summary, seen));
-  const minor = groupedBy(
+  const minor = Map.groupBy(
     causes.filter((cause) => !major.has(keyOf(cause))),
     keyOf,
   );
@@ -364,7 +363,7 @@ function aftermathItems(failures: readonly FailureOutcome[], seen: SeenText): De
       : troubleSentences(outcome);
     return sentences.length === 0 ? [] : { failure: outcome.failure, sentences };
   });
-  return [...groupedBy(entries, ({ sentences }) => sentences.join(" ")).values()].flatMap((alike) => {
+  return [...Map.groupBy(entries, ({ sentences }) => sentences.join(" ")).values()].flatMap((alike) => {
     const sentences = alike[0]?.sentences ?? [];
     const names =
       alike.length === failures.length

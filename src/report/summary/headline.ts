@@ -13,7 +13,7 @@ import { interventionTimesUs } from "../../base/metrics/runbooks.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy, meanOf } from "../../base/units/lists.js";
+import { meanOf } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
 import { rowsOf } from "../../outages/recovery-time.js";
@@ -219,7 +219,7 @@ function failureText(
   const all = runs.flatMap(({ incidents }) => incidents);
   const conjunction = runs.every(({ incidents }) => incidents.length === 1) ? "or" : "and";
   const parts = Array.from(
-    groupedBy(all, ({ kind }) => (kind === "step" ? "step" : "failure")),
+    Map.groupBy(all, ({ kind }) => (kind === "step" ? "step" : "failure")),
     ([noun, own]) => {
       const names = [...new Set(own.map(({ name }) => failureNameOf(name)))];
       return names.length > 2

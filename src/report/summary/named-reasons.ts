@@ -12,7 +12,6 @@
 import type { Judgement } from "../../assessment/judgement/judge.js";
 import { REASONS, type Reason, type ReasonKind } from "../../assessment/judgement/reasons.js";
 import { fails, statusOf } from "../../assessment/label.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { uncoveredSentence } from "../uncovered-text.js";
 import { reasonSentence } from "./reason-text.js";
 
@@ -78,8 +77,8 @@ export function simplificationsAmong(reasons: readonly Reason[]): Reason[] {
   const simplifications = reasons
     .filter((reason) => reason.kind === "simplification")
     .filter(({ name }) => !doubtNames.has(name));
-  return [...groupedBy(simplifications, ({ name }) => name)].flatMap(([name, ofName]) => {
-    const byText = groupedBy(ofName, ({ text }) => text);
+  return [...Map.groupBy(simplifications, ({ name }) => name)].flatMap(([name, ofName]) => {
+    const byText = Map.groupBy(ofName, ({ text }) => text);
     const firstOfEachText = [...byText.values()].flatMap((ofText) => ofText.slice(0, 1));
     return firstOfEachText.slice(0, name === "storeSetting" ? STORE_SETTINGS_MAX : 1);
   });

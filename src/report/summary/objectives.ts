@@ -9,7 +9,7 @@ import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { sortTexts } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { failureTurnsOf } from "../../experiments/statistics/failure-runs.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -27,7 +27,7 @@ export function objectiveResults(
   chosen?: readonly string[],
 ): ObjectiveResult[] {
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
-  const groups = groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
+  const groups = Map.groupBy(verdicts, ({ objective }) => JSON.stringify(objective));
   return [...groups.values()]
     .flatMap((group) => resultOf(group, hasPolicies, input, chosen))
     .sort(

@@ -5,7 +5,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { sumOf } from "../../base/units/lists.js";
 import { boundsText, capitalised, listText, nameText } from "../../base/words.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricPhrase, metricTitle } from "./spread.js";
 
@@ -114,7 +114,7 @@ function unrankedText({ rows, better }: Ranking): string {
 /** Says what it would take to separate the candidates that tie. */
 export function tieSentences(ranking: Ranking): string[] {
   const ties = ranking.rows.flatMap((row) => (row.tie === undefined ? [] : { row, tie: row.tie }));
-  return [...groupedBy(ties, ({ tie }) => tieSentence([], tie, ranking)).values()].flatMap((same) =>
+  return [...Map.groupBy(ties, ({ tie }) => tieSentence([], tie, ranking)).values()].flatMap((same) =>
     same.slice(0, 1).map(({ tie }) =>
       tieSentence(
         same.map(({ row }) => row),
@@ -242,7 +242,7 @@ function meansText(rows: readonly RankedRow[], unit: string): string {
 
 export function unfinishedText(ranking: Ranking): string {
   const waiting = ranking.rows.filter(({ untilRepair }) => untilRepair);
-  const clauses = [...groupedBy(waiting, waitedText)].map(
+  const clauses = [...Map.groupBy(waiting, waitedText)].map(
     ([text, same]) => `with ${namesText(same)}, it lasted ${text}`,
   );
   return [infiniteClause(ranking), ...clauses, censoredText(ranking)]

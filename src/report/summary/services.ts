@@ -6,7 +6,6 @@ import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { Health } from "../data/report.js";
@@ -25,7 +24,7 @@ export function serviceRows(results: PolicyResults): ServiceRow[] {
 /** If the failures take turns, returns a row of the Service for each of them, the worst first. */
 export function failureRows(results: PolicyResults, service: ServiceRow | undefined): FailureHarm[] {
   if (service === undefined || !results.takesTurns) return [];
-  const byFailure = groupedBy(
+  const byFailure = Map.groupBy(
     runHarms(results, service.of),
     ({ replication }) => results.failureOf(replication) ?? "",
   );
@@ -53,7 +52,7 @@ function indexedRuns({ runs }: PolicyResults) {
       run.replication,
       {
         run,
-        failures: groupedBy(run.failures, ({ workload }) => workload),
+        failures: Map.groupBy(run.failures, ({ workload }) => workload),
         columns: new Map(run.series?.columns.map((name, index) => [name, index])),
       },
     ]),
@@ -66,7 +65,7 @@ function workloadsOf({ runs }: PolicyResults, service: string): string[] {
 
 export function runHarms(results: PolicyResults, of: string, runs = indexedRuns(results)): RunHarm[] {
   const workloads = workloadsOf(results, of);
-  const byRun = (values: readonly RunValue[]) => groupedBy(values, ({ replication }) => replication);
+  const byRun = (values: readonly RunValue[]) => Map.groupBy(values, ({ replication }) => replication);
   const successRates = byRun(results.values({ metric: "availability", of }));
   const recoveries = byRun(
     workloads.flatMap((workload) =>

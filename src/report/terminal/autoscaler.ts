@@ -1,7 +1,6 @@
 /** Formats a node autoscaler's dry run: what it would launch, which nodes would go, and why the others stay. */
 
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { AUTOSCALER_NAMES } from "../../cluster/autoscaling/rules/verdicts.js";
 import type { DryRun, NewNodes, Removal } from "../../snapshot/queries/autoscaler/types.js";
@@ -19,7 +18,7 @@ export function dryRunText(run: DryRun, width: number): string {
     wrapped(text, proseWidth(width) - 2, "  ").map((line) => `  ${line}`);
   const section = (title: string, texts: readonly string[]): string[] =>
     texts.length === 0 ? [] : [title, ...texts.flatMap(item)];
-  const alike = groupedBy(launches, ({ group, machine }) => JSON.stringify([group, machine]));
+  const alike = Map.groupBy(launches, ({ group, machine }) => JSON.stringify([group, machine]));
   return [
     `${capitalised(AUTOSCALER_NAMES[by])} would launch ${nodes(added)} and remove ${nodes(removed)} (dry run).`,
     ...section("Launch:", Array.from(alike.values(), launchText)),
@@ -30,7 +29,7 @@ export function dryRunText(run: DryRun, width: number): string {
     ...section(
       "No node for:",
       Array.from(
-        groupedBy(refused, ({ text }) => text),
+        Map.groupBy(refused, ({ text }) => text),
         ([text, own]) => `${listText(own.map(({ pod }) => pod))}: ${text}`,
       ),
     ),
@@ -38,7 +37,7 @@ export function dryRunText(run: DryRun, width: number): string {
     ...section(
       "Keep:",
       Array.from(
-        groupedBy(stays, ({ text }) => text),
+        Map.groupBy(stays, ({ text }) => text),
         ([text, own]) =>
           `${listText(
             own.map(({ node }) => node),

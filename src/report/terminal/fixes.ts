@@ -2,7 +2,6 @@
 import type { Finding, Fix } from "../../base/check/result.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import { locationText } from "../check/words.js";
 import { listLines } from "./check.js";
@@ -34,7 +33,7 @@ export function editedLines({ files, applied, withheld, isPreview }: EditedFiles
   const unsafe = fixesOf(withheld).filter(({ obstacle }) => obstacle === undefined);
   const left = changeTexts(unsafe, ({ questions }) => (isPreview ? questions?.join(" ") : undefined));
   const blocked = fixesOf(withheld).filter(({ obstacle }) => obstacle !== undefined);
-  const byHand = [...groupedBy(blocked, ({ obstacle }) => obstacle)].flatMap(([obstacle, own]) => {
+  const byHand = [...Map.groupBy(blocked, ({ obstacle }) => obstacle)].flatMap(([obstacle, own]) => {
     const texts = changeTexts(own, () => obstacle);
     const names = [...new Set(own.flatMap(({ workload }) => (workload ? qualifiedName(workload) : [])))];
     const whose = names.length === 0 ? "" : ` to ${listText(names, NAMES_MAX)}`;
@@ -81,8 +80,8 @@ function fixesOf(findings: readonly Finding[]): WorkloadFix[] {
 function changeTexts(fixes: readonly WorkloadFix[], noteOf: (fix: Fix) => string | undefined): string[] {
   const headingOf = (fix: WorkloadFix): string =>
     fix.workload === undefined ? locationText(fix) : `${locationText(fix)} (${qualifiedName(fix.workload)})`;
-  return [...groupedBy(fixes, headingOf)].flatMap(([heading, own]) =>
-    [...groupedBy(own, noteOf)].map(([note, alike]) => {
+  return [...Map.groupBy(fixes, headingOf)].flatMap(([heading, own]) =>
+    [...Map.groupBy(own, noteOf)].map(([note, alike]) => {
       const summaries = [...new Set(alike.map(({ summary }) => summary))];
       return [`${heading}: ${summaries.join(", ")}`, note].filter(Boolean).join(". ");
     }),
@@ -95,7 +94,7 @@ function noteTexts(fixes: readonly Fix[]): string[] {
   const entries = fixes.flatMap((fix) =>
     [...(fix.questions ?? []), ...(fix.caveats ?? [])].map((text) => ({ text, place: locationText(fix) })),
   );
-  return [...groupedBy(entries, ({ text }) => text)].map(([text, own]) => {
+  return [...Map.groupBy(entries, ({ text }) => text)].map(([text, own]) => {
     const where = [...new Set(own.map(({ place }) => place))];
     return where.length === places.size ? text : `${text} (${listText(where)})`;
   });

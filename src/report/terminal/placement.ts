@@ -4,7 +4,6 @@
  */
 
 import { counted, listLines } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { HeldPod, StrandingCause } from "../../placement/displacement.js";
 import type { PlacementReport, PlacementRow } from "../../snapshot/queries/placement-report.js";
 import type { ResourceTotals, ZoneUtilisation } from "../../snapshot/utilisation.js";
@@ -70,7 +69,7 @@ function countLines(rows: readonly PlacementRow[]): string[] {
 
 /** Groups the unplaced pods by the scheduler's message and by their causes, which one message can hide. */
 function unplacedLines(rows: readonly PlacementRow[]): string[] {
-  const groups = groupedBy(rows, ({ message, causes = [] }) => [message, ...causes].join("\n"));
+  const groups = Map.groupBy(rows, ({ message, causes = [] }) => [message, ...causes].join("\n"));
   return [...groups.values()].flatMap((group, index) => {
     const { outcome = "pending", message = "", causes: [limit, ...details] = [] } = group[0] ?? {};
     return [
@@ -93,7 +92,7 @@ const STATUS: Readonly<Record<PlacementRow["outcome"], string>> = {
 };
 
 function heldLines(held: ReadonlyMap<string, HeldPod>): string[] {
-  return [...groupedBy(held, ([, { returns }]) => returns)].flatMap(([returns, pods]) => [
+  return [...Map.groupBy(held, ([, { returns }]) => returns)].flatMap(([returns, pods]) => [
     returns
       ? "Recreated on a drained node, so that node is not empty:"
       : "Not evicted, so kubectl drain would never finish:",
@@ -108,7 +107,7 @@ const STRANDED: Readonly<Record<StrandingCause, string>> = {
 };
 
 function strandedLines({ stranded, strandedBy }: PlacementReport): string[] {
-  return [...groupedBy(strandedBy, ([, cause]) => cause)].flatMap(([cause, pods]) => [
+  return [...Map.groupBy(strandedBy, ([, cause]) => cause)].flatMap(([cause, pods]) => [
     `Waiting for an unreachable node to return or be deleted (until then, ${STRANDED[cause]}):`,
     ...pods.map(([pod]) => `  ${pod} (on ${stranded.get(pod)})`),
   ]);

@@ -1,7 +1,6 @@
 /** Formats what Kueue does with the Jobs of a snapshot, for `schedule` and `explain`. */
 
 import { counted, listLines } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { QueuedWorkload } from "../../placement/queues.js";
 
 export function admittedBlocks(workloads: readonly QueuedWorkload[]): string[][] {
@@ -16,7 +15,7 @@ export function waitingBlocks(workloads: readonly QueuedWorkload[]): string[][] 
   const waiting = workloads.filter(({ outcome }) => outcome === "waiting");
   const reasonOf = ({ message, causes }: QueuedWorkload): string =>
     [`Waiting for admission by Kueue: ${message}`, ...causes.map((cause) => `  ${cause}.`)].join("\n");
-  return Array.from(groupedBy(waiting, reasonOf), ([reason, group]) => [
+  return Array.from(Map.groupBy(waiting, reasonOf), ([reason, group]) => [
     reason,
     ...group.map((one) => `  ${nameOf(one)}`),
   ]);

@@ -4,7 +4,6 @@
  * first, and each later one only if none of the earlier ones has reached it.
  */
 import { posix } from "node:path";
-import { groupedBy } from "../../base/units/lists.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { definitionOf } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
@@ -37,7 +36,7 @@ export async function discover(
   onlyDeployers: boolean,
 ): Promise<Tree[]> {
   const candidates = candidatesOf(scanned, from).filter(({ rank }) => !onlyDeployers || rank < RANKS.others);
-  const byRank = groupedBy(candidates, ({ rank }) => rank);
+  const byRank = Map.groupBy(candidates, ({ rank }) => rank);
   let found: Expanded[] = [];
   const isReached = (file: string): boolean => found.some(({ reach }) => reach(file));
   for (const rank of [...byRank.keys()].sort((a, b) => a - b)) {
@@ -120,7 +119,7 @@ function candidatesOf(scanned: Scan, from: FileSource): SourceCandidate[] {
     marks: files.slice(0, 1),
   }));
   // Each file of Applications may be meant for another cluster. Flux's objects refer to others in their cluster's folder.
-  const groups = groupedBy(scanned.manifests, (file) =>
+  const groups = Map.groupBy(scanned.manifests, (file) =>
     kindOf(file) === "argo"
       ? file
       : (/^(?:.*\/)?clusters\/[^/]+(?=\/)/.exec(file)?.[0] ?? posix.dirname(file)),

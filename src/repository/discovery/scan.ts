@@ -1,7 +1,6 @@
 /** Sorts the files below the checked paths into charts, kustomizations, values files and other manifests. */
 import { posix } from "node:path";
 import { PRODUCTION } from "../../base/check/production-name.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { expandPaths, kustomizationsAt } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -54,7 +53,7 @@ const TOOL_SETTINGS = /^apiVersion:\s*["']?(?:skaffold|backstage\.io|kind\.x-k8s
 
 export function scan(inputs: readonly string[], from: FileSource): Scan {
   const given = inputs.map(normalised);
-  const byIgnored = groupedBy(new Set(inputs.flatMap((input) => filesOf(input, from))), (file) =>
+  const byIgnored = Map.groupBy(new Set(inputs.flatMap((input) => filesOf(input, from))), (file) =>
     ignoredFolderOf(file, given),
   );
   const all = byIgnored.get(undefined) ?? [];
@@ -62,7 +61,7 @@ export function scan(inputs: readonly string[], from: FileSource): Scan {
     all.filter((file) => posix.basename(file) === "Chart.yaml").map(posix.dirname),
   );
   const chartOf = (file: string) => foldersAbove(file).findLast((folder) => chartFolders.has(folder));
-  const byChart = groupedBy(all, chartOf);
+  const byChart = Map.groupBy(all, chartOf);
   const kustomizations = all.filter(
     (file) => isKustomization(posix.basename(file)) && !/(?:^|\/)templates\//.test(chartOf(file) ? file : ""),
   );

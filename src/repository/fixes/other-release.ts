@@ -2,7 +2,6 @@
  * The name of a release is often only the check's guess, and a chart is installed under many names. An edit must
  * therefore not depend on that name. A second render under another name shows what does.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual, isMapping, textAt, valueAt } from "../../base/units/plain-data.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import type { ChartSource, EditedTexts, Render } from "../types.js";
@@ -68,7 +67,7 @@ type Objects = ReadonlyMap<string, unknown>;
 
 /** Identifies objects by their template, kind and order, since their names depend on the release. */
 function byPlace(documents: readonly YamlDocument[]): Objects {
-  const groups = groupedBy(documents, ({ file, data }) => `${file} ${textAt(data, "kind")}`);
+  const groups = Map.groupBy(documents, ({ file, data }) => `${file} ${textAt(data, "kind")}`);
   return new Map(
     [...groups].flatMap(([key, own]) => own.map(({ data }, index) => [`${key} ${index}`, data])),
   );

@@ -5,7 +5,6 @@
  * field, which then moves on to its next form or route. If the culprit is unclear, the workloads concerned try one
  * change in each round. If it is still unclear, the suspects are tried again one at a time.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { formatPath } from "../../kube/read/field.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
@@ -149,7 +148,7 @@ function nextBatch(
   const waiting = new Set<string>();
   const taken = new Set<Release>();
   const reserved = new Set<Release>();
-  const groups = groupedBy(attempts, ({ route }) => identityOf(route.writes));
+  const groups = Map.groupBy(attempts, ({ route }) => identityOf(route.writes));
   return [...groups.values()].flatMap((group) => {
     const route = group[0]?.route;
     const wishes = group.map(({ wish }) => wish);

@@ -6,7 +6,6 @@
  * - A write whose lines may hold a credential is not made, because the patch could not show it.
  */
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { mappingAt, textAt, valueAt } from "../../base/units/plain-data.js";
 import { formatPath } from "../../kube/read/field.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
@@ -58,7 +57,7 @@ export class EditableSources {
 
   async place(shares: readonly Share[]): Promise<PlacedWrites & { shareOf(wish: Wish): Share }> {
     const choices = new Map<Share, Wish[]>();
-    for (const [source, ofSource] of groupedBy(shares, (share) => share.source))
+    for (const [source, ofSource] of Map.groupBy(shares, (share) => share.source))
       for (const [share, wishes] of await source.wishesOf(ofSource))
         choices.set(
           share,
@@ -110,7 +109,7 @@ export class EditableSources {
           this.all.find(({ files }) => files?.isInRepository(file)),
         "a write is to a file of a source",
       );
-    const parts = [...groupedBy(writes, editorOf)].map(([source, ofSource]) => source.edit(ofSource));
+    const parts = [...Map.groupBy(writes, editorOf)].map(([source, ofSource]) => source.edit(ofSource));
     return {
       files: parts.flatMap(({ files }) => files),
       texts: new Map(parts.flatMap(({ texts }) => [...texts])),

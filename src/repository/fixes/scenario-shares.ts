@@ -4,7 +4,6 @@
  * second sets 3.
  */
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import type { Change } from "../../remedies/fixes/fix.js";
@@ -29,14 +28,14 @@ export interface Share {
 /** The shares are in the order of the changes. What a chart adds by itself belongs to none. */
 export function sharesOf(changes: ChangeSet, source: EditableSource): Share[] {
   const made = changes.moves.flatMap((move) => changes.changesOf(move).map((change) => ({ move, change })));
-  const byChange = groupedBy(netChanges(source.objects, source.editsIn(changes.files)), ({ edit }) =>
+  const byChange = Map.groupBy(netChanges(source.objects, source.editsIn(changes.files)), ({ edit }) =>
     made.findLast(({ change: { edits, revised } }) =>
       edits.some((other) => editsOverlap(edit, other) && !revised?.sideEffects.includes(other)),
     ),
   );
   return made.flatMap((entry) => {
     const edits = (byChange.get(entry) ?? []).map(({ edit }) => edit);
-    return [...groupedBy(edits, editedObject)].map(([object, ofObject]) => {
+    return [...Map.groupBy(edits, editedObject)].map(([object, ofObject]) => {
       const { document, manifest } = present(source.objects.get(object), "the source has the object");
       const workload = podLabelsOf(manifest) ? subjectOfManifest(manifest) : entry.move.wanted.subject;
       return { source, change: entry.change, object, document, workload, edits: ofObject };

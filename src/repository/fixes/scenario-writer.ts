@@ -14,7 +14,6 @@
  * renders exactly that, so the candidate is simulated with it.
  */
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import type { EditedFiles } from "../../remedies/fixes/files.js";
@@ -59,7 +58,7 @@ async function write(changes: ChangeSet, isLastRound: boolean): Promise<Written>
   const { accepted, obstacles, shareOf } = await sources.place(shares);
   const outcomes = outcomesOf(accepted);
   const revisions = new Map<Change, Revision>();
-  for (const [change, parts] of groupedBy(shares, (share) => share.change)) {
+  for (const [change, parts] of Map.groupBy(shares, (share) => share.change)) {
     const isPart = (wish: Wish): boolean => shareOf(wish).change === change;
     const [, obstacle] = [...obstacles].find(([wish]) => isPart(wish)) ?? [];
     const rendered = outcomes.filter(({ wish }) => isPart(wish));
@@ -128,7 +127,7 @@ function revisionOf(
 /** Whether `rendered` gives the objects of the source the same content as the edits that are simulated. */
 function hasSameObjects(files: EditedFiles, source: EditableSource, rendered: readonly Edit[]): boolean {
   const contentAfter = (edits: readonly Edit[]) => {
-    const byObject = [...groupedBy(edits, (edit) => edit.object)].flatMap(([key, ofObject]) =>
+    const byObject = [...Map.groupBy(edits, (edit) => edit.object)].flatMap(([key, ofObject]) =>
       source.objects
         .changes(ofObject)
         .flatMap(({ before, after }) => (isDeepEqual(before, after) ? [] : [[key, after] as const])),

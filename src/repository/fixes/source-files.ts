@@ -1,6 +1,5 @@
 /** The files of a repository as things to edit: where a field is written, and what the files hold after some writes. */
 import { posix } from "node:path";
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../base/units/text.js";
 import { formatPath } from "../../kube/read/field.js";
@@ -151,7 +150,7 @@ export class SourceFiles {
   edit(writes: readonly Write[]): Edited {
     const files: EditedFile[] = [];
     const problems = new Map<string, string>();
-    for (const [file, own] of groupedBy(writes, (write) => write.file)) {
+    for (const [file, own] of Map.groupBy(writes, (write) => write.file)) {
       const key = identityOf(own);
       const known = this.#edited.get(file);
       const result = known?.key === key ? known.result : this.#editFile(file, own);
@@ -181,7 +180,7 @@ export class SourceFiles {
       const text = writes.map(({ value }) => writeYaml(value)).join("---\n");
       return { path: file, original: new Uint8Array(), bytes: Buffer.from(text), isNew: true };
     }
-    const changed = [...groupedBy(writes, ({ document }) => document)]
+    const changed = [...Map.groupBy(writes, ({ document }) => document)]
       .sort(([a], [b]) => a - b)
       .map(([index, own]) => {
         const original = this.documents(file)[index];
@@ -212,22 +211,24 @@ function applied(data: unknown, { op, path, value }: Write): unknown {
 /** Returns one entry of `patches` for each patched object. */
 function patchWrites(writes: readonly Write[]): Write[] {
   const patches = writes.filter((write) => write.op === "patch");
-  return [...groupedBy(patches, ({ target }) => identityOf(target)).values()].flatMap(([first, ...rest]) => {
-    if (first === undefined) return [];
-    const { file, document, target, before } = first;
-    const edited = [first, ...rest].reduce<unknown>(
-      (data, one) => withDeepValue(data, one.path, one.value),
-      before,
-    );
-    const path: YamlPath = ["patches"];
-    return [
-      {
-        op: "append",
-        file,
-        document,
-        path,
-        value: { target, patch: patchOf({ before, after: edited as Mapping }, { name: target.name }).text },
-      },
-    ];
-  });
+  return [...Map.groupBy(patches, ({ target }) => identityOf(target)).values()].flatMap(
+    ([first, ...rest]) => {
+      if (first === undefined) return [];
+      const { file, document, target, before } = first;
+      const edited = [first, ...rest].reduce<unknown>(
+        (data, one) => withDeepValue(data, one.path, one.value),
+        before,
+      );
+      const path: YamlPath = ["patches"];
+      return [
+        {
+          op: "append",
+          file,
+          document,
+          path,
+          value: { target, patch: patchOf({ before, after: edited as Mapping }, { name: target.name }).text },
+        },
+      ];
+    },
+  );
 }

@@ -1,5 +1,4 @@
 /** Traces fields of rendered objects to their sources, upward through the deployers as far as necessary. */
-import { groupedBy } from "../../base/units/lists.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import type { Release, Render } from "../types.js";
 import { type Pending, traceChart } from "./charts.js";
@@ -35,7 +34,7 @@ export async function trace(needs: readonly Need[], context: TraceContext): Prom
       (release === undefined && context.originInScenario?.(need)) || inPlainFile(need, context.files),
     ]);
   };
-  const groups = [...groupedBy(needs, ({ release }) => release)].map(([release, own]) => ({
+  const groups = [...Map.groupBy(needs, ({ release }) => release)].map(([release, own]) => ({
     release,
     own,
     upward: [],

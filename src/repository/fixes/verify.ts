@@ -1,5 +1,4 @@
 /** Renders the whole repository from edited files, and lists what is not as simulated. */
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { Edit } from "../../remedies/manifests/edits.js";
 import { filesOfRelease } from "../discovery/discover.js";
@@ -53,11 +52,11 @@ export function verifier(repository: Repository & Pick<Tree, "blocked">): Verify
   };
   return async (texts, expected) => {
     const rendered = await repository.renderEdited(texts);
-    const children = groupedBy(
+    const children = Map.groupBy(
       new Set([...originals, ...rendered.values()]),
       ({ deployer }) => deployer?.parent.id,
     );
-    const edits = groupedBy(expected, ({ release }) => release);
+    const edits = Map.groupBy(expected, ({ release }) => release);
     const check = async (environment: Environment, release: Release): Promise<Mismatch[]> => {
       const after = rendered.get(release.id);
       if (after === undefined || after.failure !== undefined) {

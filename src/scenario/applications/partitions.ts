@@ -1,7 +1,6 @@
 /** Reads how Kafka replicates its partitions, from variables, arguments and server.properties. */
 import { sum } from "d3-array";
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import {
   type PartitionModel,
@@ -72,7 +71,7 @@ export function partitionsOf(
   const brokers = sum(members, ({ role, workload }) => (ROLES[role].holdsData ? workload.replicas : 0));
   if (stated === undefined || serves !== "majority" || !sharded || brokers === 0) return undefined;
   const hasOnlyDefaults = topics.every(isInternal);
-  const alike = groupedBy(
+  const alike = Map.groupBy(
     topicsIn(settings, brokers),
     (one) => `${one.factor}/${one.statedMinInSync ?? one.minInSync}`,
   );

@@ -1,6 +1,5 @@
 /** The workloads that can be part of an application, with the text that profiles are matched against. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { compileMatchLabels } from "../../kube/api/selectors.js";
@@ -37,7 +36,7 @@ export function workloadsOf(
   objects: readonly KubernetesObject[],
   configuration: PodConfiguration,
 ): Workload[] {
-  const services = groupedBy(
+  const services = Map.groupBy(
     objects.filter((object) => object.kind === "Service"),
     ({ metadata }) => metadata.namespace,
   );

@@ -1,6 +1,5 @@
 /** Warns where `busy` has no effect, or does not agree with another input. */
 import { percentText } from "../../base/metrics/metric-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
 import { cpuLimitOf, runningRequestCores } from "../../cluster/model/pod-resources.js";
@@ -65,7 +64,7 @@ export function checkBusy(
       conflict,
     ].flatMap((text) => (text ? { ...finding(text), isOfAutoscaler: text === conflict } : []));
   });
-  for (const same of groupedBy(findings, ({ index, text, isWarning, isOfAutoscaler }) =>
+  for (const same of Map.groupBy(findings, ({ index, text, isWarning, isOfAutoscaler }) =>
     isOfAutoscaler ? "autoscalers" : isWarning ? index + text : text,
   ).values()) {
     const [first] = same;

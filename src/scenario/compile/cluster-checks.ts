@@ -1,6 +1,5 @@
 /** The rules that apply only to a scenario with `spec.clusters`. */
 import type { Problem } from "../../base/problem.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isForeign, locationName } from "../../cluster/network/rules/locations.js";
 import { formatProblem, type Problems } from "../../kube/read/problems.js";
@@ -110,7 +109,7 @@ export function checkTotals(models: readonly Model[], place: Place, problems: Pr
   const nodes = models.flatMap((model) =>
     model.topology.nodes.filter(({ centre }) => !isForeign(model, centre)),
   );
-  const [repeated] = [...groupedBy(nodes, ({ name }) => name)].find(([, { length }]) => length > 1) ?? [];
+  const [repeated] = [...Map.groupBy(nodes, ({ name }) => name)].find(([, { length }]) => length > 1) ?? [];
   if (repeated !== undefined)
     report(
       `expected unique node names, because failures and results name nodes without their cluster, but several have ${repeated}`,

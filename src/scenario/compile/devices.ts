@@ -1,7 +1,6 @@
 /** Turns the devices of node pools into ResourceSlices and DeviceClasses, and checks the pods' claims. */
 
 import { closestOf } from "../../base/spelling.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import {
   ANNOTATION_PER_NODE,
@@ -51,7 +50,7 @@ export function withDevices(
   );
   const slices = [...declarations].flatMap(([label, devices]) =>
     Array.from(
-      groupedBy(devices, ({ driver }) => driver),
+      Map.groupBy(devices, ({ driver }) => driver),
       ([driver, groups]) => sliceOf(label, driver, groups),
     ),
   );

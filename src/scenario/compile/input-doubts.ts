@@ -1,7 +1,6 @@
 /** Puts the warnings that qualify only some objectives into the model, where the simplifications find them. */
 
 import type { Problem } from "../../base/problem.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { WARNINGS } from "../../base/warnings.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { InputDoubt } from "../../cluster/model/dependencies.js";
@@ -28,7 +27,7 @@ export function compileInputDoubts(problems: readonly Problem[], model: Model): 
           cluster: { name, centres },
         }));
   });
-  const distinct = [...groupedBy(doubts, (doubt) => JSON.stringify(doubt)).values()].flatMap((equal) =>
+  const distinct = [...Map.groupBy(doubts, (doubt) => JSON.stringify(doubt)).values()].flatMap((equal) =>
     equal.slice(0, 1),
   );
   return distinct.length === 0 ? {} : { inputDoubts: distinct };

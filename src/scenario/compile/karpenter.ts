@@ -3,7 +3,6 @@
  * is one type in one zone. Its nodes get the labels and taints of its NodePool. If the manifests have no NodePool, one is
  * made up for each set of taints. A NodePool without such pools gets its types from `sourceOfNodePool`.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import {
   intersects,
@@ -107,7 +106,7 @@ export function nodePoolSources(
   facts: SourceFacts,
   { place, problems }: ObjectContext,
 ): PoolSource[] {
-  const named = groupedBy(members.size > 0 ? [] : facts.nodes, ({ labels }) => labels[LABEL_NODE_POOL]);
+  const named = Map.groupBy(members.size > 0 ? [] : facts.nodes, ({ labels }) => labels[LABEL_NODE_POOL]);
   const missing = [...named].flatMap(([name, nodes]) =>
     name === undefined || declared.some(({ metadata }) => metadata.name === name)
       ? []
@@ -199,7 +198,7 @@ function groupNameOf({ centre, pool }: Topology["nodes"][number], { centres }: T
 }
 
 function groupsOf(spec: ScenarioSpec, topology: Topology): Group[] {
-  const nodes = groupedBy(topology.nodes, (node) => groupNameOf(node, topology));
+  const nodes = Map.groupBy(topology.nodes, (node) => groupNameOf(node, topology));
   return poolsOf(spec).flatMap(({ centre, pool, at }) => {
     const name = `${centre}/${pool.name}`;
     const [node] = nodes.get(name) ?? [];
@@ -212,7 +211,7 @@ function groupsOf(spec: ScenarioSpec, topology: Topology): Group[] {
 
 function madeUpPools(groups: readonly Group[]): Map<NodePool, Group[]> {
   const nameOf = ({ labels }: Pick<Group, "labels">): string => labels[LABEL_NODE_POOL] ?? "default";
-  const alike = groupedBy(groups, (group) =>
+  const alike = Map.groupBy(groups, (group) =>
     JSON.stringify([nameOf(group), group.taints.map(taintText).sort()]),
   );
   return new Map(

@@ -5,7 +5,6 @@
  * can allow a thousand instance types. It gets those of its present nodes, and the few from the catalogue that are the
  * cheapest for its pods, in steps of at least twice the price.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { parseQuantity, wholeValue } from "../../base/units/quantity.js";
 import {
   type Amounts,
@@ -86,7 +85,7 @@ export function machinesOfNodes(
       [String(allocatable.cpu), Math.round(wholeValue(allocatable.memory ?? 0n) / GIB)],
       Object.keys(allocatable).filter((name) => name.includes("/") && (allocatable[name] ?? 0n) > 0n),
     ]);
-  return Array.from(groupedBy(nodes, kindOf).values(), (same): Machine => {
+  return Array.from(Map.groupBy(nodes, kindOf).values(), (same): Machine => {
     const least = (name: string, first: bigint): bigint =>
       // biome-ignore lint/complexity/useMathMinMax: Math takes no bigint.
       same.map(({ allocatable }) => allocatable[name] ?? 0n).reduce((a, b) => (b < a ? b : a), first);
@@ -131,7 +130,7 @@ export function machinesOfNodePool(
   const catalogue = offersOf(types, pool.nodeClassGroup);
   const listed = catalogue.filter(({ labels }) => intersects(labels, allowed));
   const offers = listed.length > 0 || hasOwnType ? listed : catalogue.map(withoutIdentity);
-  for (const alike of groupedBy(accepted, ({ spec }) => selectionText(spec)).values()) {
+  for (const alike of Map.groupBy(accepted, ({ spec }) => selectionText(spec)).values()) {
     const wanted = narrowed(allowed, alike[0] ? podRequirementsOf(alike[0].spec).strict : []);
     const suitable = offers.filter(({ labels }) => intersects(labels, wanted));
     const usable = machines.filter((one) => !one.isRetired && alike[0] && isSelected(one, alike[0].spec));

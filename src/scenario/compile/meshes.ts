@@ -1,5 +1,4 @@
 /** Decides which clients are in a service mesh, and compiles the routes of their proxies. */
-import { groupedBy } from "../../base/units/lists.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { Micros } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
@@ -129,7 +128,7 @@ class MeshCompiler {
   }
 
   assumptions(): string[] {
-    const users = [...groupedBy(this.#assumedUsers, ({ mesh }) => mesh)].map(
+    const users = [...Map.groupBy(this.#assumedUsers, ({ mesh }) => mesh)].map(
       ([mesh, own]) =>
         `the clients of ${listText(own.map(({ service }) => service))} are in the ${mesh} mesh`,
     );

@@ -9,7 +9,6 @@
  */
 
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { WarningKind } from "../../base/warnings.js";
 import { listText, nameText } from "../../base/words.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -55,7 +54,7 @@ export function warnOfMissingObjects(
       lacks: readonly Lack[],
       text: (missing: string, subjects: string) => string,
     ): void => {
-      for (const [missing, group] of groupedBy(lacks, ({ missing }) => missing)) {
+      for (const [missing, group] of Map.groupBy(lacks, ({ missing }) => missing)) {
         if (missing === "") continue;
         const subjects = [...new Set(group.map(({ of }) => of))];
         const message = text(missing, listText(subjects.map(nameText)));

@@ -1,6 +1,5 @@
 /** States what a run assumes about the pods and nodes that are broken in a snapshot. */
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { faultText, TERMINATING } from "../../kube/api/pod-faults.js";
@@ -21,7 +20,7 @@ export function presentStateAssumptions(objects: readonly KubernetesObject[]): s
   );
   if (broken.length === 0) return nodes;
   const controllerAbove = topControllers(objects);
-  const byFate = groupedBy(broken, ({ pod, reason, recursIn }) => {
+  const byFate = Map.groupBy(broken, ({ pod, reason, recursIn }) => {
     const isReplaced = reason !== TERMINATING && controllerOf(pod.metadata) !== undefined;
     const replacements = recursIn ? ", and a replacement fails too" : ", but a replacement starts";
     return `${faultText(reason)}${isReplaced ? replacements : ""}`;

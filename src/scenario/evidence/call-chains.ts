@@ -1,6 +1,5 @@
 /** Follows inferred calls from the *front ends*, which are the workloads at which requests arrive, and breaks their cycles. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { Service } from "../../kube/api/services.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import type { ServiceGraph } from "./service-graph.js";
@@ -21,7 +20,7 @@ export function withoutCycles<Call extends Edge>(
   frontEnds: readonly WorkloadObject[],
   backends: Backends,
 ): Set<Call> {
-  const callers = groupedBy(calls, ({ to }) => to);
+  const callers = Map.groupBy(calls, ({ to }) => to);
   const callees = new Map<WorkloadObject, WorkloadObject[]>();
   const kept = new Set<Call>();
   const byCallerCount = [...callers.values()].sort((a, b) => b.length - a.length).flat();
@@ -44,7 +43,7 @@ export function shortestChains<Call extends Edge>(
   frontEnds: readonly WorkloadObject[],
   backends: Backends,
 ): { readonly distances: ReadonlyMap<WorkloadObject, number>; readonly calls: ReadonlySet<Call> } {
-  const byCaller = groupedBy(calls, ({ from }) => from);
+  const byCaller = Map.groupBy(calls, ({ from }) => from);
   const distances = new Map(frontEnds.map((frontEnd) => [frontEnd, 0]));
   const reaching = new Set<Call>();
   // The loop also visits what it adds, so this is a breadth-first search.

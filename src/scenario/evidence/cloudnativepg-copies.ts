@@ -13,7 +13,6 @@
  */
 
 import { max, pairs } from "d3-array";
-import { groupedBy } from "../../base/units/lists.js";
 import {
   DAY,
   HOUR,
@@ -91,7 +90,7 @@ export function copiesShownFor(
     (schedule) => textIn(schedule, "spec", "cluster", "name") === nameIn(cluster),
   );
   const active = schedules.filter((schedule) => whyIdle(schedule, cluster) === undefined);
-  const backups = [...groupedBy(active, methodOf)].flatMap(([method, ofMethod]): ShownBackup[] => {
+  const backups = [...Map.groupBy(active, methodOf)].flatMap(([method, ofMethod]): ShownBackup[] => {
     const every = intervalOf(ofMethod);
     if (every === undefined) return [];
     const retention = retentionOf(method, cluster, configuration);

@@ -1,6 +1,5 @@
 /** Infers the calls between workloads from the Services that their containers are configured with. */
 
-import { groupedBy } from "../../base/units/lists.js";
 import type { Service } from "../../kube/api/services.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import type { Setting } from "../../kube/read/pod-configuration.js";
@@ -66,7 +65,7 @@ export function inferCalls(graph: ServiceGraph, frontEnds = exposedWorkloads(gra
       .filter((one) => !isOwn(one))
       .sort((a, b) => rankOf(a.service, graph) - rankOf(b.service, graph));
     // A client that is given several Services of one application needs only one of them.
-    for (const [callee, addresses] of groupedBy(named, (one) => graph.applicationsBehind(one.service)[0])) {
+    for (const [callee, addresses] of Map.groupBy(named, (one) => graph.applicationsBehind(one.service)[0])) {
       const needed = addresses.find(
         (address) =>
           graph.clientsOf(address.service) !== "metrics" &&
@@ -90,7 +89,7 @@ function exposedWorkloads({ backends, clientsOf }: ServiceGraph): readonly Workl
 
 /** Returns each call with its entry of `workload.calls`. */
 export function withEntries(calls: readonly InferredCall[]) {
-  const byCaller = groupedBy(calls, ({ from }) => from);
+  const byCaller = Map.groupBy(calls, ({ from }) => from);
   return calls.map((call) => {
     const { from, to } = call;
     const isProxy = runs(from, PROXY_IMAGE) || PROXY_NAME.test(from.metadata.name);

@@ -1,6 +1,5 @@
 /** Puts the ingress controllers that the manifests show on the path of the users, or makes them a doubt. */
 import { withNamespace } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { nameText } from "../../base/words.js";
 import type { HiddenDependency } from "../../cluster/model/dependencies.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
@@ -35,7 +34,7 @@ export function withIngressControllers(given: Completed, context: ObjectContext)
   });
   if (served.length === 0 || !context.facts?.use("lostAddOn")) return given;
   const names = new Set(entryPoints.map(({ name }) => name));
-  const added = Array.from(groupedBy(served, ({ controller }) => controller).keys(), (controller) => {
+  const added = Array.from(Map.groupBy(served, ({ controller }) => controller).keys(), (controller) => {
     const of = subjectOf(controller);
     assumeFact(context, `users pass the ingress controller ${nameText(of)}`, "network.entryPoints", [of]);
     let name = "ingress";

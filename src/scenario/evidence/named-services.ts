@@ -7,7 +7,6 @@
  * For example, the variable `DB_URL=postgres://app:s3cret@db/shop` becomes the line `DB_URL=db.default.svc`. The same calls
  * are inferred from these lines as from the settings. An init container that waits for a Service (init-waits.ts) has a line too.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { mappingAt, textAt } from "../../base/units/plain-data.js";
 import type { Service } from "../../kube/api/services.js";
 import { ANNOTATION_NAMED_SERVICES } from "../../kube/api/well-known.js";
@@ -37,7 +36,7 @@ export function withNamedServices(
   manifests: readonly Mapping[],
   calls: readonly (NamingSetting | InitWait)[],
 ): Mapping[] {
-  const byCaller = groupedBy(calls, ({ from: { kind, metadata } }) =>
+  const byCaller = Map.groupBy(calls, ({ from: { kind, metadata } }) =>
     [kind, metadata.namespace, metadata.name].join("/"),
   );
   return manifests.map((manifest) => {

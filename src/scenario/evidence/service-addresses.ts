@@ -10,7 +10,6 @@
  * point on them, so no request enters while that centre is down.
  */
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { formatDuration } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { EntryPointModel } from "../../cluster/entry-points/rules/model.js";
@@ -81,7 +80,7 @@ export function announcedAddresses(
     return announcement === undefined ? [] : { ...address, announcement };
   });
   if (simulated.length === 0 || !context.facts?.use("serviceAddress")) return [];
-  const groups = groupedBy(simulated, ({ announcement: { kind, source, nodes } }) =>
+  const groups = Map.groupBy(simulated, ({ announcement: { kind, source, nodes } }) =>
     [kind, source, ...nodes.map(({ id }) => id)].join(),
   );
   const names = new Set(stated.map(({ name }) => name));

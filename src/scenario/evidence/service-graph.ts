@@ -1,5 +1,4 @@
 /** The workloads behind each Service, and the applications that they form. */
-import { groupedBy } from "../../base/units/lists.js";
 import type { Labels } from "../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { compileMatchLabels } from "../../kube/api/selectors.js";
@@ -38,7 +37,7 @@ export function serviceGraph(
   const running = topLevelObjects(objects)
     .filter(isWorkload)
     .filter((one) => workloadSize(one) !== 0 && managedBy("Job", one) === undefined);
-  const byNamespace = groupedBy(running, ({ metadata }) => metadata.namespace);
+  const byNamespace = Map.groupBy(running, ({ metadata }) => metadata.namespace);
   const primaryLabels = profiles.flatMap(({ rule }) => rule.primaryLabel ?? []);
   // An application puts these labels on its pods while it runs. They are in no pod template.
   const roleLabels = [...primaryLabels, ...profiles.flatMap(({ rule }) => rule.replicaLabel ?? [])];

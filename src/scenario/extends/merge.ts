@@ -7,7 +7,6 @@
  */
 
 import { z } from "zod";
-import { groupedBy } from "../../base/units/lists.js";
 import { mappingAt } from "../../base/units/plain-data.js";
 import { countText } from "../../base/words.js";
 import type { Problems } from "../../kube/read/problems.js";
@@ -91,9 +90,9 @@ function mergedList(base: readonly Tree[], patch: ListTree, schemas: Schemas, pr
   warnOfDroppedItems(base, patch, problems);
   const keyOfItem = (item: Tree): string => keyOf(dataOf(item), list);
   const known = inherited.map(keyOfItem);
-  const indices = groupedBy([...known.keys()], (index) => known[index]);
+  const indices = Map.groupBy([...known.keys()], (index) => known[index]);
   const targets = new Map<Tree, number | undefined>();
-  for (const [value, items] of groupedBy(own, keyOfItem)) {
+  for (const [value, items] of Map.groupBy(own, keyOfItem)) {
     const matches = indices.get(value) ?? [];
     for (const [nth, item] of items.entries()) {
       targets.set(item, matches[nth]);
@@ -139,7 +138,7 @@ function warnOfDroppedItems(base: readonly Tree[], patch: ListTree, problems: Pr
 function droppedText(base: readonly unknown[], items: readonly unknown[], list: unknown): string | undefined {
   if (list === "do")
     return items.length < base.length ? countText(base.length - items.length, "step") : undefined;
-  const unmatched = groupedBy(items, (item) => keyOf(item, list));
+  const unmatched = Map.groupBy(items, (item) => keyOf(item, list));
   const pairs = base
     .filter((item) => hasOtherKeys(list) || nameOf(item, list) !== undefined)
     .map((item) => {

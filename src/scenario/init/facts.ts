@@ -1,5 +1,4 @@
 /** What is known about the cluster of some manifests or of a snapshot. `init`, `check` and `plan` all start from it. */
-import { groupedBy } from "../../base/units/lists.js";
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { type Node, nodeGroupOf } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -118,7 +117,7 @@ export function clusterFacts(
     warmUpUs: 0,
   };
   if (hasOwnNodes) {
-    const byRegion = [...groupedBy(nodes.map(placeOf), ({ region }) => region).values()].flat();
+    const byRegion = [...Map.groupBy(nodes.map(placeOf), ({ region }) => region).values()].flat();
     return { ...facts, zones: [...new Set(byRegion.map(({ zone }) => zone))] };
   }
   if (nodeGroups.length > 0) return { ...facts, nodeGroups, zones: zonesOfGroups(nodeGroups) };

@@ -1,5 +1,4 @@
 /** Prepares the devices of a snapshot for capacity planning, in which nodes are replaced by node pools. */
-import { groupedBy } from "../../base/units/lists.js";
 import { ANNOTATION_PER_NODE, LABEL_DEVICES, type ResourceSlice } from "../../kube/api/devices.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Snapshot } from "../../kube/read/snapshot.js";
@@ -17,7 +16,7 @@ export function withDeviceTemplates(snapshot: Snapshot): Snapshot {
     .filter(({ nodeName }) => nodeName !== undefined);
   if (local.length === 0) return snapshot;
   const mentioned = selectorText(snapshot.objects);
-  const byKind = groupedBy([...groupedBy(local, ({ nodeName }) => nodeName)], ([, slices]) =>
+  const byKind = Map.groupBy([...Map.groupBy(local, ({ nodeName }) => nodeName)], ([, slices]) =>
     kindOf(slices, mentioned),
   );
   const labels = new Map<string | undefined, string>();

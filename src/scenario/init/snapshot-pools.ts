@@ -2,7 +2,6 @@
 
 import { present } from "../../base/assert.js";
 import type { Omission } from "../../base/problem.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import { formatDuration } from "../../base/units/time.js";
@@ -162,7 +161,7 @@ function withAllPodsWanted({ objects, raw }: Snapshot): Snapshot & { readonly su
   const active = objects.filter(
     (pod) => pod.kind === "Pod" && !isTerminal(pod.status) && pod.metadata.deletionTimestamp === undefined,
   );
-  const pods = groupedBy(active, (pod): KubernetesObject | undefined => controllerAbove(adopt(pod)));
+  const pods = Map.groupBy(active, (pod): KubernetesObject | undefined => controllerAbove(adopt(pod)));
   const surging: string[] = [];
   const raised = raw.map((written, index) => {
     const object = objects[index];
@@ -188,9 +187,9 @@ function withoutStaticPods({ objects, raw }: Snapshot): Snapshot {
 function regionsOf(nodes: readonly Node[], selected: readonly string[]): TopologyInput["sites"] {
   const regionOf = (node: Node): string => placeOf(node).region;
   const zoneOf = (node: Node): string => placeOf(node).zone;
-  return [...groupedBy(nodes, regionOf)].map(([region, inRegion]) => ({
+  return [...Map.groupBy(nodes, regionOf)].map(([region, inRegion]) => ({
     name: region,
-    centres: [...groupedBy(inRegion, zoneOf)].map(([zone, inZone]) => ({
+    centres: [...Map.groupBy(inRegion, zoneOf)].map(([zone, inZone]) => ({
       name: zone,
       nodePools: poolsOf(inZone, nodes, selected),
     })),
@@ -219,7 +218,7 @@ function kindsOf(nodes: readonly Node[], selected: readonly string[]): Node[][] 
       permanentTaints(taints).map(({ key, value, effect }) => [key, value, effect]),
     ]);
   const memoryOf = (node: Node | undefined): number => Number(node?.allocatable.memory ?? 0n);
-  return [...groupedBy(nodes, kindOf).values()].flatMap((same) => {
+  return [...Map.groupBy(nodes, kindOf).values()].flatMap((same) => {
     if (same[0]?.metadata.labels[LABEL_INSTANCE_TYPE] !== undefined) return [same];
     const kinds: Node[][] = [];
     for (const node of same.toSorted((a, b) => memoryOf(a) - memoryOf(b))) {

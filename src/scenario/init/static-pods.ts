@@ -3,7 +3,6 @@
  * the free capacity of every node like those of a DaemonSet. The planned nodes have other names, so the pods of a
  * DaemonSet that names its nodes are carried over in the same way.
  */
-import { groupedBy } from "../../base/units/lists.js";
 import { mappingAt } from "../../base/units/plain-data.js";
 import type { Node } from "../../kube/api/nodes.js";
 import { isMirrorPod } from "../../kube/api/pods.js";
@@ -44,7 +43,7 @@ export function staticPodManifests({ objects, raw }: Snapshot): ManifestGroup[] 
       { name: pod.metadata.name.replace(`-${nodeName}`, ""), namespace: pod.metadata.namespace, node, spec },
     ];
   });
-  const manifests = [...groupedBy(pods, ({ namespace, name }) => `${namespace}/${name}`).values()].flatMap(
+  const manifests = [...Map.groupBy(pods, ({ namespace, name }) => `${namespace}/${name}`).values()].flatMap(
     (same) =>
       2 * same.filter(({ node }) => isWorker(node)).length > workers
         ? same.slice(0, 1).map(daemonSetOf)

@@ -1,7 +1,6 @@
 /** Reports where each pod is scheduled after what-if changes to a snapshot, such as a drain or a lost zone. */
 
 import { parseNamespacedName } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { placeOf } from "../../kube/read/snapshot.js";
 import type { PlacementCluster } from "../../placement/cluster.js";
 import type { DisplacedPods } from "../../placement/displacement.js";
@@ -74,7 +73,7 @@ function causesByPod(
 }
 
 export function causesByMessage(rows: readonly PlacementRow[]): Map<string, readonly string[]> {
-  const groups = groupedBy(
+  const groups = Map.groupBy(
     rows.filter(({ causes }) => causes !== undefined),
     ({ message = "" }) => message,
   );

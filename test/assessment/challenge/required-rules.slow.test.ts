@@ -3,7 +3,6 @@ import { afterAll, expect, it } from "vitest";
 import { placementFields } from "../../../src/assessment/challenge/witness.js";
 import { brokenRulesIn } from "../../../src/assessment/judgement/isolation.js";
 import { present } from "../../../src/base/assert.js";
-import { groupedBy } from "../../../src/base/units/lists.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { compileWith } from "../../../src/experiments/input/derived-scenario.js";
 import { samplingSteps, startedIn } from "../../../src/placement/sampling/samples.js";
@@ -38,7 +37,7 @@ it.each(["node", "centre"])("breaks no rule for each %s in the replay of any sam
     countsPods: true,
   };
   const samples = samplingSteps(startedIn(options, 0), options).flatMap((step) => step());
-  const distinct = groupedBy(samples, (sample) => JSON.stringify(placementFields(opened, sample)));
+  const distinct = Map.groupBy(samples, (sample) => JSON.stringify(placementFields(opened, sample)));
   const incomplete = [...distinct.values()]
     .flatMap((equal) => equal.slice(0, 1))
     .filter(({ clusters }) => clusters.some(({ layout }) => layout.length < 6));

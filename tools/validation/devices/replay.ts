@@ -7,7 +7,6 @@
  */
 
 import { present } from "../../../src/base/assert.js";
-import { groupedBy } from "../../../src/base/units/lists.js";
 import type { ResourceClaim } from "../../../src/kube/api/devices.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import type { Pod } from "../../../src/kube/api/pods.js";
@@ -249,7 +248,7 @@ function comparable(message: string | undefined): string | undefined {
 /** Yields the objects with the slices of each pool in every order. Slices are sorted by name, so they are renamed. */
 function* sliceOrders(objects: readonly KubernetesObject[]): Iterable<readonly KubernetesObject[]> {
   const others = objects.filter(({ kind }) => kind !== "ResourceSlice");
-  const pools = groupedBy(
+  const pools = Map.groupBy(
     objects.filter((object) => object.kind === "ResourceSlice"),
     ({ driver, pool }) => `${driver}/${pool.name}`,
   );

@@ -1,6 +1,5 @@
 /** Compares predictions with recorded trials, by the tolerances in tools/recordings/failovers/README.md. */
 import { present } from "../../../src/base/assert.js";
-import { groupedBy } from "../../../src/base/units/lists.js";
 import { manifestsOf, type Prediction, predict } from "./predict.js";
 import { type EventName, losesTwo, type Series, type Trial } from "./recording.js";
 
@@ -27,10 +26,10 @@ export interface Check {
 
 /** Series with the same manifests get the same prediction, so their trials are pooled. */
 export function checkSeries(all: readonly Series[], runs: number): Check[] {
-  return [...groupedBy(all, (series) => JSON.stringify(manifestsOf(series))).values()].flatMap((pool) => {
+  return [...Map.groupBy(all, (series) => JSON.stringify(manifestsOf(series))).values()].flatMap((pool) => {
     const series = present(pool[0], "a pool has a series");
     const subject = `${series.application} (${pool.map(({ variant }) => variant).join(", ")})`;
-    const byEvent = groupedBy(
+    const byEvent = Map.groupBy(
       pool.flatMap(({ trials }) => trials),
       ({ event }) => event,
     );

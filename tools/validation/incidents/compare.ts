@@ -3,7 +3,6 @@
  * distribution, so a fact must equal the one that most runs give, and a time must lie in the range of the runs,
  * widened by the tolerance of the mechanisms that lead to it.
  */
-import { groupedBy } from "../../../src/base/units/lists.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { podSpecOf } from "../../../src/kube/rules/workload-kinds.js";
@@ -246,7 +245,7 @@ function factCheck(
   values: readonly string[],
   matches = (usual: string) => usual === recorded,
 ): Check {
-  const [usual] = [...groupedBy(values, (value) => value)].sort(([, a], [, b]) => b.length - a.length);
+  const [usual] = [...Map.groupBy(values, (value) => value)].sort(([, a], [, b]) => b.length - a.length);
   if (usual === undefined) return { ...head, recorded, simulated: "missing", verdict: "FAILED" };
   const [value, { length }] = usual;
   const simulated = length === values.length ? value : `${value} (${length} of ${values.length} runs)`;

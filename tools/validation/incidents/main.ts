@@ -10,7 +10,6 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { EXIT } from "../../../src/app/cli/exit.js";
 import { tableLines } from "../../../src/base/text-table.js";
-import { groupedBy } from "../../../src/base/units/lists.js";
 import { UnusableFile } from "../etcd/fields.js";
 import { type Check, checkIncident, median } from "./compare.js";
 import { isIncident, readIncident } from "./recording.js";
@@ -81,7 +80,7 @@ function incidentFolders(path: string): string[] {
 function reportLines(checks: readonly Check[], all: boolean): string[] {
   const count = (group: readonly Check[], wanted: Check["verdict"]): string =>
     String(group.filter(({ verdict }) => verdict === wanted).length);
-  const totals = [...groupedBy(checks, ({ group }) => group)].map(([name, group]) => {
+  const totals = [...Map.groupBy(checks, ({ group }) => group)].map(([name, group]) => {
     const errors = group.flatMap(({ errorSeconds }) =>
       errorSeconds === undefined ? [] : [Math.abs(errorSeconds)],
     );

@@ -1,6 +1,5 @@
 /** Compares a recording with the simulator. docs/validation/routing.md lists the main tolerances. */
 import { median } from "d3-array";
-import { groupedBy } from "../../../src/base/units/lists.js";
 import { MILLISECOND } from "../../../src/base/units/time.js";
 import type { Outcome, RecordedRouting, Recording, Trial } from "./recording.js";
 import { LATENCY_WINDOW_US, replay } from "./replay.js";
@@ -68,7 +67,7 @@ export function missesOf(checks: readonly Check[]): Check[] {
 
 function checkRerouting(recording: Recording): Omit<Check, "recording">[] {
   const { routing, trials } = recording;
-  const byLink = groupedBy(trials, ({ link }) => link.join("-"));
+  const byLink = Map.groupBy(trials, ({ link }) => link.join("-"));
   const simulated = new Map(
     [...byLink].map(([name, [first]]) => [name, first ? reroutingTimesMs(recording, first.link) : []]),
   );

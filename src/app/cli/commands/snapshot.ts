@@ -2,7 +2,6 @@
 
 import type { Command } from "commander";
 import { counted } from "../../../base/text-table.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { type TakenSnapshot, takeSnapshot } from "../../../experiments/import/take-snapshot.js";
 import { EXIT } from "../exit.js";
 import { kubectlWith } from "../kubectl.js";
@@ -66,7 +65,7 @@ async function snapshot(options: Options, terminal: Terminal): Promise<number> {
 }
 
 function warningsOf({ skipped, counts }: TakenSnapshot, { namespace }: Options): string[] {
-  const lines = [...groupedBy(skipped, ({ reason }) => reason)].map(([reason, resources]) => {
+  const lines = [...Map.groupBy(skipped, ({ reason }) => reason)].map(([reason, resources]) => {
     const names = resources.map(({ name }) => name).join(", ");
     return reason === "forbidden"
       ? `warning: skipped, because listing them is forbidden: ${names}`

@@ -6,7 +6,6 @@
  */
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
@@ -130,7 +129,7 @@ function parentCharts({ releases }: Environment, { checkout }: RenderedRepositor
 
 /** The values files of the releases could also be the layers of one. */
 function sharedCharts({ releases }: Environment): LeftOut[] {
-  const byChart = groupedBy(releases.filter(isBareChart), ({ source }) => sourceFolder(source));
+  const byChart = Map.groupBy(releases.filter(isBareChart), ({ source }) => sourceFolder(source));
   return [...byChart].flatMap(([chart, ofChart]) => {
     const names = ofChart.flatMap(({ source }) => (source.kind === "chart" ? source.release : []));
     const assumed = (path: string) => `${listText(names)} are separate releases of ${path}`;

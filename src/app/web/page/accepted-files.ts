@@ -1,6 +1,5 @@
 /** Decides which of the files that the user has opened the page accepts, and reads them. */
 import { type UnzipFileInfo, unzipSync } from "fflate";
-import { groupedBy } from "../../../base/units/lists.js";
 import { decodeText } from "../../../base/units/text.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 
@@ -33,7 +32,7 @@ export async function contents(given: readonly Found[]): Promise<readonly TextFi
   const found = (await Promise.all(given.map(unpacked))).flat();
   refuseTooMuch(found.length, sizeOf(found));
   if (found.length === 0) throw new RejectedFiles("No YAML, JSON, CSV or .xlsx files were found.");
-  const repeated = [...groupedBy(found, ({ path }) => path)].find(([, same]) => same.length > 1);
+  const repeated = [...Map.groupBy(found, ({ path }) => path)].find(([, same]) => same.length > 1);
   if (repeated) throw new RejectedFiles(`${repeated[0]} occurs twice. Open an archive without other files.`);
   // Browsers list a folder in no particular order.
   const sorted = found.toSorted((a, b) => (a.path < b.path ? -1 : 1));

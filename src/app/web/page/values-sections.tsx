@@ -1,7 +1,6 @@
 /** Lays out the fields of the values: those that decide most come first, and the others are folded. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { groupedBy } from "../../../base/units/lists.js";
 import { capitalised, countText } from "../../../base/words.js";
 import { confirmable, isInvented, summaryOf, withConfirmed } from "../values/entries.js";
 import type { Section, ValueField } from "../values/fields.js";
@@ -58,7 +57,9 @@ export function Sections({ form, fields, state, shortage }: SectionsProps) {
     const sectionFields = fields.filter((field) => field.section === section);
     if (sectionFields.length === 0) return null;
     const Frame = heading.isFolded ? Fold : OpenSection;
-    const { "": alone = [], ...tables } = Object.fromEntries(groupedBy(sectionFields, ({ table }) => table));
+    const { "": alone = [], ...tables } = Object.fromEntries(
+      Map.groupBy(sectionFields, ({ table }) => table),
+    );
     const isObjectives = section === "Objectives";
     return (
       <Frame key={section} heading={heading} fields={sectionFields} state={state}>
@@ -163,7 +164,7 @@ function Table({ fields, state, ofRows }: FieldsProps & { readonly ofRows: reado
         </tr>
       </thead>
       <tbody>
-        {[...groupedBy(fields, ({ subject }) => subject)].map(([subject, own]) => (
+        {[...Map.groupBy(fields, ({ subject }) => subject)].map(([subject, own]) => (
           <tr key={subject}>
             <th scope="row">{subject}</th>
             {columns.map((label) => (

@@ -1,7 +1,6 @@
 /** Reads the tables as `seatrial init` does, and puts each of its problems beside the cell, the row or the table that it is about. */
 import { present } from "../../../base/assert.js";
 import type { Problem } from "../../../base/problem.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { RETURN_RATIO_MAX, returnRatios } from "../../../cluster/discovery/rules/call-cycles.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { Problems } from "../../../kube/read/problems.js";
@@ -74,7 +73,7 @@ function reviewOfTable(
   const isRead = readText !== undefined && serviceHeaderOf(readText).missing.length === 0;
   const readLines = readText?.split(/\r\n|\n|\r/) ?? [];
   const rowLines = new Set(isRead ? rows.map(({ id }) => id) : []);
-  const byLine = groupedBy(problems, ({ line = 0 }) => (rowLines.has(line) ? line : 0));
+  const byLine = Map.groupBy(problems, ({ line = 0 }) => (rowLines.has(line) ? line : 0));
   const serviceAt = new Map(services.map((row) => [row.cells.line, row]));
   const environmentsAt = new Map(
     uncheckedRows(withJoinedHeader(table.text), { columnNames }).map((row) => [

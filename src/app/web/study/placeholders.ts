@@ -4,7 +4,6 @@
  * differs from the same value that the user has confirmed.
  */
 
-import { groupedBy } from "../../../base/units/lists.js";
 import {
   isDeepEqual,
   isMapping,
@@ -47,7 +46,7 @@ export function withMarkedValues(data: unknown): unknown {
 /** Reverses {@link withMarkedValues}. The entries get the order that they have in `like`. */
 export function withAssumptions(marked: unknown, like: unknown): unknown {
   const data = plainData(marked);
-  const byEntry = groupedBy(placeholdersIn(marked, []), ({ assumption }) => JSON.stringify(assumption));
+  const byEntry = Map.groupBy(placeholdersIn(marked, []), ({ assumption }) => JSON.stringify(assumption));
   const entries = [...byEntry.values()].flatMap((found): unknown[] => {
     const { assumption = {} } = found[0] ?? {};
     const paths = found.map(({ path }) => path);

@@ -2,7 +2,6 @@
 
 import { present } from "../../../base/assert.js";
 import type { DisplayNames } from "../../../base/display-names.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
@@ -69,8 +68,8 @@ export function valueFields(sources: readonly FieldSource[], { stores, names }: 
         text: shownText(String(valueAt(spec, path) ?? ""), unit),
       })),
     );
-    return [...groupedBy(found, ({ subject }) => subject)].flatMap(([subject, own]) => {
-      const byValue = groupedBy(own, ({ text }) => text);
+    return [...Map.groupBy(found, ({ subject }) => subject)].flatMap(([subject, own]) => {
+      const byValue = Map.groupBy(own, ({ text }) => text);
       const isOneFile = own.every(({ file }) => file === own[0]?.file);
       const ids = new Set<string>();
       return [...byValue].map(([text, values]): ValueField => {

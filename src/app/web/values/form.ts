@@ -1,7 +1,6 @@
 /** Collects the values of a study, and of the scenarios that extend it, into one form. */
 
 import type { DisplayNames } from "../../../base/display-names.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { kindOfFile } from "../../../experiments/input/file-kind.js";
@@ -65,7 +64,7 @@ function readStudy(folder: Folder): OpenedStudy | undefined {
   const studyFields = valueFields([{ file: folder.path, spec }], facts).filter(
     ({ places }) => !places.some(({ path }) => path[0] === "objectives" && ofRows.has(Number(path[1]))),
   );
-  const further = [...groupedBy(others.map(sourceOf), ({ section }) => section).values()]
+  const further = [...Map.groupBy(others.map(sourceOf), ({ section }) => section).values()]
     .flatMap((sources) => valueFields(sources, facts))
     .map((field) => (field.section === "Layouts" ? withLayouts(field) : withLeader(field, studyFields)))
     .map((field) => withDistinctLabel(field, studyFields));

@@ -14,7 +14,7 @@ import { METRICS } from "../../../base/metrics/metric-table.js";
 import { isSkew } from "../../../base/metrics/packing-metrics.js";
 import type { MetricRef, Ranking } from "../../../base/metrics/ranking.js";
 import { isOneCluster, parseSubject } from "../../../base/metrics/subject.js";
-import { groupedBy, sortTexts } from "../../../base/units/lists.js";
+import { sortTexts } from "../../../base/units/lists.js";
 import { clustersOf } from "../../../cluster/model/clusters.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { contestOf } from "../../../experiments/results/rankings.js";
@@ -42,7 +42,7 @@ export function csvMetricsOf(results: ScenarioResults, model: Model, table: Poli
     [...rankableMetrics(results, model), ...table.shownMetrics, ...table.metrics].map(keyed),
   );
   const rankings = new Map(table.metrics.map(keyed));
-  const rows = groupedBy(comparedRuns(plannedComparison(results) ?? results).summary, keyOf);
+  const rows = Map.groupBy(comparedRuns(plannedComparison(results) ?? results).summary, keyOf);
   const further = [...names]
     .filter(([key]) => !rankings.has(key))
     .flatMap(([key, name]) => contestOf(METRICS.Scenario, name, policies, rows.get(key) ?? []));

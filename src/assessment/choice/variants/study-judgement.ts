@@ -5,7 +5,6 @@
  * head, which is part of manifest.json, and each run stores its outcome (stored-outcomes.ts).
  */
 
-import { groupedBy } from "../../../base/units/lists.js";
 import { isJudged, objectivesOf, valueIndicesOf } from "../../../experiments/execution/study-plan.js";
 import type { OpenedStudy } from "../../../experiments/input/open-study.js";
 import type { StudyHead } from "../../../experiments/results/study-tables.js";
@@ -74,7 +73,7 @@ export function rulesOfVariant(
 function withoutRepeats(reasons: readonly Reason[]): Reason[] {
   const withoutAmounts = (reason: Reason): string =>
     JSON.stringify({ ...reason, seconds: 0, secondsAnyway: 0, harm: "harm" in reason && reason.harm.kind });
-  return [...groupedBy(reasons, withoutAmounts).values()].flatMap((repeats) => repeats.slice(0, 1));
+  return [...Map.groupBy(reasons, withoutAmounts).values()].flatMap((repeats) => repeats.slice(0, 1));
 }
 
 /** With `only`, the other variants are not compiled, and require nothing. */

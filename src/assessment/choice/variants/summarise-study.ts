@@ -6,7 +6,6 @@
  * study calls this again whenever it has more evidence, and `seatrial merge` calls it with the runs of all shards.
  */
 
-import { groupedBy } from "../../../base/units/lists.js";
 import type { VariantVerdict } from "../../../experiments/execution/kind.js";
 import { isJudged, labelsOf } from "../../../experiments/execution/study-plan.js";
 import { baselineFinder, variantNamer } from "../../../experiments/results/rankings.js";
@@ -108,7 +107,7 @@ function readVariants(
   challenges: readonly ChallengedVariant[],
 ) {
   const nameOf = variantNamer(head);
-  const challengesByVariant = groupedBy(challenges, ({ variant }) => variant);
+  const challengesByVariant = Map.groupBy(challenges, ({ variant }) => variant);
   const summariser = new StudySummariser(head);
   const runs: RunRow[] = [];
   const warnings = new Set<string>();
@@ -117,7 +116,7 @@ function readVariants(
   const recoveries = new Map<string, VariantRecoveries>();
   const rules = new Map<string, RuleRecord>();
 
-  for (const [variant, endedRuns] of groupedBy(ended, (run) => run.variant)) {
+  for (const [variant, endedRuns] of Map.groupBy(ended, (run) => run.variant)) {
     const { rows, results, policiesWithErrors } = readRuns(head, endedRuns);
     for (const row of rows) runs.push(row);
     for (const warning of results.flatMap((result) => warningsOf(result, head))) warnings.add(warning);

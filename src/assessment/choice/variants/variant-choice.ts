@@ -10,7 +10,6 @@
  * with the first and 90 seconds with the second, against an objective of 3 minutes. The first is removed by `objectives`.
  */
 
-import { groupedBy } from "../../../base/units/lists.js";
 import type { VariantVerdict } from "../../../experiments/execution/kind.js";
 import type { StudyPlan } from "../../../experiments/execution/study-plan.js";
 import type { EtcdExperimentResult } from "../../../experiments/results/etcd-result.js";
@@ -100,7 +99,7 @@ export function studyChoice(
 export function etcdChoice(result: EtcdExperimentResult, verdicts: readonly VariantVerdict[]): VariantChoice {
   const { study } = result;
   const candidateOf = new Map(study.cells.map(({ name }, variant) => [name, etcdRankedName(study, variant)]));
-  const verdictsByName = groupedBy(verdicts, ({ variant = "" }) => candidateOf.get(variant));
+  const verdictsByName = Map.groupBy(verdicts, ({ variant = "" }) => candidateOf.get(variant));
   const requirements = meetingObjectives((name: string) => verdictsByName.get(name) ?? []);
   return chooseByPrimary(etcdContests(result)[0], requirements);
 }

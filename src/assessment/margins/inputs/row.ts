@@ -3,7 +3,6 @@
 import type { AssumptionCondition } from "../../../base/assumption.js";
 import type { DamageFacts } from "../../../base/metrics/damage-facts.js";
 import type { CompactRun } from "../../../base/metrics/replication.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import type { Model, ScenarioModel } from "../../../cluster/model/model.js";
 import { firstFailureUs } from "../../../outages/recovery-time.js";
@@ -112,6 +111,6 @@ export function losesOnlyOneNode(model: Model, { failures, unfelt = [], runbooks
   if (hasOtherEvents || !isLossOfOneNode) return false;
 
   const initialNodes = model.topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined);
-  const nodesByCentre = groupedBy(initialNodes, ({ centre }) => centre);
+  const nodesByCentre = Map.groupBy(initialNodes, ({ centre }) => centre);
   return [...nodesByCentre.values()].every((nodes) => nodes.length > 1);
 }

@@ -5,7 +5,6 @@
 import { greatest, range, sum } from "d3-array";
 import { present } from "../../../base/assert.js";
 import type { PartitionFacts } from "../../../base/metrics/cause-facts.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { REPLICATION_FACTOR_MAX, type TopicModel } from "./model.js";
 import { replicaSets } from "./replica-sets.js";
 import { allOf, type Wait, type WritePart, type WritePlan } from "./write-plan.js";
@@ -102,7 +101,7 @@ function planTopic(state: TopicState): Map<number, WritePlan> {
     else working.push({ replicas: isr, fraction });
   }
   const workingFraction = sum(working, ({ fraction }) => fraction);
-  const byLeader = groupedBy(
+  const byLeader = Map.groupBy(
     working.flatMap(({ replicas, fraction }) =>
       replicas.map(({ centre }, index) => {
         const followers = replicas.flatMap((one, other) => (other === index ? [] : one.centre));
@@ -136,7 +135,7 @@ function isOffline(replicas: readonly Broker[]): boolean {
 function placements(brokers: readonly Broker[], factor: number): ReplicaAssignment[] {
   const kindOf = ({ centre, state }: Broker): number =>
     brokers.findIndex((one) => one.centre === centre && one.state === state);
-  const racks = Array.from(groupedBy(brokers, ({ rack }) => rack).values(), (rack) => rack.map(kindOf));
+  const racks = Array.from(Map.groupBy(brokers, ({ rack }) => rack).values(), (rack) => rack.map(kindOf));
   return replicaSets(racks, factor).map(({ kinds, fraction }) => ({
     replicas: kinds.map((kind) => present(brokers[kind], "a kind is the index of a broker")),
     fraction,
@@ -164,7 +163,7 @@ function partLedFrom(
 function scaledTo(total: number, all: readonly WritePart[]): WritePart[] {
   const parts = all.filter(({ fraction }) => fraction > 0);
   const before = sum(parts, ({ fraction }) => fraction);
-  const groups = groupedBy(parts, (part) => JSON.stringify({ ...part, fraction: 0 }));
+  const groups = Map.groupBy(parts, (part) => JSON.stringify({ ...part, fraction: 0 }));
   return Array.from(groups.values(), (equal) => ({
     ...present(equal[0], "a group is not empty"),
     fraction: (total * sum(equal, ({ fraction }) => fraction)) / before,
@@ -179,7 +178,7 @@ function remedyFor({
   statedMinInSync = minInSync,
 }: TopicState): Pick<PartitionFacts, "remedy"> {
   const fewestLeft = (count: number, byZone: boolean): number => {
-    const racks = groupedBy(brokers, ({ rack, home }) => (byZone ? String(home) : rack));
+    const racks = Map.groupBy(brokers, ({ rack, home }) => (byZone ? String(home) : rack));
     const serving = Array.from(racks.values(), (rack) => rack.map(({ centre }) => (centre < 0 ? 0 : 1)));
     return Math.min(...replicaSets(serving, count).map(({ kinds }) => sum(kinds)));
   };

@@ -9,7 +9,6 @@
  * and `s3cret`, so the job gets the name of the variable and `x://x:x@db`.
  */
 import { assert } from "../../../base/assert.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { FilePart, MaskedFile } from "./masked-files.js";
 
@@ -46,7 +45,7 @@ export function withReadParts(files: ReadonlyMap<string, MaskedFile>, readings: 
       if (isEnough(needed)) continue;
       assert(isEnough(new Set(parts)), "the same files are read alike");
       const open = parts.filter((part) => !needed.has(part));
-      const byText = groupedBy(open, (part) => (isKnown(part) ? "" : part.text));
+      const byText = Map.groupBy(open, (part) => (isKnown(part) ? "" : part.text));
       const words = withoutUnneeded(new Set(parts), [...byText.values()], isEnough, Number.POSITIVE_INFINITY);
       const places = open.filter((part) => words.has(part)).map((part) => [part]);
       needed = withoutUnneeded(words, places, isEnough, LAST_STEP_CHARACTERS / length);

@@ -5,7 +5,6 @@
  * only passes its serving rule on to the existing ones, and adds the Services and budgets that are missing.
  */
 
-import { groupedBy } from "../../../base/units/lists.js";
 import type { KubernetesObject } from "../../api/objects.js";
 import { compileMatchLabels } from "../../api/selectors.js";
 import { ANNOTATION_APPLICATION, ANNOTATION_OPERATOR } from "../../api/well-known.js";
@@ -59,7 +58,7 @@ export class CustomResources {
 
   expand(store: ObjectStore): void {
     if (OPERATORS.some(({ kind }) => this.#manifests.has(kind))) {
-      const given = groupedBy([...store.all()], ({ object }) => object.metadata.namespace);
+      const given = Map.groupBy([...store.all()], ({ object }) => object.metadata.namespace);
       for (const operator of OPERATORS) {
         for (const field of this.#all(operator.kind).filter(
           (one) => groupOf(one.at("apiVersion").value) === operator.group,

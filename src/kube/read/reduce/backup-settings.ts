@@ -4,7 +4,6 @@
  * These settings stand beside the addresses and credentials of object stores, and have common names such as `host` and
  * `parameters`. They are therefore listed by their whole paths instead of their names.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import { isMapping } from "../../../base/units/plain-data.js";
 import { groupOf } from "../api-groups.js";
 import type { Mapping } from "../operators/manifest.js";
@@ -61,7 +60,7 @@ function keptPart(value: unknown, paths: readonly (readonly string[])[]): unknow
   if (!isMapping(value))
     return endsHere && (typeof value !== "string" || PLAIN_TEXT.test(value)) ? value : undefined;
   if (endsHere) return {};
-  const members = [...groupedBy(paths, ([key = ""]) => key)].flatMap(([key, ofKey]) => {
+  const members = [...Map.groupBy(paths, ([key = ""]) => key)].flatMap(([key, ofKey]) => {
     const rests = ofKey.map((path) => path.slice(1));
     const kept = keptPart(value[key], rests);
     return kept === undefined ? [] : [[key, kept]];

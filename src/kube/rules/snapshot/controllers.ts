@@ -7,7 +7,6 @@
  */
 import { present } from "../../../base/assert.js";
 import { counted } from "../../../base/text-table.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { type Labels, newMetadata, type ObjectMeta, type OwnerReference } from "../../api/metadata.js";
 import type { KubernetesObject } from "../../api/objects.js";
 import { isTerminal, type Pod, type PodTemplate } from "../../api/pods.js";
@@ -61,7 +60,7 @@ export function controllerKeyOf(metadata: ObjectMeta): string | undefined {
 
 export function missingControllers(objects: readonly KubernetesObject[]): MissingControllers {
   const taken = new Set(objects.filter(isWorkload).map(keyOf));
-  const deployments = groupedBy(
+  const deployments = Map.groupBy(
     objects.filter((object) => object.kind === "Deployment"),
     ({ metadata }) => metadata.namespace,
   );
@@ -259,7 +258,7 @@ function referenceTo({ kind, metadata: { name, uid } }: WorkloadObject): OwnerRe
 
 /** Returns one warning for each kind of controller. */
 function warningsFor(guessed: readonly Orphans[]): string[] {
-  return [...groupedBy(guessed, ({ owner }) => owner.kind)].map(([kind, groups]) => {
+  return [...Map.groupBy(guessed, ({ owner }) => owner.kind)].map(([kind, groups]) => {
     const { namespace, owner } = present(groups[0], "a group has a member");
     const pods = groups.reduce((sum, group) => sum + group.pods.length, 0);
     const others = groups.length === 1 ? "" : ` and ${groups.length - 1} more`;

@@ -5,7 +5,6 @@
  * A pod is compared with the template of its own controller, so the pods of an old ReplicaSet add nothing that their
  * template explains. Of pods that differ, the largest request counts, and no request is lowered.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import type { Container, ResourceRequirements } from "../../api/containers.js";
 import { isProxyContainer } from "../../api/meshes.js";
@@ -76,7 +75,7 @@ function additionsByWorkload(snapshot: readonly KubernetesObject[]): Map<string,
     return { key: keyOf(top), additions, isLive: !isTerminal(pod.status) };
   });
   return new Map(
-    [...groupedBy(found, ({ key }) => key)].map(([key, all]) => {
+    [...Map.groupBy(found, ({ key }) => key)].map(([key, all]) => {
       const live = all.filter(({ isLive }) => isLive);
       return [key, (live.length > 0 ? live : all).map(({ additions }) => additions)];
     }),

@@ -4,7 +4,6 @@
  * A container that waits with an error is broken. A pod that is only slow to start or to stop is broken if it has been
  * so for long. A snapshot does not say when it was taken, so its latest timestamp stands for that time.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import type { Node } from "../../api/nodes.js";
 import type { KubernetesObject } from "../../api/objects.js";
 import { isNormalStart, NOT_READY, type PodFault, TERMINATING } from "../../api/pod-faults.js";
@@ -51,7 +50,7 @@ export function presentState(objects: readonly KubernetesObject[]): SnapshotHeal
   if (suspects.length + unbound.length + down.size === 0)
     return { faults, starting, unscheduled: new Set(), joining: new Set() };
   const clock = clockOf(pods, nodes);
-  const healthy = groupedBy(bound.filter(isHealthy), ownerKeyOf);
+  const healthy = Map.groupBy(bound.filter(isHealthy), ownerKeyOf);
   for (const pod of suspects) {
     if (pod.metadata.deletionTimestamp !== undefined) {
       if (isStuckTerminating(pod, clock)) faults.set(pod, { reason: TERMINATING });

@@ -7,7 +7,6 @@
  * start in another zone, once the lost node has released the volume (node-fencing.ts).
  */
 import { parseSubject } from "../../../base/metrics/subject.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { valueAt } from "../../../base/units/plain-data.js";
 import { nameText } from "../../../base/words.js";
 import type { Volume } from "../../../kube/api/pods.js";
@@ -114,7 +113,9 @@ function centresFor(situation: Situation): string[] {
   const { topology, clusters } = situation.model;
   if (clusters !== undefined) return [];
   const all = topology.centres.filter(({ id }) => topology.nodes.some(({ centre }) => centre === id));
-  const [largest = []] = [...groupedBy(all, ({ site }) => site).values()].sort((a, b) => b.length - a.length);
+  const [largest = []] = [...Map.groupBy(all, ({ site }) => site).values()].sort(
+    (a, b) => b.length - a.length,
+  );
   const losesSite = failuresBehind(situation).some(({ targets }) =>
     targets.some(({ kind }) => kind === "site"),
   );

@@ -1,7 +1,6 @@
 /** Gives a store or etcd a member in a third place (third-place.ts). People must provide that place and its machine. */
 import { present } from "../../../base/assert.js";
 import { counted } from "../../../base/text-table.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText, nameText } from "../../../base/words.js";
 import { centreAt } from "../../../cluster/network/rules/locations.js";
 import { Placements } from "../../../cluster/results/placement.js";
@@ -79,7 +78,7 @@ function etcdMember(situation: Situation): ReturnType<Proposal> {
   if (host === undefined && places.centres.every(({ isNew }) => !isNew)) return undefined;
 
   const size = Math.max(3, voters.length + 1 - (voters.length % 2));
-  const byPlace = groupedBy(voters, ({ centre }) => places.placeOf(centre));
+  const byPlace = Map.groupBy(voters, ({ centre }) => places.placeOf(centre));
   const kept = [...byPlace.values()].flatMap((members) => members.slice(0, (size - 1) / 2));
   const added = places.centres.map(({ name }, index, { length }) => ({
     name,
@@ -88,7 +87,7 @@ function etcdMember(situation: Situation): ReturnType<Proposal> {
   const path = files.controlPlaneOf(cluster.model.cluster ?? 0);
   let edited = files.with(places.edits);
   if (host === undefined) {
-    const counts = [...groupedBy(kept, ({ centre }) => centre.name)].map(([name, { length }]) => [
+    const counts = [...Map.groupBy(kept, ({ centre }) => centre.name)].map(([name, { length }]) => [
       name,
       length,
     ]);

@@ -2,7 +2,7 @@
  * Raises a limit of the Cluster Autoscaler for the whole cluster, if it is below what the node groups allow. Further nodes that
  * always run would cost more, and would leave the autoscaler unable to add any.
  */
-import { groupedBy, sumOf } from "../../../base/units/lists.js";
+import { sumOf } from "../../../base/units/lists.js";
 import { milliValue, wholeValue } from "../../../base/units/quantity.js";
 import type { ScaleUpOptions } from "../../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
 import type { NodeGroupModel } from "../../../cluster/autoscaling/rules/model.js";
@@ -96,8 +96,10 @@ function largestSize(
       ofNode,
     );
   const grouped = new Set(groups.flatMap(({ nodes }) => nodes));
-  const ofProvider = Array.from(groupedBy(groups, (group) => group.parent?.name ?? group).values(), (zones) =>
-    zones.flatMap(({ nodes, maxSize }) => nodes.slice(0, maxSize)).slice(0, zones[0]?.parent?.maxSize),
+  const ofProvider = Array.from(
+    Map.groupBy(groups, (group) => group.parent?.name ?? group).values(),
+    (zones) =>
+      zones.flatMap(({ nodes, maxSize }) => nodes.slice(0, maxSize)).slice(0, zones[0]?.parent?.maxSize),
   );
   return sizeOf([...ofProvider.flat(), ...[...topology.nodes.keys()].filter((id) => !grouped.has(id))]);
 }

@@ -6,7 +6,6 @@ import { amountText } from "../../../base/metrics/metric-text.js";
 import { pendingReasonSet } from "../../../base/metrics/pending-reasons.js";
 import type { QueueRow } from "../../../base/metrics/queues.js";
 import { reasonsOfCondition } from "../../../base/metrics/reasons-from-messages.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
 import { boundsText, countText, nameText } from "../../../base/words.js";
 import { shortReason } from "../../playback/map-data.js";
@@ -116,7 +115,7 @@ export function pendingGroups(runs: ScenarioResults["runs"]): PendingGroup[] {
   const [rows = []] = runs
     .map((run) => (run.conditions ?? []).filter(({ condition }) => condition === "unscheduled"))
     .sort((a, b) => total(b) - total(a));
-  const byReason = groupedBy(
+  const byReason = Map.groupBy(
     rows.toSorted((a, b) => b.amount - a.amount),
     (row) => `${row.cluster} ${pendingReasonSet(reasonsOfCondition(row))}`,
   );
@@ -144,7 +143,7 @@ function meanWaits(results: PolicyResults): { queue: string; meanWait: Spread | 
       replication,
     })),
   );
-  return Array.from(groupedBy(rows, nameOf), ([queue, ofQueue]) => {
+  return Array.from(Map.groupBy(rows, nameOf), ([queue, ofQueue]) => {
     const waits = ofQueue.flatMap(({ replication, waitMeanUs }) =>
       waitMeanUs === null ? [] : { replication, value: waitMeanUs / SECOND, censored: false },
     );

@@ -13,7 +13,6 @@ import {
 } from "../../../base/metrics/conditions.js";
 import { isWithoutQuorum } from "../../../base/metrics/outage-ends.js";
 import { secondsText } from "../../../base/units/duration-text.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
 import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
 import { type DescribedCondition, describedConditions } from "../../condition-sentences.js";
@@ -146,7 +145,7 @@ function merged(described: readonly DescribedCondition[]): (DescribedCondition &
       condition === "nodesKept" && facts?.reason,
       facts?.launches?.[0]?.outcome,
     ].join();
-  const byKind = groupedBy(distinct, kindOf);
+  const byKind = Map.groupBy(distinct, kindOf);
   return distinct.flatMap((one) => {
     const similar = byKind.get(kindOf(one)) ?? [];
     if (similar.length <= SIMILAR_MAX) return { ...one, sentences: [one.sentence] };

@@ -5,7 +5,6 @@ import { present } from "../../../base/assert.js";
 import { qualifiedName } from "../../../base/metrics/subject.js";
 import { counted } from "../../../base/text-table.js";
 import { durationText } from "../../../base/units/duration-text.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText, nameText } from "../../../base/words.js";
 import type { Health } from "../../data/report.js";
 import { type PolicyResults, runValueText } from "../spread.js";
@@ -57,7 +56,7 @@ export function brokenRuleFacts({ results }: FactSources): Fact[] {
     .filter(({ level, violatedUs, facts }) => level === "required" && violatedUs > 0 && !facts?.keptMinimum)
     .sort((a, b) => b.violatedUs - a.violatedUs);
   return Array.from(
-    groupedBy(rows, ({ rule }) => rule),
+    Map.groupBy(rows, ({ rule }) => rule),
     ([rule, ofRule]): Fact => {
       const { source, workload, violatedUs, fromUs, untilUs, worstPods } = present(
         ofRule[0],

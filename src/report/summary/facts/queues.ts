@@ -1,6 +1,5 @@
 /** Which rule made Kueue preempt the Workloads of a ClusterQueue. */
 import type { PreemptionReason } from "../../../base/metrics/queues.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { rangeText } from "../../../base/words.js";
 import type { Fact, FactSources } from "./fact.js";
 
@@ -21,7 +20,7 @@ export function preemptionFacts({ results }: FactSources): Fact[] {
       ([queue, own]) => own.map((one) => ({ queue, ...one })),
     ),
   );
-  const groups = [...groupedBy(entries, ({ queue, reason, by }) => `${queue} ${reason} ${by}`).values()];
+  const groups = [...Map.groupBy(entries, ({ queue, reason, by }) => `${queue} ${reason} ${by}`).values()];
   const most = (group: typeof entries): number => Math.max(...group.map(({ count }) => count));
   return groups
     .sort((a, b) => most(b) - most(a))

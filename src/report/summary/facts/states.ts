@@ -4,7 +4,6 @@ import { isMissed } from "../../../assessment/judgement/judge.js";
 import { isPending, ownerOf } from "../../../base/metrics/bad-states.js";
 import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText, subjectText } from "../../../base/words.js";
 import { type ConditionGroup, conditionGroups } from "../../condition-groups.js";
 import { adviceSentences, type ExplainedState, explainStates, isSelfExplanatory } from "../../states.js";
@@ -40,7 +39,7 @@ export function stateFacts(sources: FactSources): Fact[] {
   const rollouts = states.flatMap(({ state }) =>
     state.state === "rollOut" && state.untilUs === null ? state : [],
   );
-  const byRoot = groupedBy(
+  const byRoot = Map.groupBy(
     states.toSorted((a, b) => rankOf(a) - rankOf(b)),
     ({ state }) => rootKey(state, rollouts),
   );

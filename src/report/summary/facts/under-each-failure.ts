@@ -1,5 +1,4 @@
 /** Keeps the facts of failures that take turns apart: each is found in the runs of one failure, and names it. */
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
 
@@ -18,7 +17,7 @@ export function underEachFailure(find: FactFinder): FactFinder {
       .sort((a, b) => topRank(a) - topRank(b));
     const [first = [], ...others] = groups;
     const findings = others.flat().filter(({ fact }) => fact.isFinding || fact.reason);
-    const alike = groupedBy(groups.flat(), ({ fact }) => fact.sentences?.join(" "));
+    const alike = Map.groupBy(groups.flat(), ({ fact }) => fact.sentences?.join(" "));
     const stated = new Set<string | undefined>();
     return [...first, ...findings.map(({ fact, failure }) => ({ fact: asFinding(fact), failure }))].flatMap(
       ({ fact, failure }) => {

@@ -1,6 +1,5 @@
 /** Draws one policy of the Gantt chart. The bars of a colour are one path, because there can be 100,000 of them. */
 import { amountText, valueText } from "../../../base/metrics/metric-text.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { capitalised, countText } from "../../../base/words.js";
 import { scaleOf } from "../../data/chart-axis.js";
 import type { GanttChartData, GanttJob } from "../../data/chart-types.js";
@@ -88,7 +87,7 @@ export function Panel({ data, panel, all, view }: PanelProps) {
         class="gantt-queue"
         d={`M${left} ${QUEUE_BOTTOM}${queue.map((count) => `V${level(count).toFixed(1)}h1`).join("")}V${QUEUE_BOTTOM}Z`}
       />
-      {[...groupedBy(bars, ({ job: [, owner] }) => coloured.indexOf(owner))].map(([series, own]) => (
+      {[...Map.groupBy(bars, ({ job: [, owner] }) => coloured.indexOf(owner))].map(([series, own]) => (
         <path
           key={series}
           class="gantt-bars"

@@ -1,6 +1,5 @@
 /** The two arrangements of the centres: side by side with their links drawn, or stacked with their links listed. */
 import { type ComponentChildren, Fragment } from "preact";
-import { groupedBy } from "../../../base/units/lists.js";
 import { type MapCentre, type MapLink, mapLinks } from "../../playback/map-data.js";
 import { linkEnds, USERS } from "../../playback/selection.js";
 import { HealthIcon } from "../common/badge.js";
@@ -45,7 +44,7 @@ export function SideBySide({ map, centres, card }: ArrangementProps) {
             data-single={centres.length === 1}
           />
         )}
-        {[...groupedBy(centres, ({ site }) => site)].map(([site, own]) => (
+        {[...Map.groupBy(centres, ({ site }) => site)].map(([site, own]) => (
           <div
             key={site}
             class="topology-site"
@@ -96,7 +95,7 @@ export function SideBySide({ map, centres, card }: ArrangementProps) {
 export function Stacked({ map, centres, card }: ArrangementProps) {
   return (
     <>
-      {[...groupedBy(centres, ({ site }) => site)].map(([site, own]) => (
+      {[...Map.groupBy(centres, ({ site }) => site)].map(([site, own]) => (
         <div key={site} class="topology-stack">
           <SiteName map={map} site={site} />
           {own.map((centre) => (

@@ -1,6 +1,5 @@
 /** The settings of Rook's Ceph pools. Source: Documentation/CRDs/Block-Storage/ceph-block-pool-crd.md of rook/rook. */
 
-import { groupedBy } from "../../../base/units/lists.js";
 import { evenSpread } from "../../../cluster/applications/rules/quorum.js";
 import type { StoreRisk } from "../../../cluster/model/store-risks.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
@@ -34,7 +33,7 @@ export function cephRisks(
   const classes = objects.filter((one) => one.kind === "StorageClass").filter(isCeph);
   return classes.flatMap((storageClass) => {
     const hostsMax = Math.max(
-      ...Array.from(groupedBy(nodes, ({ centre }) => centre).values(), ({ length }) => length),
+      ...Array.from(Map.groupBy(nodes, ({ centre }) => centre).values(), ({ length }) => length),
     );
     const risks = [
       ...poolsOf(storageClass, configuration).flatMap((pool) => poolRisks(pool, hostsMax)),

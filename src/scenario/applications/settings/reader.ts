@@ -2,7 +2,6 @@
  * Reads a store's settings wherever users put them: in its pods, in its operator's resource, in companion resources and
  * in its clients. That text can hold credentials, so a reader returns only a small count or a word that the caller names.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import { isMapping } from "../../../base/units/plain-data.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { Service } from "../../../kube/api/services.js";
@@ -99,7 +98,7 @@ export class SettingsReader {
   }
 
   connectionsTo(isWanted: (service: Service) => boolean): Connection[] {
-    this.#connections ??= groupedBy(this.#findConnections(), ({ service }) => service);
+    this.#connections ??= Map.groupBy(this.#findConnections(), ({ service }) => service);
     return [...this.#connections].flatMap(([service, all]) => (isWanted(service) ? all : []));
   }
 

@@ -4,7 +4,6 @@
  * it could change, with its worse reading if a rule can express that.
  */
 import { sum } from "d3-array";
-import { groupedBy } from "../../../base/units/lists.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import { ROLES } from "../../../cluster/applications/rules/model.js";
 import type { Service } from "../../../kube/api/services.js";
@@ -168,7 +167,7 @@ function storeOf(all: Members, rule: ApplicationSettings): Omit<Store, "rule" | 
     .connectionsTo(isOwn)
     .filter(({ from }) => all.every(({ workload }) => workload.subject !== subjectOf(from)));
   const callers = Array.from(
-    groupedBy(connections, ({ from }) => from),
+    Map.groupBy(connections, ({ from }) => from),
     ([from, own]) => ({ from, subject: subjectOf(from), text: reader.textOf(from), connections: own }),
   );
   const count = (trait: "votes" | "holdsData"): number =>

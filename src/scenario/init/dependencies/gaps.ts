@@ -2,7 +2,6 @@
  * Finds where the manifests are silent about dependencies. A missing call makes a Service look safer than it is,
  * so each of these is stated as an assumption.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import type { Service } from "../../../kube/api/services.js";
 import type { WorkloadObject } from "../../../kube/api/workloads.js";
 import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.js";
@@ -27,7 +26,7 @@ export function uncalledServices(graph: ServiceGraph, { calls, leftOut }: Inferr
       graph.backends.get(service)?.some(isApplication) &&
       !graph.applicationsBehind(service).some((one) => reached.has(one)),
   );
-  const byApplication = groupedBy(uncalled, (service) => graph.applicationsBehind(service)[0]);
+  const byApplication = Map.groupBy(uncalled, (service) => graph.applicationsBehind(service)[0]);
   // If nothing is exposed, a single Service without callers is the one that users call.
   if (exposed.length === 0 && byApplication.size === 1) return [];
   return [...byApplication.values()].flatMap((group) => group.slice(0, 1));

@@ -1,5 +1,4 @@
 /** The failures that the scenario tries, and the length and number of its runs. */
-import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { isWorkload, workloadSize } from "../../../kube/rules/workload-kinds.js";
@@ -85,7 +84,7 @@ export function settlingOf(model: Model): Micros {
 }
 
 function busiestNodes({ nodes, objects }: ClusterFacts): string[] {
-  const pods = groupedBy(objects, (pod) => (pod.kind === "Pod" ? pod.spec.nodeName : undefined));
+  const pods = Map.groupBy(objects, (pod) => (pod.kind === "Pod" ? pod.spec.nodeName : undefined));
   const countOn = (node: string): number => pods.get(node)?.length ?? 0;
   return nodes
     .map(({ metadata }) => metadata.name)

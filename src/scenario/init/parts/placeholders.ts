@@ -1,6 +1,5 @@
 /** Placeholders for the PriorityClasses and storage objects that the manifests use but do not define. */
 import { counted } from "../../../base/text-table.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { isNetworkStorage, isZoneLabel } from "../../../kube/api/provisioners.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
@@ -32,7 +31,7 @@ export function placeholdersPart({ objects, given, provider }: ClusterFacts): Co
   const placeholders = [...assumedPriorityClasses(given), ...assumedStorage(objects, provider)];
   const surviving = objects.some(isWithoutTopology) ? [SURVIVING] : [];
   if (placeholders.length === 0) return surviving.length === 0 ? {} : { assumptions: surviving };
-  const counts = [...groupedBy(placeholders, ({ kind }) => String(kind))].map(([kind, { length }]) =>
+  const counts = [...Map.groupBy(placeholders, ({ kind }) => String(kind))].map(([kind, { length }]) =>
     counted(length, kind, kind.endsWith("s") ? `${kind}es` : `${kind}s`),
   );
   return {

@@ -10,7 +10,6 @@
  * no third zone offers another route. An isolated zone is never covered, because its clients are isolated with it.
  */
 import type { FailureClass } from "../../../base/failures/failure-selectors.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { isWorkload, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
 import type { FailureInput } from "../../schema/failures.js";
@@ -42,7 +41,7 @@ function classesOfTopology(model: Model): SurvivableClass[] {
     failures: places.map(({ name, scope }) => ({ name, kind: "power", scope })),
     targetCount: places.length,
   });
-  const nodesByRack = groupedBy(nodes, ({ rack }) => rack);
+  const nodesByRack = Map.groupBy(nodes, ({ rack }) => rack);
   // The loss of a rack with one node is that of the node, and a rack with all nodes leaves nothing.
   const rack = racks.find(({ id }) => {
     const count = nodesByRack.get(id)?.length ?? 0;

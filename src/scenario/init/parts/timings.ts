@@ -1,6 +1,5 @@
 /** Each workload's start and readiness times, as the timestamps of its pods in a snapshot show them. */
 import { durationText } from "../../../base/units/duration-text.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { formatDuration, SECOND } from "../../../base/units/time.js";
 import { gracePeriodUs, type Pod } from "../../../kube/api/pods.js";
 import { missingControllers } from "../../../kube/rules/snapshot/controllers.js";
@@ -25,7 +24,7 @@ export function timingsPart({ objects, given, table = [] }: ClusterFacts): Contr
   const started = given
     .map(adopt)
     .filter((pod): pod is Pod => pod.kind === "Pod" && pod.status.startup !== undefined);
-  const timings = [...groupedBy(started, controllerAbove)].flatMap(([workload, pods]) => {
+  const timings = [...Map.groupBy(started, controllerAbove)].flatMap(([workload, pods]) => {
     if (workload === undefined) return [];
     const start = typicalTime(pods.flatMap(startSecondsOf), pods);
     const ready = typicalTime(

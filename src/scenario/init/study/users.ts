@@ -1,6 +1,5 @@
 /** Which Services the users of a study call, how they reach the centres, and how busy they keep the pods. */
 import { present } from "../../../base/assert.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
@@ -101,7 +100,7 @@ function load({ table }: ClusterFacts): Contribution {
  */
 function entryServices(facts: ClusterFacts, model: Model): string[] {
   const workloads = workloadsByService(facts);
-  const calls = groupedBy(model.discovery?.calls ?? [], ({ from }) => from);
+  const calls = Map.groupBy(model.discovery?.calls ?? [], ({ from }) => from);
   const candidates = model.traffic.map(({ namespace, service, inCluster }) => {
     const name = `${namespace}/${service}`;
     const reaches = new Set([name]);
@@ -129,7 +128,7 @@ export function calleesIn(facts: ClusterFacts, model: Model): Callees {
   const workloads = workloadsByService(facts);
   return new Map(
     Array.from(
-      groupedBy(model.discovery?.calls ?? [], ({ from }) => from),
+      Map.groupBy(model.discovery?.calls ?? [], ({ from }) => from),
       ([from, calls]) => [
         from,
         calls.flatMap(({ namespace, service }) => workloads.get(`${namespace}/${service}`) ?? []),

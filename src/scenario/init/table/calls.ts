@@ -1,5 +1,4 @@
 /** Resolves the names in the column "calls" of a table of services. */
-import { groupedBy } from "../../../base/units/lists.js";
 import { hashedName, named, spellingOf } from "../name.js";
 import { given } from "./cells.js";
 import { type ServiceRow, STEMS } from "./rows.js";
@@ -17,9 +16,9 @@ type Resolve = (written: string, namespace: string) => string[];
 export function nameResolver(services: readonly string[], rows: readonly ServiceRow[]): Resolve {
   const keyOf = (row: ServiceRow): string => `${row.namespace}/${row.name}`;
   const known = new Set(services);
-  const byName = groupedBy(services, (key) => key.slice(key.lastIndexOf("/") + 1));
-  const byShortName = groupedBy(rows, shortName);
-  const bySpelling = groupedBy(
+  const byName = Map.groupBy(services, (key) => key.slice(key.lastIndexOf("/") + 1));
+  const byShortName = Map.groupBy(rows, shortName);
+  const bySpelling = Map.groupBy(
     rows.flatMap((row) => [row.label, given(row.cells, "name")].map((text) => ({ row, text }))),
     ({ text }) => spellingOf(text),
   );

@@ -3,7 +3,6 @@
  * numbers were forgotten, and a missing service would make a plan too small. A row with only a name is therefore a
  * heading only if it is written unlike the services, or like the heading with which the table opens.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import { type CsvRow, TOTALS } from "../../../kube/read/csv.js";
 import { textsOf } from "./cells.js";
 
@@ -16,7 +15,7 @@ interface PossibleHeading {
 export function headingsAmong(rows: readonly CsvRow[]): PossibleHeading[] {
   const labels = rows.filter(isLabel);
   const others = rows.filter((row) => !labels.includes(row));
-  const usual = [...groupedBy(others, styleOf)].sort(([, a], [, b]) => b.length - a.length)[0]?.[0];
+  const usual = [...Map.groupBy(others, styleOf)].sort(([, a], [, b]) => b.length - a.length)[0]?.[0];
   const isHeading = (row: CsvRow): boolean => {
     const style = styleOf(row);
     if (style === "marked" && usual !== style) return true;

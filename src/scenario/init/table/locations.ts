@@ -5,7 +5,6 @@
  * A cell is applied only if all its words are known, because another word can reverse its meaning. With the site `city` of the
  * centres `a` and `b`, "A only" and "City (A)" are `a`, "City" is both, and "not A" is left to the user.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
@@ -97,7 +96,7 @@ export function namedCentres(text: string, sites: readonly Site[]): readonly str
 }
 
 export function warnOfUnusedLocations(rows: readonly { readonly cells: CsvRow }[], problems: Problems): void {
-  for (const [file, [first]] of groupedBy(rows, ({ cells }) => cells.file)) {
+  for (const [file, [first]] of Map.groupBy(rows, ({ cells }) => cells.file)) {
     const { names = [], columnNames = [], line = 1 } = first?.cells.header ?? {};
     for (const header of names.filter((_, index) => columnNames[index] === "runsIn"))
       problems.add({

@@ -6,7 +6,6 @@
  * holds data, and is a store. Nothing says what `tax` is. It is taken as stateless, and the study says so, as it does of every
  * called row without a known runtime.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
 import type { Problems } from "../../../kube/read/problems.js";
@@ -133,7 +132,7 @@ export function warnOfUnknownTechnologies(
     const text = given(cells, "profile");
     return cells.ok && profile === "" && text !== "" && technologyOf(text) === undefined;
   });
-  for (const [text, alike] of groupedBy(unknown, ({ cells }) => given(cells, "profile"))) {
+  for (const [text, alike] of Map.groupBy(unknown, ({ cells }) => given(cells, "profile"))) {
     const cells = alike[0]?.cells;
     if (cells === undefined) continue;
     const subject = `${listText(alike.map(({ label }) => label))} ${alike.length === 1 ? "is" : "are"}`;

@@ -2,7 +2,6 @@
 
 import { present } from "../../../base/assert.js";
 import { type DisplayNames, isHashed } from "../../../base/display-names.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import { listText } from "../../../base/words.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { NODE_GROUP_LABELS } from "../../../kube/api/well-known.js";
@@ -70,7 +69,7 @@ export function readTables(
   const linked = rows.map((row) => ({ row, ...callsOf(row, resolve) }));
   const called = new Set(linked.flatMap(({ calls }) => calls.map(({ to }) => to)));
   const isRpoEvidence = isRpoSelective(rows);
-  const byFile = groupedBy(
+  const byFile = Map.groupBy(
     rows.map(({ cells }) => cells),
     ({ file }) => file,
   );
@@ -100,7 +99,7 @@ export function readTables(
 /** Different texts can give one name, as "C API" and "C++ API" do. Those that are not that name then get their hash. */
 function withDistinctNames<Row extends ServiceRow>(rows: readonly Row[]): Row[] {
   const keyOf = ({ namespace, name }: Row): string => `${namespace}/${name}`;
-  const namesakes = groupedBy(rows, keyOf);
+  const namesakes = Map.groupBy(rows, keyOf);
   return rows.map((row) => {
     const text = given(row.cells, "name");
     const isShared = namesakes

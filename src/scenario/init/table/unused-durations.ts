@@ -2,7 +2,6 @@
  * Finds the columns that may be objectives under a header that is not known. No list of headers has every language, so the
  * cells decide: in a table without an RTO, a column "Hersteltijd" with "15 min" and "4 uur" is probably that RTO.
  */
-import { groupedBy } from "../../../base/units/lists.js";
 import type { CsvRow } from "../../../kube/read/csv.js";
 import { isAboutResources, timeFormatOf } from "./columns.js";
 import { durationIn } from "./durations.js";
@@ -10,7 +9,7 @@ import { isBlank, plainCell } from "./plain-cells.js";
 
 /** Returns their headers, from the tables that lack an RTO or an RPO. */
 export function unusedDurationColumns(rows: readonly CsvRow[]): string[] {
-  return [...groupedBy(rows, ({ file }) => file).values()].flatMap((table) => {
+  return [...Map.groupBy(rows, ({ file }) => file).values()].flatMap((table) => {
     const { names = [], columnNames = [] } = table[0]?.header ?? {};
     if (columnNames.includes("rto") && columnNames.includes("rpo")) return [];
     return names.filter((header, index) => {

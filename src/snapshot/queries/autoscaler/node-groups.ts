@@ -1,6 +1,5 @@
 /** Finds the Cluster Autoscaler's node groups in a snapshot, with their nodes and size limits. */
 
-import { groupedBy } from "../../../base/units/lists.js";
 import { parseQuantity } from "../../../base/units/quantity.js";
 import { taggedOnly } from "../../../cluster/autoscaling/rules/cluster-autoscaler/template-tags.js";
 import { describedZones } from "../../../cluster/autoscaling/rules/cluster-autoscaler/zones.js";
@@ -49,7 +48,7 @@ export function snapshotGroups(
   declared: readonly AutoscaledGroup[],
   flags: readonly string[],
 ): SnapshotGroup[] {
-  const members = groupedBy(nodes, ({ metadata }) => nodeGroupOf(metadata));
+  const members = Map.groupBy(nodes, ({ metadata }) => nodeGroupOf(metadata));
   const labelled = [...members.keys()].filter((name) => name !== undefined);
   const groups = new Map(declared.map((group) => [group.name, group]));
   for (const flag of flags) {
@@ -97,7 +96,7 @@ function zonesOf(
 ): Pick<SnapshotGroup, "zones" | "isBalanced"> {
   const zoneOf = ({ metadata }: Node): string => metadata.labels[LABEL_ZONE] ?? "";
   const { metadata } = template;
-  const members = groupedBy(nodes, zoneOf);
+  const members = Map.groupBy(nodes, zoneOf);
   const home = zoneOf(template);
   const names = [...new Set([home, ...members.keys(), ...(home === "" ? [] : declared)])].filter(
     (name) => name === home || (members.get(name)?.some(({ ready }) => ready) ?? true),

@@ -6,7 +6,6 @@
 
 import { greatest, sum } from "d3-array";
 import type { EventRow, PodRow, Replication } from "../../../../src/base/metrics/replication.js";
-import { groupedBy } from "../../../../src/base/units/lists.js";
 import { MINUTE } from "../../../../src/base/units/time.js";
 import type { Model } from "../../../../src/cluster/model/model.js";
 import { isScalable } from "../../../../src/kube/rules/workload-kinds.js";
@@ -116,10 +115,12 @@ const CLAIMS: readonly Claim[] = [
   [
     /(\d+) (site|centre|rack)s(?= and | lost | were | failed)/,
     ([count], [, level], { run }) =>
-      [...groupedBy([...run.failures, ...(run.unfelt ?? [])], ({ kind }) => kind).values()].some((alike) => {
-        const targets = new Set(alike.flatMap(({ scope }) => scope.split(" ")));
-        return count === [...targets].filter((target) => target.startsWith(`${level}/`)).length;
-      }),
+      [...Map.groupBy([...run.failures, ...(run.unfelt ?? [])], ({ kind }) => kind).values()].some(
+        (alike) => {
+          const targets = new Set(alike.flatMap(({ scope }) => scope.split(" ")));
+          return count === [...targets].filter((target) => target.startsWith(`${level}/`)).length;
+        },
+      ),
   ],
   [
     /(?:Karpenter|Autoscaler) added (\d+) nodes?(?: \((.*?)\))?/,

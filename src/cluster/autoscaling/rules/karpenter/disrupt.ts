@@ -2,7 +2,6 @@
  * A pass of Karpenter's disruption controller. It tries emptiness, multi-node consolidation and single-node
  * consolidation in turn. A method's command is validated after 15 s, and the first valid command ends the pass.
  */
-import { groupedBy } from "../../../../base/units/lists.js";
 import { type Micros, SECOND } from "../../../../base/units/time.js";
 import {
   allowedDisruptions,
@@ -78,7 +77,7 @@ function deletionOf(candidates: readonly DisruptionCandidate[]): Consolidation |
 
 /** The NodePools take turns. Karpenter orders them at random, and this model by their cheapest candidate. */
 function takingTurns(candidates: readonly DisruptionCandidate[]): DisruptionCandidate[] {
-  return [...groupedBy(candidates, ({ pool }) => pool).values()]
+  return [...Map.groupBy(candidates, ({ pool }) => pool).values()]
     .flatMap((ofPool) => ofPool.map((candidate, turn) => ({ candidate, turn })))
     .sort((a, b) => a.turn - b.turn)
     .map(({ candidate }) => candidate);

@@ -1,5 +1,4 @@
 /** Builds Karpenter's state from Kubernetes objects (pkg/controllers/state). */
-import { groupedBy } from "../../../../base/units/lists.js";
 import type { Micros } from "../../../../base/units/time.js";
 import type { PodDisruptionBudget } from "../../../../kube/api/disruptions.js";
 import { LABEL_NODE_POOL, type NodeClaim } from "../../../../kube/api/karpenter.js";
@@ -54,7 +53,7 @@ export function stateFromObjects(
   const nodes = nodeStates(
     objects,
     nodePools,
-    groupedBy(pods, ({ spec }) => spec.nodeName),
+    Map.groupBy(pods, ({ spec }) => spec.nodeName),
     context,
   );
   const daemonSets = daemonSpecsOf(objects, pods);
@@ -111,7 +110,7 @@ function podStateOf(pod: Pod, { volumes, isUnready, nowUs }: StateContext): PodS
 
 /** A DaemonSet is represented by its newest pod, which admission may have changed, or else by its template. */
 function daemonSpecsOf(objects: readonly KubernetesObject[], pods: readonly Pod[]): PodSpec[] {
-  const byOwner = groupedBy(pods, ({ metadata }) => {
+  const byOwner = Map.groupBy(pods, ({ metadata }) => {
     const owner = metadata.ownerReferences.find(({ kind }) => kind === "DaemonSet");
     return owner && `${metadata.namespace}/${owner.name}`;
   });

@@ -2,7 +2,6 @@
  * Applies spread, affinity and anti-affinity constraints to nodes whose zone may not be chosen yet (Topology in
  * Karpenter). A constraint narrows the node's requirements to the domains in which the pod may run.
  */
-import { groupedBy } from "../../../../base/units/lists.js";
 import type { PodSpec } from "../../../../kube/api/pods.js";
 import { labelOf } from "../../../../kube/api/selectors.js";
 import type { Taint } from "../../../../kube/api/tolerations.js";
@@ -39,11 +38,11 @@ export class TopologyIndex {
     this.state = state;
     this.#pools = pools;
     const bound = state.nodes.flatMap((node) => node.pods.map((pod) => ({ pod, node })));
-    this.#byNamespace = groupedBy(bound, ({ pod }) => pod.namespace);
+    this.#byNamespace = Map.groupBy(bound, ({ pod }) => pod.namespace);
     const terms = bound.flatMap((one) =>
       one.pod.hasEnded ? [] : this.repelledBy(one.pod).map((constraint) => ({ ...one, constraint })),
     );
-    this.repelling = groupedBy(terms, ({ constraint }) => constraint.id);
+    this.repelling = Map.groupBy(terms, ({ constraint }) => constraint.id);
   }
 
   repelledBy(pod: PodState): Constraint[] {

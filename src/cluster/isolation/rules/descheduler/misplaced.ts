@@ -1,5 +1,4 @@
 /** The plugins RemovePodsViolatingNodeTaints, RemovePodsViolatingNodeAffinity and RemoveDuplicates. */
-import { groupedBy } from "../../../../base/units/lists.js";
 import type { PodSpec } from "../../../../kube/api/pods.js";
 import { isTolerated, type Taint } from "../../../../kube/api/tolerations.js";
 import { compilePreferredNodeAffinity } from "../../../../policies/framework/node-selector.js";
@@ -74,8 +73,8 @@ export function* removeDuplicates(
     .flatMap(({ pods }) => pods)
     .filter(({ owner }) => owner !== undefined && !excluded.includes(owner.kind))
     .filter(candidateTest(args, evictor));
-  for (const siblings of groupedBy(candidates, ({ owner }) => `${owner?.kind}/${owner?.id}`).values()) {
-    const byNode = groupedBy(siblings, ({ node }) => node);
+  for (const siblings of Map.groupBy(candidates, ({ owner }) => `${owner?.kind}/${owner?.id}`).values()) {
+    const byNode = Map.groupBy(siblings, ({ node }) => node);
     const [first] = siblings;
     if (first === undefined || byNode.size === siblings.length) continue;
     const targets = nodes.filter((node) => toleratesNode(first.spec, node) && matchesNode(first.spec, node));

@@ -1,5 +1,4 @@
 /** The plugin RemovePodsViolatingTopologySpreadConstraint. Like upstream, it counts only evictable pods. */
-import { groupedBy } from "../../../../base/units/lists.js";
 import type { TopologySpreadConstraint } from "../../../../kube/api/affinity.js";
 import type { LabelSelector } from "../../../../kube/api/metadata.js";
 import type { PodSpec } from "../../../../kube/api/pods.js";
@@ -23,7 +22,7 @@ export function* removeSkew(args: SpreadPlugin, nodes: readonly ReadyNode[], evi
   const isInScope = scopeTest(args);
   const evictable = nodes.flatMap(({ pods }) => pods).filter((pod) => isInScope(pod) && evictor.filter(pod));
   const chosen = new Set<BoundPod>();
-  for (const pods of groupedBy(evictable, ({ namespace }) => namespace).values()) {
+  for (const pods of Map.groupBy(evictable, ({ namespace }) => namespace).values()) {
     for (const constraint of constraintsOf(pods, args)) {
       const domains = domainsOf(constraint, nodes, pods);
       const mean = domains.reduce((sum, domain) => sum + domain.pods.length, 0) / domains.length;
