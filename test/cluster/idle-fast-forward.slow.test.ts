@@ -32,7 +32,7 @@ const LINKS: readonly { readonly oneWayUs: Variate; readonly loss: number }[] = 
 function failuresOf(longest: string): string {
   return `
     - { name: member, kind: crash, scope: { eachEtcdMember: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 1s, max: ${longest} } } }
-    - { name: line, kind: cut, scope: { eachLink: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 300ms, max: ${longest} } } }
+    - { name: line, kind: linkDown, scope: { eachLink: true }, timeToFailure: { exponential: { mean: 9m } }, for: { uniform: { min: 300ms, max: ${longest} } } }
     - { name: centre, kind: power, scope: { eachCentre: true }, timeToFailure: { exponential: { mean: 30m } }, for: ${longest} }
     - { name: node, kind: power, scope: { eachNode: true }, timeToFailure: { exponential: { mean: 30m } }, for: 3m }
 `;

@@ -55,7 +55,7 @@ export interface HarnessOptions {
    * If true, the harness uses the unoptimised node lifecycle controller, which checks every node in every
    * monitor period and skips no timer tick.
    */
-  readonly literal?: boolean;
+  readonly reference?: boolean;
   /**
    * The allocatable resources of each node, in billionths of the resource's unit (nanocores for CPU). By
    * default every pod fits.
@@ -133,7 +133,7 @@ export class NodeHarness {
     this.leases = new NodeLeases(lookup);
     this.volumes = new AttachDetachController(lookup);
     this.kubelets = new Kubelets(lookup, this.leases, this.volumes);
-    this.lifecycle = new NodeLifecycle(lookup, this.leases, options.literal);
+    this.lifecycle = new NodeLifecycle(lookup, this.leases, options.reference);
     this.eviction = new TaintEviction(lookup);
     this.gc = new PodGc(lookup);
     const handlers = {} as Record<EventName, Handler>;
@@ -153,7 +153,7 @@ export class NodeHarness {
       } satisfies Partial<Record<EventName, Handler>>,
     );
     this.sim.handle(handlers);
-    if (options.literal !== true)
+    if (options.reference !== true)
       this.sim.fastForward({ ...this.lifecycle.idleHandlers, ...this.gc.idleHandlers });
     this.store.listen((change) => this.#row(change));
     this.#dispatch.push((centre, change) => {

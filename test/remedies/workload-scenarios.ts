@@ -119,7 +119,9 @@ const lost = (scope: object) => [{ kind: "power", scope, at: "3m" }];
 const objectives = [{ metric: "availability", of: "service/default/web", atLeast: "99.999%" }];
 const rollouts = [{ at: "3m", deployment: "default/web", change: "template" }];
 const timings = [{ of: WEB, listen: "30s" }];
-const upgrade = [{ name: "upgrade", at: "3m", do: [{ upgrade: { nodes: { region: "eu" }, takes: "30s" } }] }];
+const upgrade = [
+  { name: "upgrade", at: "3m", do: [{ upgrade: { nodes: { region: "eu" }, duration: "30s" } }] },
+];
 const limited = { resources: { requests: { cpu: "1" }, limits: { cpu: "1" } } };
 const load = [{ of: WEB, cpu: "30ms", queue: 100 }];
 const twoZones = (count: number, fields?: object) => ({

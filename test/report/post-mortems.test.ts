@@ -58,7 +58,7 @@ ${workload("Deployment", "shop", 3)}${workload("Deployment", "new", 0, "priority
   {
     incident: "Cloudflare, 2020: one of etcd's members loses one of its two peers",
     horizon: "12m",
-    spec: "failures: [{ at: 5m, kind: cut, scope: { between: [a, c] }, for: 6m }]",
+    spec: "failures: [{ at: 5m, kind: linkDown, scope: { between: [a, c] }, for: 6m }]",
     manifests: SHOP,
     expected: [/link .*a and c.* 5m.* 6m/],
     // An API server whose etcd member is affected uses another member, so no node may be marked NotReady.
@@ -100,7 +100,7 @@ webhooks:
     incident: "GitHub, 2018: a 43 s network partition, followed by a failover to the replica",
     horizon: "7m",
     spec: `data: [{ of: statefulset/default/db, copies: { from: a, to: b, mode: async, lag: 1s }, writes: 100/s }]
-  failures: [{ at: 5m, kind: cut, scope: { between: [a, b] }, for: 43s }, { at: 5m40s, kind: power, scope: { centre: a } }]`,
+  failures: [{ at: 5m, kind: linkDown, scope: { between: [a, b] }, for: 43s }, { at: 5m40s, kind: power, scope: { centre: a } }]`,
     manifests: workload("StatefulSet", "db", 1),
     expected: [/StatefulSet db .* in b .* 4100 .* 5m 40s/],
   },

@@ -390,12 +390,12 @@ describe("compiled failures", () => {
     ],
     ["{ kind: power, scope: { site: metro }, at: 1m }", "power-site-metro", [{ kind: "site", site: 0 }]],
     [
-      "{ kind: cut, scope: { link: { from: local-dr, to: production } }, at: 1m }",
+      "{ kind: linkDown, scope: { link: { from: local-dr, to: production } }, at: 1m }",
       "cut-link-local-dr-to-production",
       [{ kind: "link", from: 1, to: 0 }],
     ],
     [
-      "{ kind: cut, scope: { between: [production, local-dr] }, at: 1m }",
+      "{ kind: linkDown, scope: { between: [production, local-dr] }, at: 1m }",
       "cut-link-production-local-dr",
       [
         { kind: "link", from: 0, to: 1 },

@@ -23,7 +23,7 @@ spec:
   members: { here: 2, there: 1 }
   clients: [{ name: writer, centre: here }]
   events:
-    - { name: crash, kind: kill, scope: { leader: true }, at: 20s, for: 5s }
+    - { name: crash, kind: crash, scope: { leader: true }, at: 20s, for: 5s }
 `;
 
 function load(text: string) {
@@ -204,7 +204,7 @@ spec:
     - { name: a, centre: there }
   etcd: { heartbeatInterval: 300ms }
   clients:
-    - { name: writer, centre: elsewhere, asks: neerest, pause: 1s }
+    - { name: writer, centre: elsewhere, endpoint: neerest, pause: 1s }
     - { name: reader, op: serializableRead, reads: writr }
 `;
     expectProblems(problemsOf(text), [
@@ -233,13 +233,13 @@ spec:
         mentions: ["here, there"],
       },
       {
-        at: "study.yaml:15:48",
-        path: "spec.clients[0].asks",
+        at: "study.yaml:15:52",
+        path: "spec.clients[0].endpoint",
         value: "neerest",
         mentions: ["nearest, a, a"],
         suggestion: "nearest",
       },
-      { at: "study.yaml:15:64", path: "spec.clients[0].pause", value: "1s", mentions: ["500ms"] },
+      { at: "study.yaml:15:68", path: "spec.clients[0].pause", value: "1s", mentions: ["500ms"] },
       {
         at: "study.yaml:16:52",
         path: "spec.clients[1].reads",
@@ -250,12 +250,12 @@ spec:
     ]);
   });
 
-  const EVENT = "{ name: crash, kind: kill, scope: { leader: true }, at: 20s, for: 5s }";
+  const EVENT = "{ name: crash, kind: crash, scope: { leader: true }, at: 20s, for: 5s }";
 
   it.each<[string, ExpectedProblem]>([
-    ["{ kind: kill, scope: { leader: true } }", { path: "spec.events[0]", mentions: ["timeToFailure"] }],
+    ["{ kind: crash, scope: { leader: true } }", { path: "spec.events[0]", mentions: ["timeToFailure"] }],
     [
-      "{ kind: kill, scope: { member: here-9 }, at: 20s }",
+      "{ kind: crash, scope: { member: here-9 }, at: 20s }",
       {
         path: "spec.events[0].scope.member",
         value: "here-9",
@@ -264,21 +264,24 @@ spec:
       },
     ],
     [
-      "{ kind: cut, scope: { leader: true }, at: 20s }",
+      "{ kind: linkDown, scope: { leader: true }, at: 20s }",
       { path: "spec.events[0].scope", value: "leader", mentions: ["between, link"] },
     ],
-    ["{ kind: cut, scope: { between: [here, here] }, at: 20s }", { path: "spec.events[0].scope.between" }],
+    [
+      "{ kind: linkDown, scope: { between: [here, here] }, at: 20s }",
+      { path: "spec.events[0].scope.between" },
+    ],
     [
       "{ kind: promote, scope: { member: here-0 }, at: 20s, for: 1s }",
       { path: "spec.events[0].for", mentions: ["crash, power, isolate, linkDown, slow"] },
     ],
-    ["{ kind: kill, scope: { leader: true }, at: 20s, loss: 1% }", { path: "spec.events[0].loss" }],
+    ["{ kind: crash, scope: { leader: true }, at: 20s, loss: 1% }", { path: "spec.events[0].loss" }],
     [
-      "{ kind: degrade, scope: { between: [here, there] }, at: 20s }",
+      "{ kind: slow, scope: { between: [here, there] }, at: 20s }",
       { path: "spec.events[0]", mentions: ["latency", "oneWay", "loss"] },
     ],
     [
-      "{ kind: slowDisk, scope: { leader: true }, at: 20s }",
+      "{ kind: slow, scope: { leader: true }, at: 20s }",
       { path: "spec.events[0]", mentions: ["latency", "fsync"] },
     ],
     [
@@ -289,13 +292,13 @@ spec:
       "{ kind: start, scope: { member: here-0 }, after: { event: crsh } }",
       { path: "spec.events[0].after.event", value: "crsh" },
     ],
-    ["{ kind: kill, scope: { leader: true }, at: 20s, count: 2 }", { path: "spec.events[0].count" }],
+    ["{ kind: crash, scope: { leader: true }, at: 20s, count: 2 }", { path: "spec.events[0].count" }],
     [
-      "{ kind: kill, scope: { leader: true }, at: 5s }",
+      "{ kind: crash, scope: { leader: true }, at: 5s }",
       { path: "spec.events[0].at", mentions: ["warm-up"], severity: "warning" },
     ],
     [
-      "{ kind: kill, scope: { leader: true }, at: 1h }",
+      "{ kind: crash, scope: { leader: true }, at: 1h }",
       { path: "spec.events[0].at", mentions: ["horizon"], severity: "warning" },
     ],
     [

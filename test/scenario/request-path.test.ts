@@ -21,7 +21,7 @@ describe("entry points", () => {
   it("default to one host in every centre, and to the settings of the real software", () => {
     const { compiled, problems } = load({
       network:
-        "    doors: [{ name: vip, kind: vrrp }, { name: any, kind: bgp }, { name: lb, kind: balancer }]\n",
+        "    entryPoints: [{ name: vip, kind: vrrp }, { name: any, kind: bgp }, { name: lb, kind: loadBalancer }]\n",
     });
     expect(problems.list()).toEqual([]);
     const [vip, any, lb] = compiled?.model.network.entryPoints ?? [];
@@ -33,7 +33,7 @@ describe("entry points", () => {
 
   it("serve at most hostCapacity requests per second", () => {
     const { compiled, problems } = load({
-      network: "    doors: [{ name: vip, kind: vrrp, hostCapacity: 300/min }]\n",
+      network: "    entryPoints: [{ name: vip, kind: vrrp, hostCapacity: 300/min }]\n",
     });
     expect(problems.list()).toEqual([]);
     expect(compiled?.model.network.entryPoints).toMatchObject([{ hostCapacity: 5 }]);
@@ -48,41 +48,41 @@ describe("entry points", () => {
 
   it("report all their errors at once", () => {
     const { problems } = load({
-      network: `    doors:
+      network: `    entryPoints:
       - { name: vip, kind: vrrp, ttl: 5s }
       - { name: vip, kind: bgp, in: [prodution] }
-      - { name: lb, kind: balancer, nodes: [production-web-9] }
+      - { name: lb, kind: loadBalancer, nodes: [production-web-9] }
       - { name: nginx, kind: ingress, workload: deployment/default/wep }
       - { name: other, kind: ingress }
 `,
     });
     expectProblems(problems, [
-      { path: "spec.network.doors[0].ttl", mentions: ["dns, cloudLoadBalancer"] },
-      { path: "spec.network.doors[1].name", value: "vip" },
+      { path: "spec.network.entryPoints[0].ttl", mentions: ["dns, cloudLoadBalancer"] },
+      { path: "spec.network.entryPoints[1].name", value: "vip" },
       {
-        path: "spec.network.doors[1].in[0]",
+        path: "spec.network.entryPoints[1].in[0]",
         value: "prodution",
         mentions: ["production, local-dr, metro"],
         suggestion: "production",
       },
       {
-        path: "spec.network.doors[2].nodes[0]",
+        path: "spec.network.entryPoints[2].nodes[0]",
         value: "production-web-9",
         mentions: ["production-web-0, production-web-1, production-web-2, local-dr-web-0, local-dr-web-1"],
         suggestion: "production-web-0",
       },
       {
-        path: "spec.network.doors[3].workload",
+        path: "spec.network.entryPoints[3].workload",
         value: "deployment/default/wep",
         mentions: ["deployment/default/web, deployment/default/back"],
         suggestion: "deployment/default/web",
       },
-      { path: "spec.network.doors[4].workload" },
+      { path: "spec.network.entryPoints[4].workload" },
     ]);
   });
 
   it("of kind ingress need an Ingress or HTTPRoute that routes to the Service", () => {
-    const network = "    doors: [{ name: nginx, kind: ingress, workload: deployment/default/back }]\n";
+    const network = "    entryPoints: [{ name: nginx, kind: ingress, workload: deployment/default/back }]\n";
     const route = (kind: string, spec: string) =>
       `${WEB_MANIFEST}---\n${BACK}---\nkind: ${kind}\nmetadata: { name: shop }\nspec: { rules: [${spec}] }\n`;
     const ingress = (service: string) =>
@@ -100,7 +100,7 @@ describe("entry points", () => {
   });
 
   it("of kind ingress route requests by host and path, and count the rejected ones", () => {
-    const network = "    doors: [{ name: nginx, kind: ingress, workload: deployment/default/back }]\n";
+    const network = "    entryPoints: [{ name: nginx, kind: ingress, workload: deployment/default/back }]\n";
     const manifest = `${WEB_MANIFEST}---\n${BACK}---
 kind: HTTPRoute
 metadata: { name: shop }
@@ -151,8 +151,8 @@ spec:
 
   it("have hosts that a failure can target by name", () => {
     const text = SMALL_SCENARIO.replace("kind: power", "kind: crash")
-      .replace("centre: production }", "door: vip-production-0 }")
-      .replace("  workload:\n", "  network: { doors: [{ name: vip, kind: vrrp }] }\n  workload:\n");
+      .replace("centre: production }", "entryPoint: vip-production-0 }")
+      .replace("  workload:\n", "  network: { entryPoints: [{ name: vip, kind: vrrp }] }\n  workload:\n");
     const { compiled, problems } = loadScenario(
       "small.yaml",
       memory({ "small.yaml": text, "web.yaml": WEB_MANIFEST }),
@@ -250,7 +250,7 @@ it("a latency objective enables the measurement of latency along the request pat
 describe("calls", () => {
   it("are compiled with the cluster's DNS", () => {
     const { compiled, problems } = load({
-      workload: "    calls: [{ from: deployment/default/web, to: back, share: 30%, retries: 1 }]\n",
+      workload: "    calls: [{ from: deployment/default/web, to: back, fraction: 30%, retries: 1 }]\n",
     });
     expect(problems.list()).toEqual([]);
     expect(compiled?.model.discovery?.calls).toEqual([

@@ -224,7 +224,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
   [
     "a failure kind that does not apply to its scope",
     "kind: power",
-    "kind: cut",
+    "kind: linkDown",
     [
       {
         at: "scenario.yaml:30:7",
@@ -314,7 +314,7 @@ const ERROR_CASES: readonly ErrorCase[] = [
   [
     "a link from a centre to itself",
     "kind: power\n      scope: { centre: production }",
-    "kind: cut\n      scope: { link: { from: production, to: production } }",
+    "kind: linkDown\n      scope: { link: { from: production, to: production } }",
     [{ at: "scenario.yaml:30:7", path: "spec.failures[0].scope" }],
   ],
   [

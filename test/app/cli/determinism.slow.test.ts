@@ -128,7 +128,7 @@ describe("the last variant of a shipped EtcdStudy, with a shorter horizon", () =
   it.each(STUDIES)("%s produces the same files with any number of workers", async (name) => {
     const file = join(ROOT, "scenarios", name, "scenario.yaml");
     const variant = loadEtcdStudy(file, fileSource()).study?.cells.at(-1)?.name ?? "";
-    const args = ["etcd", file, "--cell", variant, "--replications", "2", "--horizon", "18s", "--quiet"];
+    const args = ["etcd", file, "--variant", variant, "--replications", "2", "--horizon", "18s", "--quiet"];
     const folders = [];
     for (const [folder, workers] of RUNS) {
       const out = `${name}/${folder}`;

@@ -14,8 +14,8 @@ spec:
   network: { centres: [a, b, c], betweenCentres: { oneWay: 5ms } }
   members: { a: 1, b: 1, c: 1 }
   clients: [{ name: writer, centre: a, pause: 100ms }]
-  events: [{ name: crash, kind: kill, scope: { leader: true }, at: 10s, for: 5s }]
-  sweep: [{ path: etcd.electionTimeout, values: [500ms, 2s] }]
+  events: [{ name: crash, kind: crash, scope: { leader: true }, at: 10s, for: 5s }]
+  vary: { spec.etcd.electionTimeout: [500ms, 2s] }
 `;
 
 let workspace: Workspace;
@@ -115,7 +115,7 @@ describe("seatrial etcd", () => {
 
   it("gives a single variant and replication the same result as in a full run", async () => {
     const args = [
-      "--cell",
+      "--variant",
       "electionTimeout=2s",
       "--replication",
       "1",
@@ -139,7 +139,7 @@ describe("seatrial etcd", () => {
   });
 
   it.each([
-    [["study.yaml", "--cell", "electionTimeout=2"], '"electionTimeout=2s"'],
+    [["study.yaml", "--variant", "electionTimeout=2"], '"electionTimeout=2s"'],
     [["study.yaml", "--horizon", "5s"], "--horizon: "],
     [["study.yaml", "--replication", "1", "--replications", "2"], "--replications"],
     [["none.yaml"], "none.yaml: "],
@@ -178,7 +178,7 @@ describe("the other commands", () => {
     const wrong = await workspace.inFolder("validate", "wrong.yaml");
     expect(wrong.code).toBe(2);
     expect(wrong.stderr).toMatch(/:12:\d+: spec\.clients\[0\]\.centre: /);
-    expect(wrong.stderr).toMatch(/:14:\d+: spec\.sweep\[0\]\.values\[0\]: /);
+    expect(wrong.stderr).toMatch(/:14:\d+: spec\.vary\["spec\.etcd\.electionTimeout"\]\[0\]: /);
     expect(wrong.stderr).toMatchSnapshot();
     expect(wrong.stderr).toContain("2 errors");
   });

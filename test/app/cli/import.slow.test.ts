@@ -65,7 +65,7 @@ describe("import of a published trace", () => {
   it("reads compressed and plain files in order, and creates a scenario that runs", async () => {
     writeFileSync(join(workspace.folder, "a.csv.gz"), gzipSync(rows(50)));
     workspace.write("b.csv", rows(50));
-    const args = ["import", "alibaba-2018", "a.csv.gz", "b.csv", "--share", "50%", "--span", "40s"];
+    const args = ["import", "alibaba-2018", "a.csv.gz", "b.csv", "--fraction", "50%", "--span", "40s"];
     const imported = await workspace.inProcess(...args, "--out", "tasks");
     expect(imported).toMatchObject({ code: 0, stderr: "" });
     expect(imported.stdout).toContain("40 tasks, 80 pods");

@@ -59,7 +59,7 @@ const INVALID_EDITS: readonly (readonly [string, string])[] = [
     "  failures: [{ kind: power, scope: { centre: one, site: here }, at: 1s }]\n  objectives:",
   ],
   ["  objectives:", "  policies: []\n  objectives:"],
-  ["  objectives:", "  metrics: { recoveryShare: 2 }\n  objectives:"],
+  ["  objectives:", "  metrics: { recoveryThreshold: 2 }\n  objectives:"],
 ];
 
 describe("seatrial schema", () => {

@@ -14,7 +14,7 @@ spec:
   workload:
     manifests: [web.yaml]
     traffic: [{ service: default/web, from: { m: 10/s } }]
-  failures: [{ kind: loseApi, scope: { node: dc-w-0 }, at: 4m, for: 4m }]`;
+  failures: [{ kind: apiUnreachable, scope: { node: dc-w-0 }, at: 4m, for: 4m }]`;
 
 const WEB = `
 apiVersion: apps/v1

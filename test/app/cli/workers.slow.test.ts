@@ -30,7 +30,7 @@ afterEach(() => {
 describe("worker threads of the command line", () => {
   it.each([
     ["run", "scenario.yaml", "--replications=2"],
-    ["worst", "scenario.yaml", "--tries=1", "--most=1"],
+    ["worst", "scenario.yaml", "--tries=1", "--max-failures=1"],
   ])("get the heap limit passed to %s", async (...args) => {
     const ended = await workspace.inProcess(...args, "--out", "out", "--workers=1", "--heap=333");
     expect(ended.code, ended.stderr).toBeLessThan(2);

@@ -19,7 +19,7 @@ function scenarioWithObjective(atMost: string): string {
 describe("seatrial worst", () => {
   it("finds a failure that breaks an objective, the same one on workers, and writes a runnable study", async () => {
     workspace.write("pods.yaml", deployment(3));
-    const args = ["worst", scenarioWithObjective("1s"), "--most=1"];
+    const args = ["worst", scenarioWithObjective("1s"), "--max-failures=1"];
     const found = await workspace.inFolder(...args);
     expect(found).toMatchObject({ code: 1, stdout: expect.stringMatching(/^1 failure breaks/) });
     expect(await workspace.inFolder(...args, "--workers=2")).toEqual(found);

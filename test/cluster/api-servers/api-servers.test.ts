@@ -87,7 +87,7 @@ describe("an API server that is killed and restarted", () => {
 });
 
 describe("an API server whose etcd member is partitioned from the leader", () => {
-  const failure = "    - { kind: cut, scope: { between: [production, local-dr] }, at: 3m, for: 5m }";
+  const failure = "    - { kind: linkDown, scope: { between: [production, local-dr] }, at: 3m, for: 5m }";
   const lostNodes = (etcdMembers: "all" | "ownCentre"): number => {
     const compiled = threeCentresScenario(failure, { horizon: "10m" });
     const { controlPlane } = compiled.model;

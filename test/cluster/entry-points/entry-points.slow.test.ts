@@ -18,7 +18,7 @@ import { deployment, Harness, service } from "../workload-harness.js";
 
 const [PRODUCTION, RECOVERY, REMOTE] = [0, 1, 2] as const;
 const HOSTS: readonly EntryPointHost[] = [PRODUCTION, RECOVERY].map((centre) => ({
-  name: `door-${centre}`,
+  name: `entry-${centre}`,
   centre,
   node: -1,
 }));

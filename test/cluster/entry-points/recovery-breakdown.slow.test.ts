@@ -26,7 +26,7 @@ const GENERATED_PATH_SEEDS = [15, 43, 56, 141];
  */
 const CHECKED = [12, 17];
 const ENTRY_POINT_CRASH: FailureModel = {
-  name: "door-crash",
+  name: "entry-point-crash",
   kind: "crash",
   targets: [{ kind: "entryPoint", host: 0 }],
   occurrence: { kind: "at", timesUs: [100 * SECOND, 540 * SECOND] },

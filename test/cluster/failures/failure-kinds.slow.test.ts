@@ -102,7 +102,7 @@ function scenarioWith(...failures: string[]) {
   const horizon = `${startSeconds(failures.length - 1) + 20}s`;
   const text = threeCentres(lines.join("\n"), { nodes: 2, replicas: 3, horizon });
   const [scenario = "", manifests = ""] = text.split("---FILE---\n");
-  const network = "  network:\n    doors: [{ name: lb, kind: vrrp, in: [production, local-dr] }]\n";
+  const network = "  network:\n    entryPoints: [{ name: lb, kind: vrrp, in: [production, local-dr] }]\n";
   const stores = `  external: [{ name: orders, centres: [production], failover: 10s }]
   storage: [{ class: mirror, centres: [production] }]
 `;

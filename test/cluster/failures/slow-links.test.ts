@@ -67,7 +67,7 @@ spec:
   topology: { sites: [{ name: m, centres: [{ name: a, nodePools: [{ name: w, count: 1, allocatable: { cpu: "1" } }] }, { name: b }] }] }
   failures:
     - { kind: power, scope: { eachNode: true }, timeToFailure: published }
-    - { kind: cut, scope: { eachLink: true }, timeToFailure: published, for: 1m }`);
+    - { kind: linkDown, scope: { eachLink: true }, timeToFailure: published, for: 1m }`);
     expect(model.failures.map(({ occurrence, repairUs }) => [occurrence, repairUs?.kind])).toEqual([
       [
         {

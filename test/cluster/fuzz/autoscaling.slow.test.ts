@@ -22,7 +22,7 @@ const FAILURES = [
   "kind: power, scope: { node: alpha-web-0 }",
   "kind: isolate, scope: { node: beta-web-1 }",
   "kind: isolate, scope: { centre: beta }",
-  "kind: cut, scope: { between: [alpha, beta] }",
+  "kind: linkDown, scope: { between: [alpha, beta] }",
   "kind: crash, scope: { controllerManager: alpha }",
   "kind: notReady, scope: { node: alpha-web-1 }",
 ] as const;
@@ -73,7 +73,7 @@ spec:
     traffic:
       - { service: web, from: { alpha: ${min * (10 + random.below(25))}/s, beta: 5/s }, shape: { ${shape} }, timeout: ${pick(["1s", "5s"])}, retries: ${random.below(4)} }
     load: [{ of: deployment/default/web, cpu: 20ms, ${pick(["queue: 50, ", ""])}memory: ${pick(["200Mi", "1100Mi", "2020Mi"])}, memoryPerRequest: ${pick(["0", "2Mi"])} }]
-  autoscaling: { horizontal: { downscaleStabilization: 1m }, metrics: [{ name: waiting, is: waiting, service: default/web }], nodes: { provisioning: { logNormal: { median: 60s, p99: 5m } }, ${by} } }
+  autoscaling: { horizontal: { downscaleStabilization: 1m }, metrics: [{ name: waiting, type: waiting, service: default/web }], nodes: { provisioning: { logNormal: { median: 60s, p99: 5m } }, ${by} } }
   failures:${failures.length === 0 ? " []" : `\n${failures.join("\n")}`}
 `,
     { "objects.yaml": objects(min, isZero ? 0 : min, max, `${behavior}\n  ${metrics}`) },

@@ -56,10 +56,10 @@ export function randomRequestPath(seed: number): RandomRequestPath {
     container: { plugin: ${pick(ROUTED_NETWORKS).name} }
     proxy: { mode: ${pick(["iptables", "ipvs", "nftables"])} }
     dns: { nodeLocal: ${pick(["true", "false"])} }
-    doors:
+    entryPoints:
     - { name: way, ${name} }
 ${inner}`,
-    calls: `    calls: [{ from: deployment/shop/web, to: shop/db, share: 50%, by: ${pick(["dns", "environment"])}, retries: ${random.below(3)} }]\n`,
+    calls: `    calls: [{ from: deployment/shop/web, to: shop/db, fraction: 50%, by: ${pick(["dns", "environment"])}, retries: ${random.below(3)} }]\n`,
     failures,
     objects: OBJECTS,
   };
@@ -75,7 +75,7 @@ const ENTRY_POINTS = [
   ["kind: vrrp, in: [alpha, beta], preempt: false, check: {}", true],
   ["kind: bgp, in: [alpha, beta], hold: 30s", true],
   ["kind: bgp, in: [alpha, beta], bfd: {}, paths: nearest", true],
-  ["kind: balancer, in: [alpha, beta], to: [alpha, beta, gamma]", true],
+  ["kind: loadBalancer, in: [alpha, beta], to: [alpha, beta, gamma]", true],
   ["kind: nginx, in: [alpha, beta], connectTimeout: 1s", true],
   ["kind: nodePort", false],
 ] as const;

@@ -197,7 +197,7 @@ ${pool("gamma", nodesPerCentre, cpus)}
     links:
       - { between: [alpha, beta], oneWay: { logNormal: { median: 1ms, p99: 3ms } }, loss: ${pick(["0", "0.001"])} }
   controlPlane:
-    etcd: { version: ${etcdVersion}, members: ${JSON.stringify(members)}, tickPhase: ${pick(["together", "drawn"])}, preVote: ${pick(["true", "false"])} }
+    etcd: { version: ${etcdVersion}, members: ${JSON.stringify(members)}, tickPhase: ${pick(["synchronized", "random"])}, preVote: ${pick(["true", "false"])} }
     apiServers: ${JSON.stringify(apiServers)}
     controllerManager: { instances: ${JSON.stringify(instances)}, nodeMonitorGracePeriod: ${pick(["20s", "50s"])} }
     scheduler: { instances: ${JSON.stringify(instances)} }

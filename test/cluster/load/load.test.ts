@@ -145,7 +145,7 @@ spec:
       scenario(
         "100/s }, retries: 3, shape: { steps: [{ at: 2m, times: 0 }, { at: 6m, times: 1 }]",
         "cpu: 10ms",
-        `  autoscaling: { horizontal: { downscaleStabilization: 30s }, metrics: [{ name: waiting, is: waiting }] }
+        `  autoscaling: { horizontal: { downscaleStabilization: 30s }, metrics: [{ name: waiting, type: waiting }] }
   controlPlane: { featureGates: { HPAScaleToZero: ${gate} } }
 `,
       )

@@ -127,7 +127,7 @@ describe("a StatefulSet's pod on a dead node", () => {
     const helped = cluster({
       failures: [dead],
       actors: [
-        "{ name: on-call, when: { podTerminatingFor: 3m }, after: 30s, do: [{ outOfService: seen }] }",
+        "{ name: on-call, when: { podTerminatingFor: 3m }, after: 30s, do: [{ outOfService: observed }] }",
       ],
     });
     helped.run(29);
@@ -165,7 +165,7 @@ describe("a graceful node shutdown", () => {
 describe("kubelets that lose only their API connection", () => {
   it("keep serving while their nodes become Unknown and all pods are marked not ready", () => {
     const { run, store, kubelets, pods } = cluster({
-      failures: ["{ kind: loseApi, scope: { centre: dc }, at: 5m, for: 5m }"],
+      failures: ["{ kind: apiUnreachable, scope: { centre: dc }, at: 5m, for: 5m }"],
     });
     run(9.9);
     expect(store.nodes.map(({ ready }) => ready)).toEqual(["Unknown", "Unknown", "Unknown", "Unknown"]);

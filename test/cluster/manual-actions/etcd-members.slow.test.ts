@@ -67,7 +67,7 @@ describe("a learner", () => {
 
   it("can replace a lost member, so that the cluster survives the loss of another one", () => {
     const runbook =
-      "{ name: replace, when: { etcdMemberDownFor: 2m }, do: [{ removeMember: seen }, { promote: etcd-a-1 }] }";
+      "{ name: replace, when: { etcdMemberDownFor: 2m }, do: [{ removeMember: observed }, { promote: etcd-a-1 }] }";
     const failures = [
       powerLoss("c", "5m"),
       "{ kind: crash, scope: { etcdMember: etcd-b-0 }, at: 15m }",
@@ -105,7 +105,9 @@ describe("a member restarted with --force-new-cluster", () => {
   });
 
   it("loses the writes that it had not received, which rolls the API objects back for all components", () => {
-    const partitions = ["a", "b"].map((from) => `{ kind: cut, scope: { between: [${from}, c] }, at: 290s }`);
+    const partitions = ["a", "b"].map(
+      (from) => `{ kind: linkDown, scope: { between: [${from}, c] }, at: 290s }`,
+    );
     const lost = `{ kind: power, scope: { all: [{ centre: a }, { centre: b }] }, at: 6m, for: 8m }`;
     const scale = "{ name: scale, at: 5m, do: [{ scale: { of: deployment/default/web, replicas: 4 } }] }";
     const actors = `${scale}, ${runbook("etcd-c-0")}`;
@@ -127,7 +129,7 @@ describe("a member restarted with --force-new-cluster", () => {
 
   it("works while other members are running but unreachable", () => {
     const partitions = ["[a, b]", "[a, c]", "[b, c]"].map(
-      (ends) => `{ kind: cut, scope: { between: ${ends} }, at: 5m, for: 10m }`,
+      (ends) => `{ kind: linkDown, scope: { between: ${ends} }, at: 5m, for: 10m }`,
     );
     const { cluster: simulated, run, voters } = cluster(THREE, partitions.join(), runbook("etcd-a-0"), false);
     run(9.9);

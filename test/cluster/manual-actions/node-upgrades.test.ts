@@ -48,7 +48,7 @@ spec: { minAvailable: ${minAvailable}, selector: { matchLabels: { app: web } } }
 
 describe("a node upgrade", () => {
   it("takes one node at a time, respects disruption budgets, and does not report its nodes as failed", () => {
-    const run = upgrade("takes: 1m", 3);
+    const run = upgrade("duration: 1m", 3);
     expect(run).toMatchObject({
       readyMin: 3,
       outMax: 1,
@@ -59,12 +59,12 @@ describe("a node upgrade", () => {
     expect(run.conditions).not.toContain("notReady");
   });
 
-  it("takes as many nodes at a time as atOnce allows", () => {
-    expect(upgrade("takes: 1m, atOnce: 2", 1)).toMatchObject({ outMax: 2, isBack: true });
+  it("takes as many nodes at a time as concurrency allows", () => {
+    expect(upgrade("duration: 1m, concurrency: 2", 1)).toMatchObject({ outMax: 2, isBack: true });
   });
 
   it("never finishes if a budget allows no disruption", () => {
-    expect(upgrade("takes: 1m", 4)).toMatchObject({
+    expect(upgrade("duration: 1m", 4)).toMatchObject({
       readyMin: 4,
       outMax: 1,
       off: [],

@@ -116,7 +116,7 @@ describe("a deleted Node with a running kubelet", () => {
 
 describe("an upgrade", () => {
   it("waits for a node that boots slowly but still shows Ready", () => {
-    const at = run("", "kubelet: { boot: 3m }", step("{ upgrade: { nodes: { zone: z }, takes: 10s } }"));
+    const at = run("", "kubelet: { boot: 3m }", step("{ upgrade: { nodes: { zone: z }, duration: 10s } }"));
     expect(at(2.6 * MINUTE).serving).toBe(1);
     expect(at(4 * MINUTE).usable).toBe(1);
     expect(at(12 * MINUTE)).toMatchObject({ usable: 2, serving: 2, servingMin: 1 });
@@ -125,7 +125,7 @@ describe("an upgrade", () => {
   it.each([[""], ["min: 2, max: 2", CLUSTER_AUTOSCALER]])(
     "replaces the nodes with maxSurge (%s)",
     (pool, ...fields) => {
-      const upgrade = "{ upgrade: { nodes: { zone: z }, takes: 2m, maxSurge: 1 } }";
+      const upgrade = "{ upgrade: { nodes: { zone: z }, duration: 2m, maxSurge: 1 } }";
       const at = run(pool, ...fields, step(`${upgrade}, { wait: 10m }, ${upgrade}`));
       expect(at(3.9 * MINUTE)).toMatchObject({ usable: 2, servingMin: 2 });
       expect(at(10 * MINUTE)).toMatchObject({ nodes: ["z-w-0-new", "z-w-1-new"], serving: 2, servingMin: 1 });

@@ -48,7 +48,7 @@ function simulateSeed(
   const zones = Array.from({ length: 1 + (seed % 3) }, (_, zone) =>
     Math.ceil(12 * stream.uniform(zone, 2_000)),
   );
-  const harness = new NodeHarness({ zones, seed: String(seed), literal: unoptimised });
+  const harness = new NodeHarness({ zones, seed: String(seed), reference: unoptimised });
   script(harness, zones, stream);
   harness.run(END);
   return { harness, events: harness.sim.steps };

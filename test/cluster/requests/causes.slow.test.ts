@@ -125,7 +125,7 @@ const CASES: readonly CauseCase[] = [
       nodes: [4],
       spec: [
         fail("power", "nodeOf: deployment/default/edge"),
-        "network: { doors: [{ name: lb, kind: balancer }, { name: in, kind: ingress, workload: deployment/default/edge }] }",
+        "network: { entryPoints: [{ name: lb, kind: loadBalancer }, { name: in, kind: ingress, workload: deployment/default/edge }] }",
       ],
     },
   ],
@@ -429,7 +429,7 @@ describe("the main cause of failed requests", () => {
       traffic: "from: { a: 50/s, b: 50/s }",
       spec: [
         MANAGED,
-        "network: { doors: [{ name: in, kind: ingress, workload: deployment/default/edge }] }",
+        "network: { entryPoints: [{ name: in, kind: ingress, workload: deployment/default/edge }] }",
         `actors: [{ name: shift, at: 90s, do: [{ shiftTrafficFrom: ${"ab"[zone]} }] }]`,
         fail("power", `node: ${"ab"[zone]}-w-0`),
       ],

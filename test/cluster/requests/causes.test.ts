@@ -79,7 +79,7 @@ const CASES: readonly CauseCase[] = [
     "a node that is marked NotReady",
     "nodeNotReady",
     { has: ["NotReady"] },
-    { objects: ONE, spec: [fail("loseApi", WEB_NODE)] },
+    { objects: ONE, spec: [fail("apiUnreachable", WEB_NODE)] },
   ],
   [
     "a partition",
@@ -88,7 +88,7 @@ const CASES: readonly CauseCase[] = [
     {
       objects: app("web", { replicas: 4 }),
       nodes: [1, 1],
-      spec: [fail("cut", "between: [a, b]", "at: 2m, for: 20s")],
+      spec: [fail("linkDown", "between: [a, b]", "at: 2m, for: 20s")],
     },
   ],
   ["a crash", "crash", { objects: [WEB] }, { spec: [fail("crash", "containersOf: deployment/default/web")] }],
@@ -198,7 +198,7 @@ const CASES: readonly CauseCase[] = [
     "a failed load balancer",
     "entryPoint",
     { has: [/\blb\b/] },
-    { spec: ["network: { doors: [{ name: lb, kind: nginx }] }", fail("crash", "door: lb-a-0")] },
+    { spec: ["network: { entryPoints: [{ name: lb, kind: nginx }] }", fail("crash", "entryPoint: lb-a-0")] },
   ],
   [
     "a Service that publishes pods which are not Ready",
@@ -212,7 +212,7 @@ const CASES: readonly CauseCase[] = [
     { has: ["Service web", "fail_timeout"] },
     {
       spec: [
-        "network: { doors: [{ name: lb, kind: nginx, ejection: { for: 2m } }] }",
+        "network: { entryPoints: [{ name: lb, kind: nginx, ejection: { for: 2m } }] }",
         fail("crash", "containersOf: deployment/default/web"),
       ],
     },

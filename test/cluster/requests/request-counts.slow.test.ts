@@ -137,7 +137,9 @@ describe("the lost requests of a failure", () => {
       objects: app("web", { replicas: 1, service: "type: LoadBalancer, externalTrafficPolicy: Local" }),
       nodes: [1, 1],
       traffic: "from: { s: 50/s }",
-      spec: ["failures: [{ kind: loseApi, scope: { nodeOf: deployment/default/web }, at: 2m, for: 5s }]"],
+      spec: [
+        "failures: [{ kind: apiUnreachable, scope: { nodeOf: deployment/default/web }, at: 2m, for: 5s }]",
+      ],
     });
     expect(result.causes).toMatchObject([{ kind: "localTrafficPolicy", failedRequests: 25 * 300 }]);
     expect(result.failures).toMatchObject([{ rtoUs: 0, lostRequests: 0 }]);
@@ -149,7 +151,7 @@ describe("conditions", () => {
     const result = run({
       objects: app("web", { replicas: 1 }),
       horizon: "10m",
-      spec: [NODE_LOSS, "network: { doors: [{ name: port, kind: nodePort }] }"],
+      spec: [NODE_LOSS, "network: { entryPoints: [{ name: port, kind: nodePort }] }"],
     });
     expect(result.conditions?.find((row) => row.condition === "unanswered")).toMatchObject({
       fromUs: 120 * SECOND,

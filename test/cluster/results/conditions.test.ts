@@ -118,7 +118,7 @@ describe("conditions", () => {
 
   it("report all nodes as NotReady, and no lost pods, if all kubelets lose the API", () => {
     const rows = conditions({
-      more: "  failures: [{ name: balancer, kind: loseApi, scope: { centre: a }, at: 3m, for: 10m }]",
+      more: "  failures: [{ name: balancer, kind: apiUnreachable, scope: { centre: a }, at: 3m, for: 10m }]",
     });
     expect(rows).toMatchObject([
       { of: "nodes", condition: "notReady", cause: "allUnheard", amount: 5, detail: "balancer" },
@@ -142,7 +142,7 @@ describe("conditions", () => {
       centres: `{ name: a, nodePools: [{ name: w, count: 3, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 2, ${NODES} }] }`,
       rate: 100,
       more: `    rollouts: [{ at: 4m, deployment: default/web, change: { replicas: 1 } }]
-  failures: [{ kind: cut, scope: { between: [a, b] }, at: 3m, for: 5m }]`,
+  failures: [{ kind: linkDown, scope: { between: [a, b] }, at: 3m, for: 5m }]`,
     });
     const lost = rows.filter(({ condition }) => condition === "stoppedEarly").map(({ amount }) => amount);
     expect(Math.max(0, ...lost)).toBeLessThan(5 * 2 * 100);
@@ -237,7 +237,7 @@ describe("conditions", () => {
     const rows = conditions({
       centres: `{ name: a, nodePools: [{ name: w, count: 2, ${NODES} }] }, { name: b, nodePools: [{ name: w, count: 3, ${NODES} }] }`,
       controlPlane: "  controlPlane: { etcd: { members: { a: 3 } }, apiServers: { a: 1 } }",
-      more: "  failures: [{ name: wire, kind: cut, scope: { between: [a, b] }, at: 3m, for: 3m }, { kind: power, scope: { node: a-w-1 }, at: 8m, for: 2m }]",
+      more: "  failures: [{ name: wire, kind: linkDown, scope: { between: [a, b] }, at: 3m, for: 3m }, { kind: power, scope: { node: a-w-1 }, at: 8m, for: 2m }]",
     });
     expect(rows.filter(({ condition }) => condition === "notReady")).toMatchObject([
       { of: "nodes", cause: "unheard", amount: 3, unit: "nodes", detail: "wire" },

@@ -37,7 +37,7 @@ spec:
   return { of, losses: conditions.filter(({ condition }) => condition === "dataLost") };
 }
 
-const CUT = "{ kind: cut, scope: { between: [a, b] }, at: 5m, for: 1m }";
+const CUT = "{ kind: linkDown, scope: { between: [a, b] }, at: 5m, for: 1m }";
 const LOST = "{ kind: power, scope: { centre: a }, at: 330s }";
 
 describe("replicated data", () => {

@@ -63,7 +63,7 @@ describe("the stages of a recovery", () => {
     const replication = run(
       `
     - { name: blip, kind: isolate, scope: { node: production-web-0 }, at: 90s, for: 5s }
-    - { name: cut, kind: cut, scope: { between: [production, remote-dr] }, at: 3m, for: 5s }
+    - { name: cut, kind: linkDown, scope: { between: [production, remote-dr] }, at: 3m, for: 5s }
     - { name: real, kind: power, scope: { centre: production }, at: 8m }`,
       "14m",
     );

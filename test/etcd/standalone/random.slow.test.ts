@@ -56,12 +56,12 @@ function study(seed: number, events: number): string {
       ...(index > 0 ? [`after: { event: e${stream.below(index)}, delay: 500ms }`] : []),
     ]);
     const what = pick([
-      `kind: kill, scope: ${scope()}${end}`,
-      `kind: powerOff, scope: ${scope()}${end}`,
+      `kind: crash, scope: ${scope()}${end}`,
+      `kind: power, scope: ${scope()}${end}`,
       `kind: isolate, scope: ${scope()}, direction: ${pick(["both", "in", "out"])}${end}`,
-      `kind: cut, scope: ${link()}${end}`,
-      `kind: degrade, scope: ${link()}, loss: 20%, oneWay: 30ms${end}`,
-      `kind: slowDisk, scope: ${scope()}, fsync: 50ms${end}`,
+      `kind: linkDown, scope: ${link()}${end}`,
+      `kind: slow, scope: ${link()}, loss: 20%, oneWay: 30ms${end}`,
+      `kind: slow, scope: ${scope()}, fsync: 50ms${end}`,
       `kind: start, scope: { member: ${member()} }`,
       `kind: moveLeader, scope: { member: ${member()} }`,
       `kind: addMember, scope: { member: ${member()} }`,

@@ -40,7 +40,7 @@ describe("a group without events", () => {
 describe("a leader that is killed", () => {
   const run = runStudy(`${CONSTANT_STUDY}${WRITERS}  events:
     - { name: lead, kind: moveLeader, scope: { member: a-0 }, at: 5s }
-    - { name: crash, kind: kill, scope: { leader: true }, at: 20s, for: 10s }
+    - { name: crash, kind: crash, scope: { leader: true }, at: 20s, for: 10s }
 `);
   const crash = run.occurrences.find(({ event }) => event === "crash");
 
@@ -82,7 +82,7 @@ describe("a leader that is killed", () => {
 
 describe("a permanent loss of quorum", () => {
   const run = runStudy(`${CONSTANT_STUDY}${WRITERS}  events:
-    - { name: power, kind: powerOff, scope: { members: [a-0, b-0] }, at: 25s }
+    - { name: power, kind: power, scope: { members: [a-0, b-0] }, at: 25s }
 `);
 
   it("gives metrics that are marked as lower bounds", () => {
@@ -121,9 +121,9 @@ describe("an unnecessary election", () => {
 
 describe("reads", () => {
   const READERS = `  clients:
-    - { name: w, centre: a, asks: a-0, pause: 100ms, failover: false }
-    - { name: lin, centre: c, op: linearizableRead, asks: c-0, pause: 100ms, failover: false }
-    - { name: ser, centre: c, op: serializableRead, asks: c-0, pause: 100ms, failover: false }
+    - { name: w, centre: a, endpoint: a-0, pause: 100ms, failover: false }
+    - { name: lin, centre: c, op: linearizableRead, endpoint: c-0, pause: 100ms, failover: false }
+    - { name: ser, centre: c, op: serializableRead, endpoint: c-0, pause: 100ms, failover: false }
   events:
     - { name: lead, kind: moveLeader, scope: { member: a-0 }, at: 5s }
     - { name: away, kind: isolate, scope: { member: c-0 }, at: 20s, for: 5s }
@@ -155,7 +155,7 @@ describe("a forced recovery", () => {
     - { name: lead, kind: moveLeader, scope: { member: a-0 }, at: 3s }
     - { name: copy, kind: backup, scope: { member: c-0 }, at: 4s }
     - { name: partition, kind: isolate, scope: { member: c-0 }, at: 6s }
-    - { name: power, kind: powerOff, scope: { members: [a-0, b-0] }, after: { event: partition } }
+    - { name: power, kind: power, scope: { members: [a-0, b-0] }, after: { event: partition } }
     - { name: again, kind: forceNewCluster, scope: { member: c-0 }, after: { event: partition, delay: 3s } }
   network:
     centres: [a, b, c]
@@ -244,7 +244,7 @@ describe("membership changes", () => {
       "members: [{ name: a-0, centre: a }, { name: b-0, centre: b }, { name: c-0, centre: c, learner: true }]",
     );
     const run = runStudy(`${text}  events:
-    - { name: power, kind: powerOff, scope: { members: [a-0, b-0] }, at: 20s }
+    - { name: power, kind: power, scope: { members: [a-0, b-0] }, at: 20s }
     - { name: promote, kind: promote, scope: { member: c-0 }, at: 25s }
 `);
     expect(run.occurrences[1]).toMatchObject({ event: "promote", doneUs: null });
@@ -255,7 +255,7 @@ describe("membership changes", () => {
 describe("events", () => {
   it("with a random time to failure recur only after the previous occurrence ends", () => {
     const run = runStudy(`${CONSTANT_STUDY.replace("horizon: 40s", "horizon: 5m")}  events:
-    - { name: crash, kind: kill, scope: { eachMember: true }, timeToFailure: { exponential: { mean: 1m } }, for: { uniform: { min: 2s, max: 6s } } }
+    - { name: crash, kind: crash, scope: { eachMember: true }, timeToFailure: { exponential: { mean: 1m } }, for: { uniform: { min: 2s, max: 6s } } }
 `);
     expect(run.occurrences.length).toBeGreaterThan(5);
     for (const member of ["a-0", "b-0", "c-0"]) {
@@ -282,16 +282,14 @@ describe("events", () => {
       metric(slow("{ kind: start, scope: { member: a-0 }, at: 15s }"), "latencyP50", "client/w") ?? 0;
     // The slow disks last for 8 of the 30 measured seconds, so they raise the 99th percentile latency but not
     // the median.
-    const disk = slow(
-      "{ kind: slowDisk, scope: { members: [a-0, b-0, c-0] }, fsync: 60ms, at: 15s, for: 8s }",
-    );
+    const disk = slow("{ kind: slow, scope: { members: [a-0, b-0, c-0] }, fsync: 60ms, at: 15s, for: 8s }");
     expect(metric(disk, "latencyP50", "client/w")).toBeCloseTo(baseline, 3);
     expect(metric(disk, "latencyP99", "client/w")).toBeGreaterThan(baseline + 55);
-    const slowLink = slow("{ kind: degrade, scope: { between: [a, b] }, oneWay: 100ms, at: 15s, for: 8s }");
+    const slowLink = slow("{ kind: slow, scope: { between: [a, b] }, oneWay: 100ms, at: 15s, for: 8s }");
     // Only the link from the leader to b-0 is slow. The leader still commits through c-0, so latency hardly
     // changes.
     expect(metric(slowLink, "latencyP99", "client/w")).toBeLessThan(baseline + 30);
-    const both = slow("{ kind: degrade, scope: { link: { from: a, to: b } }, loss: 100%, at: 15s, for: 8s }");
+    const both = slow("{ kind: slow, scope: { link: { from: a, to: b } }, loss: 100%, at: 15s, for: 8s }");
     expect(metric(both, "answered", "client/w")).toBe(1);
   });
 });

@@ -8,7 +8,7 @@ function entry(fields: object, objects: object[]) {
     model,
     unmodelled = [],
     assumptions = [],
-  } = company(1, objects, { network: { entryPoints: [{ name: "door", ...fields }] } });
+  } = company(1, objects, { network: { entryPoints: [{ name: "edge", ...fields }] } });
   const isTtlAssumed = assumptions.some(({ condition }) => condition?.decides === "dnsTtl");
   return {
     ...model.network.entryPoints?.[0],
@@ -50,9 +50,9 @@ describe("the timers in manifests", () => {
   });
 
   it.each([
-    ["a.example,door", 120],
-    ["a.example , door.", 120],
-    ["a.example, door\n", 120],
+    ["a.example,edge", 120],
+    ["a.example , edge.", 120],
+    ["a.example, edge\n", 120],
     ["a.example,outdoor", 600],
   ])("prefer the TTL of the hostnames %j if they include the entry point", (names, seconds) => {
     const record = (name: string, hostname: string, ttl: string) =>
