@@ -36,15 +36,11 @@ const ALL = [
 ];
 /** Arguments that individual benches read themselves. */
 const BENCH_ARGUMENTS = ["small", "snapshot", "study", "comparison", "tickets", "insurer", "months"];
-/** Maps the old name of a renamed benchmark to its current name. */
-const ALIASES = { way: "request-path", start: "studies" };
 const { values, positionals } = parseArgs({
   options: { json: { type: "string" }, rounds: { type: "string" }, against: { type: "string" } },
   allowPositionals: true,
 });
-const wanted = positionals
-  .filter((name) => !BENCH_ARGUMENTS.includes(name))
-  .map((name) => ALIASES[name] ?? name);
+const wanted = positionals.filter((name) => !BENCH_ARGUMENTS.includes(name));
 const unknown = wanted.filter((name) => !ALL.includes(name));
 if (unknown.length > 0) {
   console.error(`unknown bench ${unknown.join(", ")}; expected one of ${ALL.join(", ")}`);

@@ -8,12 +8,16 @@ export type { AssessFilesOptions as AssessOptions } from "./app/experiments/asse
 export { type CheckExecution, type CheckManifestsOptions, checkManifests } from "./app/experiments/check.js";
 export { type CheckFormat, formatCheck } from "./app/experiments/check-folder.js";
 export { type ClusterJobOptions, clusterJob } from "./app/experiments/cluster-job.js";
-export type { EtcdExperimentOptions } from "./app/experiments/etcd.js";
+export { type EtcdExperimentOptions, runEtcdExperiment } from "./app/experiments/etcd.js";
 export { type InitializedScenario, type InitOptions, initScenario } from "./app/experiments/init/init.js";
 export { type OpenExperimentOptions, openExperiment } from "./app/experiments/open.js";
 export type { WriteOptions } from "./app/experiments/scenario-files.js";
 export { type ValidatedFile, validateFiles } from "./app/experiments/validate.js";
-export type { WorstCaseOptions } from "./app/experiments/worst.js";
+export {
+  searchWorstCase,
+  type WorstCaseOptions,
+  type WorstCaseResult as WorstCase,
+} from "./app/experiments/worst.js";
 export type { Finding, Fix } from "./base/check/result.js";
 export type { CheckReview } from "./base/check/review.js";
 export type {
@@ -34,10 +38,14 @@ export type {
   Evaluation,
 } from "./capacity/bisection.js";
 export { findCapacity } from "./capacity/bisection.js";
-export { type PlanOptions, PlanStopped } from "./capacity/plan-options.js";
+export type { DesignPlan } from "./capacity/designs/plan-designs.js";
+export { type PlanHooks as PlanExecution, type PlanOptions, PlanStopped } from "./capacity/plan-options.js";
 export { checkJsonSchema } from "./check/config.js";
-export type { PolicyModel, RunOptions } from "./cluster/model/model.js";
+export type { Model, PolicyModel, RunOptions, ScenarioModel } from "./cluster/model/model.js";
+export { simulate } from "./cluster/simulate.js";
+export type { EtcdStudyModel, EtcdVariant } from "./etcd/standalone/model.js";
 export type { EtcdReplication } from "./etcd/standalone/results.js";
+export { runEtcdVariant } from "./etcd/standalone/run.js";
 export type { ExecuteOptions } from "./experiments/execution/execute.js";
 export type { Experiment, RunError, VariantVerdict } from "./experiments/execution/kind.js";
 export { importOpenb, type OpenbImportOptions } from "./experiments/import/openb.js";
@@ -45,6 +53,8 @@ export { importSnapshot, type SnapshotImportOptions } from "./experiments/import
 export { type ImportedTrace, importTrace, type TraceImportOptions } from "./experiments/import/trace.js";
 export type { ImportedScenario } from "./experiments/import/write-scenario.js";
 export { BadInput } from "./experiments/input/bad-input.js";
+export type { EtcdExperimentResult } from "./experiments/results/etcd-result.js";
+export { writeEtcdResult } from "./experiments/results/etcd-tables.js";
 export type {
   ExperimentHeader,
   ExperimentOptions,
@@ -71,51 +81,28 @@ export {
   type CompiledScenario,
   compile,
   compileStarter,
-  type EtcdExperimentResult,
-  type EtcdStudyModel,
-  type EtcdVariant,
   type Execution,
   type ExperimentDetails,
   type ExperimentResult,
   executeExperiment,
-  explainPendingAt,
-  firstDivergence,
-  type InspectedRun,
-  type LoadedEtcdStudy,
-  loadEtcdStudy,
   loadScenario,
-  type Model,
   mergeShards,
-  nodeViews,
-  type ParsedScenario,
-  type PlanExecution,
-  parseScenario,
   planCapacity,
   type ReleasedCapacityPlan as CapacityPlan,
   type ReleasedMultiPoolPlan as MultiPoolPlan,
   type ReleasedMultiPoolReport as MultiPoolReport,
   type ReleasedSinglePoolPlan as SinglePoolPlan,
   type ReleasedSinglePoolReport as SinglePoolReport,
-  runEtcdExperiment,
-  runEtcdVariant,
   runExperiment,
-  type Scenario,
-  type ScenarioFile,
-  type ScenarioModel,
-  searchWorstCase,
-  simulate,
-  type WorstCase,
-  writeEtcdResult,
   writeResult,
 } from "./library/calls.js";
 export {
   compareDrill,
   type DrillOptions,
   planDesign,
-  type ReleasedDesignPlan as DesignPlan,
   writeDrillSheet,
 } from "./library/decisions.js";
-export type { Divergence } from "./outages/divergence.js";
+export { type Divergence, firstDivergence } from "./outages/divergence.js";
 export type { ClusterOptions, PlacedPod } from "./placement/cluster.js";
 export { PlacementCluster } from "./placement/cluster.js";
 export type { Outcome, Placement, ScheduleResult } from "./placement/schedule.js";
@@ -135,7 +122,11 @@ export { POLICY_REGISTRY, registryWith } from "./policies/registry.js";
 export { type BindingConstraint, bindingConstraints } from "./report/phrases/constraints.js";
 export type { Headline } from "./report/summary/types.js";
 export type { CompileOverrides, PlanRange } from "./scenario/compile/compile.js";
-export type { EtcdStudyOverrides } from "./scenario/etcd-study/etcd-study.js";
+export {
+  type EtcdStudyOverrides,
+  type LoadedEtcdStudy,
+  loadEtcdStudy,
+} from "./scenario/etcd-study/etcd-study.js";
 export { type StarterOptions, type StarterScenario, starterScenario } from "./scenario/init/starter.js";
 export {
   etcdStudyJsonSchema,
@@ -143,6 +134,8 @@ export {
   studyJsonSchema,
 } from "./scenario/json-schema.js";
 export type { Objective } from "./scenario/objectives.js";
+export { type ParsedScenario, parseScenario, type ScenarioFile } from "./scenario/scenario.js";
+export type { Scenario } from "./scenario/schema/scenario.js";
 export type { Change } from "./snapshot/changes.js";
 export { applyChanges } from "./snapshot/changes.js";
 export type { ExplainOptions, Explanation, Preemption } from "./snapshot/explain.js";
@@ -162,6 +155,7 @@ export {
   type ExplainQuery,
   explainSnapshot,
 } from "./snapshot/queries/explain-snapshot.js";
+export { explainPendingAt, type InspectedRun, nodeViews } from "./snapshot/queries/run-state.js";
 export {
   fitIntoSnapshot,
   type ScheduledSnapshot,
@@ -173,58 +167,3 @@ export { readObjects } from "./snapshot/read.js";
 export type { Suggestion } from "./snapshot/suggestions.js";
 export type { ZoneUtilisation } from "./snapshot/utilisation.js";
 export { utilisationOf } from "./snapshot/utilisation.js";
-
-// Deprecated names of release 0.1.0. They keep working, but the manual documents only the names above.
-
-export type {
-  /** @deprecated Use `CapacityVerdict`. */
-  CountCheck as Judgement,
-} from "./capacity/bisection.js";
-export type {
-  /** @deprecated Use `ExperimentHeader`. */
-  ExperimentHeader as StudyHeader,
-  /** @deprecated Use `FailedScenarioRun`. */
-  FailedScenarioRun as FailedCell,
-  /** @deprecated Use `NamedRun`. */
-  NamedRun as NamedCell,
-  /** @deprecated Use `ScenarioOutcome`. */
-  ScenarioOutcome as CellOutcome,
-} from "./experiments/runner/experiment.js";
-export type {
-  /** @deprecated Use `RunIndex`. */
-  RunIndex as Cell,
-} from "./experiments/runner/runs.js";
-export type {
-  /** @deprecated Use `SampleStatistics`. */
-  SampleStatistics as Figures,
-} from "./experiments/statistics/statistics.js";
-export type {
-  /** @deprecated Use `EtcdVariant`. */
-  EtcdVariant as StudyCell,
-  /** @deprecated Use `ScenarioModel`. */
-  ScenarioModel as StudyModel,
-} from "./library/calls.js";
-export {
-  /** @deprecated Use `runEtcdVariant`. */
-  runEtcdVariant as playCell,
-} from "./library/calls.js";
-export type {
-  /** @deprecated Use `ScheduledChanges`. */
-  ScheduledChanges as PlayedOut,
-} from "./placement/schedule-after-changes.js";
-export {
-  /** @deprecated Use `scheduleAfterChanges`. */
-  scheduleAfterChanges as playOut,
-} from "./placement/schedule-after-changes.js";
-export type {
-  /** @deprecated Use `ChangedCluster`. */
-  ChangedSnapshot as Aftermath,
-  /** @deprecated Use `ClusterChanges`. */
-  SnapshotChanges as Doings,
-} from "./placement/what-if.js";
-export {
-  /** @deprecated Use `POLICY_REGISTRY`. */
-  POLICY_REGISTRY as SHELF,
-  /** @deprecated Use `registryWith`. */
-  registryWith as shelfWith,
-} from "./policies/registry.js";

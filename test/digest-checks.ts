@@ -3,7 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
+import { releasedFailureKind } from "../src/base/failures/released-kinds.js";
 import { simulate } from "../src/cluster/simulate.js";
+import { releasedEventKind } from "../src/etcd/standalone/released-kinds.js";
 import { runEtcdVariant } from "../src/etcd/standalone/run.js";
 import { fileSource } from "../src/kube/read/files.js";
 import { loadScenario } from "../src/scenario/compile/compile.js";
@@ -11,7 +13,15 @@ import { loadEtcdStudy } from "../src/scenario/etcd-study/etcd-study.js";
 import { digestRows, shippedScenarios, shippedStudies, studyDigestRows } from "../tools/digests/cases.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const library = { loadScenario, loadEtcdStudy, fileSource, simulate, runEtcdVariant };
+const library = {
+  loadScenario,
+  loadEtcdStudy,
+  fileSource,
+  simulate,
+  runEtcdVariant,
+  releasedFailureKind,
+  releasedEventKind,
+};
 export const REGENERATE =
   "The run of a shipped scenario changed. If that is meant, say why in CHANGELOG.md and regenerate the file: npm run digests -- --write. Also rewrite the gallery: SEATRIAL_SCENARIOS=all npm run wording -- docs/gallery";
 

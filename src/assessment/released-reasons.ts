@@ -102,14 +102,14 @@ function currentOmission({ kind, ...details }: ReleasedOmission): Reason<"unchal
   return missingChallenge({ cause: kind, ...details } as UnchallengedCause);
 }
 
-// The tables say where data has reasons. Those for the results of the library are in library/former-names.ts.
+// The tables say where data has reasons.
 
-export const REASON = new Conversion(releasedReason, currentReason);
+const REASON = new Conversion(releasedReason, currentReason);
 
 /** A challenge's record, and a plan. */
 export const WITH_OMISSION = { omission: new Conversion(releasedOmission, currentOmission) } as const;
 
-export const SCENARIO_RESULTS = { ...WITH_OMISSION, ...WITH_UNMODELLED, ...WITH_ASSUMPTIONS } as const;
+const SCENARIO_RESULTS = { ...WITH_OMISSION, ...WITH_UNMODELLED, ...WITH_ASSUMPTIONS } as const;
 
 /** An answer, a comparison with a drill, and the result of a node count. */
 export const WITH_JUDGEMENT = { judgement: { reasons: REASON, uncovered: REASON } } as const;

@@ -1,7 +1,7 @@
 /**
  * The released forms of assumptions. Only code that writes or reads such a form uses this module.
  *
- * - Shards and the library's results have two lists. `assumptions` holds those without a condition, and `outageDefaults` the
+ * - Shards have two lists. `assumptions` holds those without a condition, and `outageDefaults` the
  *   others, each with the keys of its condition among its own.
  * - plan.json and the dry run of an autoscaler have a phrase for each.
  */

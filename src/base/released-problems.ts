@@ -28,7 +28,7 @@ export function problemRecord(problem: Problem): object {
   return typeof problem.value === "bigint" ? { ...record, value: String(problem.value) } : record;
 }
 
-/** An entry of `unmodelled` in a compiled scenario, a shard, a study's manifest.json or the `answer` of `--json`. */
+/** An entry of `unmodelled` in a shard, a study's manifest.json or the `answer` of `--json`. */
 export interface UnmodelledRecord {
   /** What it is and what happens instead, without a full stop. */
   readonly text: string;

@@ -1,9 +1,9 @@
-/** Translates plain data between the current names and the former names, which the library and the released formats keep. */
+/** Translates plain data between the simulator's names and those of the released formats. */
 
 /**
- * The renamed parts of some data. An entry maps the current name of a key or a string value to its former name, or
- * a key to the names inside its value. There, `$` is the former name of the key itself. The names of a list or a
- * `Map` apply to its items. `$object` converts the object that the table describes, and may change only keys that have no entry.
+ * The renamed parts of some data. An entry maps the current name of a key to its former name, or to the names inside its
+ * value. The names of a list apply to its items. `$object` converts the object that the table describes, and may change only
+ * keys that have no entry.
  */
 export interface Names {
   readonly [current: string]: string | Names | AnyConversion;
@@ -32,19 +32,15 @@ interface AnyConversion {
 }
 
 /** The type `T` with the former names of `N`. */
-export type Former<T, N> = T extends string
-  ? FormerName<T, N>
-  : T extends readonly unknown[]
-    ? { [Index in keyof T]: Former<T[Index], N> }
-    : T extends Promise<infer Value>
-      ? Promise<Former<Value, N>>
-      : T extends ReadonlyMap<infer Key, infer Item>
-        ? ReadonlyMap<Key, Former<Item, N>>
-        : [T, N] extends [object, { readonly toFormer: (current: never) => infer Old }]
-          ? Old
-          : {
-              [Key in keyof T as FormerName<Key, N>]: Key extends keyof N ? Inside<T[Key], N[Key]> : T[Key];
-            } & AddedKeys<T, N>;
+export type Former<T, N> = T extends readonly unknown[]
+  ? { [Index in keyof T]: Former<T[Index], N> }
+  : T extends object
+    ? N extends { readonly toFormer: (current: never) => infer Old }
+      ? Old
+      : {
+          [Key in keyof T as FormerName<Key, N>]: Key extends keyof N ? Inside<T[Key], N[Key]> : T[Key];
+        } & AddedKeys<T, N>
+    : T;
 
 /** The keys that `$object` adds to an object. */
 type AddedKeys<T, N> = [T, N] extends [
@@ -62,22 +58,6 @@ type FormerName<Name, N> = Name extends keyof N
     : Name
   : Name;
 
-/** Wraps a function so that its first argument has the former names. */
-export function taking<First, Rest extends unknown[], Result, N extends Names>(
-  call: (first: First, ...rest: Rest) => Result,
-  names: N,
-): (first: Former<First, N>, ...rest: Rest) => Result {
-  return (first, ...rest) => call(withCurrentNames(first, names), ...rest);
-}
-
-/** Wraps a function so that its result has the former names. */
-export function returning<Args extends unknown[], Result, N extends Names>(
-  call: (...args: Args) => Result,
-  names: N,
-): (...args: Args) => Former<Result, N> {
-  return (...args) => withFormerNames(call(...args), names);
-}
-
 export function withFormerNames<T, N extends Names>(data: T, names: N): Former<T, N> {
   return renamed(data, names) as Former<T, N>;
 }
@@ -92,12 +72,8 @@ type Copies = Map<Names, Map<object, unknown>>;
 
 /** Copies only the parts that `names` leads to. An object that the data has in several places gets a single copy. */
 function renamed(data: unknown, names: Names | AnyConversion, copies: Copies = new Map()): unknown {
-  if (typeof data === "string") return isConversion(names) ? data : nameIn(names, data);
   if (typeof data !== "object" || data === null) return data;
-  if (data instanceof Promise) return data.then((value) => renamed(value, names, copies));
   if (Array.isArray(data)) return data.map((item) => renamed(item, names, copies));
-  if (data instanceof Map)
-    return new Map([...data].map(([key, item]) => [key, renamed(item, names, copies)]));
   if (isConversion(names)) return names.toFormer(data as never);
 
   const known = copies.get(names) ?? new Map<object, unknown>();
@@ -132,11 +108,9 @@ function inverse(names: Names): Names {
           entry.toCurrent as (former: unknown) => unknown,
           entry.toFormer as (current: unknown) => unknown,
         ).underKey(name)
-      : { ...inverse(entry), $: name };
+      : inverse(entry);
   };
   return Object.fromEntries(
-    Object.entries(names)
-      .filter(([name]) => name !== "$")
-      .map(([name, entry]) => [nameIn(names, name), inverseEntry(name, entry)]),
+    Object.entries(names).map(([name, entry]) => [nameIn(names, name), inverseEntry(name, entry)]),
   );
 }

@@ -221,10 +221,10 @@ function objectivesOf(
   const isMeasurable = ({ metric }: ObjectiveInput): boolean =>
     hasFailures || METRICS.Scenario.find(metric)?.onlyAfterFailure !== true;
   const kept = objectives.filter((objective) => isMeasurable(objective) || objective.under !== undefined);
-  const mayWait =
+  const allowsPending =
     [plan?.allowPending, plan?.allowPendingIfEvicted].some((pods) => pods?.length) ||
     requirements !== undefined;
-  return objectives.some(isMeasurable) || mayWait
+  return objectives.some(isMeasurable) || allowsPending
     ? kept
     : [...kept, { metric: "podsPendingAtEnd", atMost: 0 }];
 }

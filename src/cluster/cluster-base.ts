@@ -74,7 +74,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
     const model = given.earlyEnd || options.endsAtRest || membership ? { ...given } : withTimeToFinish(given);
     this.model = model;
     this.horizonUs = given.horizonUs;
-    this.isReference = options.reference ?? options.literal ?? false;
+    this.isReference = options.reference ?? false;
     this.sim =
       membership?.sim ?? new Simulation<EventName>(EVENT_NAMES, stepsMax === undefined ? {} : { stepsMax });
     this.events = membership ? this.sim.addPart() : this.sim;

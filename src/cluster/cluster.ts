@@ -225,7 +225,7 @@ export class Cluster extends ClusterBase<ClusterStore> {
       this.policy,
       this.registry,
       () => disruptionBudgets(this.store),
-      this.options.referenceScan ?? this.options.literalScan,
+      this.options.referenceScan,
       (id) => {
         // A pod that an exact placement still expects has no record.
         const pod = this.store.pods[id];

@@ -135,7 +135,7 @@ export class WarmUp {
 
 /** A policy file can keep any state, and the invariants of `--check` apply to the warm-up too. */
 export function canShareWarmUp(model: Model, { file }: PolicyModel, options: RunOptions): boolean {
-  if (file !== undefined || (options.reference ?? options.literal) || options.checkInvariants) return false;
+  if (file !== undefined || options.reference || options.checkInvariants) return false;
   const { warmUpUs, failures, rollouts, arrivals, controlPlane, network, kubelet, autoscaling } = model;
   const changesUs = [
     ...failures.flatMap(({ occurrence }) =>

@@ -3,6 +3,9 @@
  * address) gives the purpose and the entity, never from a shared sequence.
  * `streams.stream("kubelet-start/web-3")` yields the same numbers whatever else happens, so all policies in
  * one replication see the same arrivals and failures (common random numbers).
+ *
+ * Renaming a stream changes its numbers, and so the results. For that reason, streams keep words that the code no longer
+ * uses, such as `door` for an entry point. The run's digest keeps them too.
  */
 import seedrandom from "seedrandom";
 import { avalanche } from "./digest.js";

@@ -10,7 +10,7 @@
  * `pg` in the city during these 30m, the order does not matter. Without one, the city's return is unfenced.
  */
 
-import { hasRecordedTrait } from "../base/failures/failure-kinds.js";
+import { hasTrait } from "../base/failures/failure-kinds.js";
 import { failureNameOf } from "../base/failures/occurrence-names.js";
 import type { InjectedFailure } from "../base/metrics/replication.js";
 import { isStep } from "../base/step-kinds.js";
@@ -131,7 +131,7 @@ function meetsPartition(
     conditions.some(({ condition, fromUs }) => condition === "twoWriters" && fromUs >= repairUs) &&
     [...failures, ...unfelt].some(
       ({ kind, atUs, endedUs }) =>
-        hasRecordedTrait(kind, "partitionsNetwork") && atUs <= repairUs && repairUs < (endedUs ?? Infinity),
+        hasTrait(kind, "partitionsNetwork") && atUs <= repairUs && repairUs < (endedUs ?? Infinity),
     )
   );
 }

@@ -41,8 +41,6 @@ export interface ClusterOptions {
   readonly seed?: string;
   /** The plugins that the profiles can name. Defaults to the built-in plugins. */
   readonly registry?: ReadonlyMap<string, PluginFactory>;
-  /** @deprecated Use `registry`. */
-  readonly shelf?: ReadonlyMap<string, PluginFactory>;
   /**
    * If true, the pods' PersistentVolumeClaims are checked even if the snapshot has no claims, volumes or
    * StorageClasses.
@@ -139,7 +137,7 @@ export class PlacementCluster {
     for (const { metadata } of namespaces) this.cache.setNamespaceLabels(metadata.name, metadata.labels);
     const streams = new RandomStreams(options.seed ?? "placement");
     const queuePlugins = new Map<string, Plugin>();
-    const registry = options.registry ?? options.shelf ?? registryWith();
+    const registry = options.registry ?? registryWith();
     this.#frameworks = bySchedulerName(
       options.profiles,
       (profile) =>

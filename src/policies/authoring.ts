@@ -17,12 +17,3 @@ export { backfilling } from "./research/easy-backfill.js";
 export { strictOrder } from "./research/fcfs.js";
 export type { TypicalPod } from "./research/gpu-cards/fragmentation.js";
 export { demandTimesFree, freeFractionAfter, freeFractionOf } from "./view-helpers.js";
-
-// Deprecated names of release 0.1.0.
-
-export {
-  /** @deprecated Use `freeFractionAfter`. */
-  freeFractionAfter as freeShareAfter,
-  /** @deprecated Use `freeFractionOf`. */
-  freeFractionOf as freeShareOf,
-} from "./view-helpers.js";

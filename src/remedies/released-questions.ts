@@ -1,4 +1,4 @@
-/** The released form of a question, which `--json`, plan.json and the library's results have. */
+/** The released form of a question, which `--json`, plan.json and the library's `answer` have. */
 import { Conversion } from "../base/translation.js";
 import type { Question } from "./safety.js";
 

@@ -2,12 +2,7 @@
 
 import type { ScenarioResults } from "../assessment/scenario-results.js";
 import type { FailureSubject } from "../base/failures/failure-kind.js";
-import {
-  FAILURE_KINDS,
-  type FailureKindName,
-  hasTrait,
-  kindOfRecorded,
-} from "../base/failures/failure-kinds.js";
+import { FAILURE_KINDS, type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
 import { failureNameOf } from "../base/failures/occurrence-names.js";
 import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
@@ -55,7 +50,7 @@ export function incidentsOf({ runs }: Pick<ScenarioResults, "runs">): Incident[]
       if (kind !== "step" && !incidents.has(failure))
         incidents.set(failure, {
           name: failure,
-          kind: kindOfRecorded(kind),
+          kind,
           scope,
           atUs,
           endedUs,

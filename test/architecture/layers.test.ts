@@ -96,6 +96,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "etcd/defaults.ts",
     "etcd/versions.ts",
     "etcd/standalone/model.ts",
+    "etcd/standalone/released-kinds.ts",
   ],
   "scenario/init": [...MODEL, "scenario", "outages/settling.ts"],
   ...Object.fromEntries(

@@ -17,7 +17,6 @@ import {
   scenarioReference,
   studyReference,
 } from "../../tools/docs/field-reference.js";
-import { formerNamesReference } from "../../tools/docs/former-names.js";
 import { withGenerated } from "../../tools/docs/markdown.js";
 import { boundReference, metricReference } from "../../tools/docs/metric-reference.js";
 import { OUTPUT_TABLES } from "../../tools/docs/output-reference.js";
@@ -42,7 +41,6 @@ const PAGES: Record<string, () => Sections | Promise<Sections>> = {
     ...Object.fromEntries(Object.entries(METRICS).map(([kind, table]) => [kind, metricReference(table)])),
   }),
   ...OUTPUT_TABLES,
-  "former-names.md": formerNamesReference,
   "built-in-models.md": builtInModelsReference,
   "procedures.md": () => ({ procedures: proceduresReference() }),
   "simplifications.md": () => ({
@@ -78,7 +76,7 @@ describe("the reference", () => {
     const text = await cliReference();
     expect(text).toContain("### seatrial import snapshot\n");
     expect(text).toContain("| `--reference-scan` |");
-    expect(text).not.toMatch(/--literal-scan|--cell|--most|--share|believe/);
+    expect(text).not.toMatch(/`--without-(zone|center)/);
   });
 
   it("describes a shared option once, and names it under the other commands", async () => {

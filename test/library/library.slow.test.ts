@@ -32,16 +32,10 @@ describe("the library", () => {
     for (const name of names) expect(library, name).toHaveProperty(name);
   });
 
-  it("documents every exported value, either as current or as a former name", () => {
-    const [current, former] = [read("docs/reference/library.md"), read("docs/reference/former-names.md")];
-    const isDocumented = (name: string): boolean =>
-      new RegExp(`\`(new )?${name}[\`.(]`).test(current) || former.includes(`\n| \`${name}\` |`);
+  it("documents every exported value", () => {
+    const page = read("docs/reference/library.md");
+    const isDocumented = (name: string): boolean => new RegExp(`\`(new )?${name}[\`.(]`).test(page);
     expect(Object.keys(library).filter((name) => !isDocumented(name))).toEqual([]);
-  });
-
-  it("keeps playCell as an alias of runEtcdVariant", () => {
-    expect(library.playCell).toBeTypeOf("function");
-    expect(library.playCell).toBe(library.runEtcdVariant);
   });
 
   it("exports what a policy file may import", () => {

@@ -341,7 +341,6 @@ describe("a profile", () => {
 it.each([
   [{}, true],
   [{ referenceScan: true }, false],
-  [{ literalScan: true }, false],
 ])("with the options %j, uses the fast scan and the dry-run shortcuts: %s", (options, isFast) => {
   const small = new SmallFramework({ a: "1" });
   small.on(0, { cpu: "1" });

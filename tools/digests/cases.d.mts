@@ -1,5 +1,7 @@
+import type { releasedFailureKind } from "../../src/base/failures/released-kinds.js";
 import type { Model } from "../../src/cluster/model/model.js";
 import type { simulate } from "../../src/cluster/simulate.js";
+import type { releasedEventKind } from "../../src/etcd/standalone/released-kinds.js";
 import type { runEtcdVariant } from "../../src/etcd/standalone/run.js";
 import type { fileSource } from "../../src/kube/read/files.js";
 import type { loadScenario } from "../../src/scenario/compile/compile.js";
@@ -17,12 +19,14 @@ export interface DigestLibrary {
   readonly loadScenario: typeof loadScenario;
   readonly fileSource: typeof fileSource;
   readonly simulate: typeof simulate;
+  readonly releasedFailureKind: typeof releasedFailureKind;
 }
 
 export interface StudyDigestLibrary {
   readonly loadEtcdStudy: typeof loadEtcdStudy;
   readonly fileSource: typeof fileSource;
   readonly runEtcdVariant: typeof runEtcdVariant;
+  readonly releasedEventKind: typeof releasedEventKind;
 }
 
 export function shippedScenarios(root: string): string[];

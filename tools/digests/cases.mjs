@@ -51,7 +51,8 @@ export function digestRows(library, root, scenario) {
   const horizonUs = shortHorizonUs(whole.model);
   const { model, policies } = load(library, file, { horizonUs });
   return policies.map((policy) => {
-    const run = library.simulate(model, policy, 0, {});
+    const simulated = library.simulate(model, policy, 0, {});
+    const run = withReleasedKinds(simulated, ["failures", "unfelt"], library.releasedFailureKind);
     // The rows of the jobs follow from those of their pods.
     const { digest, steps, etcdSteps: _etcdSteps, jobs: _jobs, isolation, ...others } = run;
     // If the scenario declares no isolation rules, the audit only checks rules found in the manifests and
@@ -83,10 +84,20 @@ export function studyDigestRows(library, root, name) {
   });
   if (study === undefined) throw new Error(`${file}: ${JSON.stringify(problems.list(), null, 2)}`);
   return study.cells.map((cell, index) => {
+    const simulated = library.runEtcdVariant(study, index, 0);
+    const run = withReleasedKinds(simulated, ["occurrences"], library.releasedEventKind);
     // The history is in no table, and the digest already covers the changes that it lists.
-    const { digest, steps, history: _history, ...tables } = library.runEtcdVariant(study, index, 0);
+    const { digest, steps, history: _history, ...tables } = run;
     return { scenario: name, policy: cell.name, digest, steps, tables: hash(JSON.stringify(tables)) };
   });
+}
+
+/** The hash covers the kinds in these tables as the result files have them. */
+function withReleasedKinds(run, tables, releasedKind) {
+  const released = tables
+    .filter((table) => table in run)
+    .map((table) => [table, run[table].map((row) => ({ ...row, kind: releasedKind(row.kind) }))]);
+  return { ...run, ...Object.fromEntries(released) };
 }
 
 function load(library, file, overrides) {

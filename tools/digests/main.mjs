@@ -39,6 +39,8 @@ async function rowsHere() {
     "kube/read/files.js",
     "cluster/simulate.js",
     "etcd/standalone/run.js",
+    "base/failures/released-kinds.js",
+    "etcd/standalone/released-kinds.js",
   ];
   const parts = await Promise.all(
     files.map((file) => import(new URL(`../../build/src/${file}`, import.meta.url).href)),

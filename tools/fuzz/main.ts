@@ -11,7 +11,6 @@ import { availableParallelism } from "node:os";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { addFlagAliases } from "../../src/app/cli/aliases.js";
 import { EXIT } from "../../src/app/cli/exit.js";
 import { interruptible } from "../../src/app/cli/interrupt.js";
 import { processTerminal, type Terminal } from "../../src/app/cli/terminal.js";
@@ -53,17 +52,10 @@ const program = new Command("npm run fuzz:etcd --")
   .addOption(new Option("--inject-bug <name>", "inject a bug that the fuzzer should find").choices(BUG_NAMES))
   .option("--replay <file>", "run a saved plan")
   .option("--no-shrink", "do not shrink the plan of the first failing run")
-  .option("--save <file>", "file for the shrunk plan (default: results/swarm-etcd-SEED.json)")
+  .option("--save <file>", "file for the shrunk plan (default: results/fuzz-etcd-SEED.json)")
   .option("--json", "print the result as JSON")
   .option("--quiet", "print only failures")
   .exitOverride();
-addFlagAliases(
-  program,
-  new Map([
-    ["--runs", ["--lives"]],
-    ["--inject-bug", ["--plant"]],
-  ]),
-);
 
 async function main(args: readonly string[]): Promise<number> {
   let options: Arguments;
@@ -144,7 +136,7 @@ function reportProblems(result: FuzzResult, options: Arguments, terminal: Termin
 function showShrunk(plan: FuzzPlan, rule: string, save: string | undefined, terminal: Terminal): void {
   terminal.status("shrinking the plan …");
   const { plan: short, tries } = shrink(plan, (candidate) => executePlan(candidate).finding?.rule === rule);
-  const file = save ?? `results/swarm-etcd-${plan.seed}.json`;
+  const file = save ?? `results/fuzz-etcd-${plan.seed}.json`;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(short, null, 2)}\n`);
   const { faults, clients, model } = short;

@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { observe } from "./observe.mjs";
 import { isInHistory } from "./release-files.mjs";
+import { currentExport } from "./renamed.mjs";
 import { endWarmProcesses } from "./run-command.mjs";
 
 const FOLDER = "tools/released";
@@ -44,7 +45,8 @@ for (const commit of chosen) {
     );
   }
   observed.set("library", { items: library });
-  report(commit, JSON.parse(readFileSync(file, "utf8")), observed);
+  const promised = JSON.parse(readFileSync(file, "utf8"));
+  report(commit, { ...promised, library: promised.library.map(currentExport) }, observed);
 }
 endWarmProcesses();
 

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { extract } from "./release-files.mjs";
+import { currentWord, useCurrentExports } from "./renamed.mjs";
 import { runCommand } from "./run-command.mjs";
 
 const LANES = 2;
@@ -23,6 +24,7 @@ export async function observe(commit, contracts, stored, cli) {
   const work = mkdtempSync(join(tmpdir(), "seatrial-released-"));
   try {
     extract(commit, ["scenarios", "docs/examples"], work);
+    useCurrentExports(join(work, "docs/examples"));
     if (existsSync(stored)) cpSync(stored, join(work, "stored"), { recursive: true });
     // Stored programs import the library by its name.
     mkdirSync(join(work, "node_modules"));
@@ -49,7 +51,7 @@ async function observeOne({ command, exit, holds }, out, work, cli) {
   const withOut = (word) => word.replace(/^OUT\b/, () => out);
   let stdout = "";
   for (const step of command.split(" && ")) {
-    const words = step.split(" ").map(withOut);
+    const words = step.split(" ").map(currentWord).map(withOut);
     const result = await runCommand(words, work, cli);
     if (!(exit === undefined ? [0, 1] : [exit]).includes(result.code))
       return { fault: `exit ${result.code}: ${result.stderr.trim().split("\n").at(-1)}`, items: [] };

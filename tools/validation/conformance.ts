@@ -13,7 +13,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FLAG_ALIASES } from "../../src/app/cli/aliases.js";
 import { EXIT } from "../../src/app/cli/exit.js";
 import { counted, tableLines } from "../../src/base/text-table.js";
 import { AUTOSCALERS, autoscalingReplayOf } from "./autoscaling/replay.js";
@@ -28,7 +27,6 @@ import { RUNNING_SCHEDULER, runningRecordingOf } from "./running-scheduler/recor
 import { replayRunning } from "./running-scheduler/replay.js";
 
 const REFERENCE_SCAN = "--reference-scan";
-const REFERENCE_SCAN_FLAGS = [REFERENCE_SCAN, ...(FLAG_ALIASES.get(REFERENCE_SCAN) ?? [])];
 
 const USAGE = `Usage: npm run conformance -- [${REFERENCE_SCAN}] PATH…
 
@@ -226,12 +224,12 @@ function main(args: readonly string[]): number {
     print(USAGE);
     return EXIT.success;
   }
-  const paths = args.filter((argument) => ![...REFERENCE_SCAN_FLAGS, KNOWN_MISSES_FLAG].includes(argument));
+  const paths = args.filter((argument) => ![REFERENCE_SCAN, KNOWN_MISSES_FLAG].includes(argument));
   if (paths.length === 0) {
     reportError(USAGE);
     return EXIT.badInput;
   }
-  const referenceScan = args.some((argument) => REFERENCE_SCAN_FLAGS.includes(argument));
+  const referenceScan = args.includes(REFERENCE_SCAN);
   return conformance(paths, print, reportError, referenceScan, args.includes(KNOWN_MISSES_FLAG));
 }
 

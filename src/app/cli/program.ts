@@ -5,7 +5,7 @@ import { withProgram } from "../../base/command-line.js";
 import { PolicyRunError } from "../../base/policy-run-error.js";
 import { VERSION } from "../../base/version.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import { addFlagAliases, withDocumentedCommand } from "./aliases.js";
+import { addFlagAliases } from "./aliases.js";
 import { COMPLETE_COMMAND, completions } from "./completion.js";
 import { EXIT } from "./exit.js";
 import { groupHelp, withExamplesFor } from "./help.js";
@@ -94,10 +94,9 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
       for (const line of completions(program, args.slice(1))) terminal.out(line);
       return code;
     }
-    const documented = withDocumentedCommand(args);
     // Loading the commands takes most of the start-up time, and printing the version needs none of them.
-    if (args[0] !== "--version" && args[0] !== "-V") await addCommands(program, run, documented[0]);
-    await program.parseAsync(documented, { from: "user" });
+    if (args[0] !== "--version" && args[0] !== "-V") await addCommands(program, run, args[0]);
+    await program.parseAsync(args, { from: "user" });
     return code;
   } catch (error) {
     return exitCodeOf(error, args, terminal);

@@ -8,7 +8,7 @@
  * is tested. One at 950 seconds is not, because its nodes may not even have been marked NotReady.
  */
 
-import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
@@ -76,7 +76,7 @@ function cameTooLate(
   if (ageUs <= (facts.graceUs ?? 0)) return true;
 
   // Pods that still run can be evicted when their toleration ends. The eviction of a pod that has stopped does no harm.
-  if (hasRecordedTrait(kind, "stopsNodes")) return false;
+  if (hasTrait(kind, "stopsNodes")) return false;
   const hasSettled = ageUs >= (factsOfFailure(failureNameOf(failure), facts)?.settlingUs ?? 0);
   return (
     !hasSettled &&

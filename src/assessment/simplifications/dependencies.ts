@@ -8,7 +8,7 @@
  * and one of the three pods of `web`. Only new pods need the registry, and the two survivors serve the requests. The run has
  * therefore relied on `lostAddOn` for the metric `fullCapacity`, but not for its RTO.
  */
-import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { isQuorumOutage } from "../../base/metrics/conditions.js";
 import type { FailureRow } from "../../base/metrics/replication.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
@@ -245,7 +245,7 @@ function periodsWithoutWorkloads(
   const isStoppedBy = ({ atUs, kind }: FailureRow, workload: string): boolean => {
     const podCount = run.facts?.workloadPods?.find(({ of }) => of === workload)?.countBefore ?? Infinity;
     // A drain can evict the replicas one after the other.
-    if (podCount > 1 && hasRecordedTrait(kind, "isMaintenance")) return false;
+    if (podCount > 1 && hasTrait(kind, "isMaintenance")) return false;
     const lostCount = lostPodsAt(podLossesOf(run, [workload]), atUs);
     const isStore = stores.some((store) => store.workloads.includes(workload));
     return isStore ? 2 * lostCount > podCount : lostCount >= podCount;

@@ -1,5 +1,5 @@
 /** The simplifications that make a failover safer or easier than it is with the real product. */
-import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
@@ -151,6 +151,6 @@ function mayHaveFailedOverAlone(store: string, run: OutageRun): boolean {
 function mayHaveLostQuorum(workload: string, replicas: number, run: OutageRun): boolean {
   const rows = run.failures.filter((row) => row.workload === workload);
   return failuresOf(run).some(
-    ({ kind, atUs }) => hasRecordedTrait(kind, "partitionsNetwork") || 2 * lostPodsAt(rows, atUs) >= replicas,
+    ({ kind, atUs }) => hasTrait(kind, "partitionsNetwork") || 2 * lostPodsAt(rows, atUs) >= replicas,
   );
 }

@@ -7,7 +7,7 @@
  * For example, five Cassandra pods lose two, and the model lets the other three serve. With three replicas of each partition,
  * both lost pods can have held the same one, so the run has relied on the row. After the loss of one pod it has not.
  */
-import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { CentreLoss } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
@@ -41,7 +41,7 @@ export interface MemberLoss {
 export function memberLosses(run: OutageRun, holders: readonly string[]): MemberLoss[] {
   const rows = run.failures.filter(
     ({ workload, kind, lostClusters }) =>
-      holders.includes(workload) && hasRecordedTrait(kind, "disruptsPods") && !lostClusters,
+      holders.includes(workload) && hasTrait(kind, "disruptsPods") && !lostClusters,
   );
   const centreLosses = run.facts?.centreLosses ?? [];
   const timesUs = new Set([...rows, ...centreLosses].map(({ atUs }) => atUs));

@@ -8,7 +8,7 @@
  * loses power for 30 seconds has relied on the row. One in which two centres reboot four minutes apart has not.
  */
 import { max, sum } from "d3-array";
-import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { DataPod, FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
@@ -110,5 +110,5 @@ function mostDeleted(pods: readonly DataPod[]): number {
 }
 
 function isPartition({ kind }: Pick<InjectedFailure, "kind">): boolean {
-  return hasRecordedTrait(kind, "partitionsNetwork");
+  return hasTrait(kind, "partitionsNetwork");
 }

@@ -234,27 +234,9 @@ export const FAILURE_KINDS: Readonly<Record<FailureKindName, FailureKind>> = KIN
 /** The names of all failure kinds, in the order of the table above. */
 export const FAILURE_KIND_NAMES = Object.keys(KINDS) as [FailureKindName, ...FailureKindName[]];
 
-/** Results, and the default names of failures, keep the names that these kinds had in release 0.1.0. */
-export const RECORDED_KINDS = { linkDown: "cut", apiUnreachable: "loseApi" } as const;
-type Renamed = keyof typeof RECORDED_KINDS;
-export type RecordedKind = Exclude<FailureKindName, Renamed> | (typeof RECORDED_KINDS)[Renamed];
-
-export function recordedKind(kind: FailureKindName): RecordedKind {
-  return kind === "linkDown" || kind === "apiUnreachable" ? RECORDED_KINDS[kind] : kind;
-}
-
-/** The kind of a failure in a run's results. */
-export function kindOfRecorded(kind: RecordedKind): FailureKindName {
-  return kind === "cut" ? "linkDown" : kind === "loseApi" ? "apiUnreachable" : kind;
-}
-
-export function hasTrait(kind: FailureKindName, trait: FailureTrait): boolean {
-  return FAILURE_KINDS[kind].traits.includes(trait);
-}
-
 /** A step of a runbook, which can have a row in the results too, has no traits of a failure. */
-export function hasRecordedTrait(kind: RecordedKind | "step", trait: FailureTrait): boolean {
-  return kind !== "step" && hasTrait(kindOfRecorded(kind), trait);
+export function hasTrait(kind: FailureKindName | "step", trait: FailureTrait): boolean {
+  return kind !== "step" && FAILURE_KINDS[kind].traits.includes(trait);
 }
 
 function required<Group extends keyof FailureParameters>(

@@ -3,7 +3,7 @@
  * and the runner summarises and stores them.
  */
 
-import type { RecordedKind } from "../failures/failure-kinds.js";
+import type { FailureKindName } from "../failures/failure-kinds.js";
 import type { Slowdown } from "../failures/fault-injector.js";
 import type { Micros } from "../units/time.js";
 import type { CauseRow, RequestTotals } from "./causes.js";
@@ -104,7 +104,7 @@ export type Randomness = "arrivals" | "cluster" | "none";
 /** One occurrence of a failure. A step of a runbook that caused an outage is recorded like one, with its text as `scope`. */
 export interface InjectedFailure {
   readonly failure: string;
-  readonly kind: RecordedKind | "step";
+  readonly kind: FailureKindName | "step";
   readonly scope: string;
   readonly atUs: Micros;
   /** The time at which the failure was repaired, or null if the run ended first. */

@@ -256,15 +256,11 @@ export interface RunOptions {
    * them.
    */
   readonly reference?: boolean;
-  /** @deprecated Use `reference`. */
-  readonly literal?: boolean;
   /**
    * Make each scheduling attempt call every plugin for every node. Tests compare this with the default,
    * faster scan, which evaluates groups of equivalent nodes together.
    */
   readonly referenceScan?: boolean;
-  /** @deprecated Use `referenceScan`. */
-  readonly literalScan?: boolean;
 }
 
 /** Everything that a worker thread needs to simulate any policy and replication of one model. */

@@ -1,7 +1,6 @@
 /** Turns the tracked occurrences of failures into the rows of failures.csv, with their recovery breakdowns. */
 
 import { present } from "../../base/assert.js";
-import { recordedKind } from "../../base/failures/failure-kinds.js";
 import { occurrenceName } from "../../base/failures/occurrence-names.js";
 import { scopeText } from "../../base/failures/target-names.js";
 import { isMachine } from "../../base/failures/targets.js";
@@ -193,7 +192,7 @@ export function describeFailure(model: Model, open: Occurrence): InjectedFailure
   const lostClusters = open.lostClusters.flatMap((cluster) => model.clusters?.[cluster]?.name ?? []);
   return {
     failure: occurrenceName(name, open.occurrence),
-    kind: recordedKind(kind),
+    kind,
     scope: scopeText(
       controlPlaneOf === undefined
         ? open.targets.map((target) => nameOf(model, target))

@@ -6,8 +6,7 @@ import { assert, present } from "../../base/assert.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { CounterBasedStream, RandomStreams } from "../../engine/random.js";
 import { quantile, type Variate } from "../../engine/variates.js";
-import type { EtcdVariant, EventPlan } from "./model.js";
-import { recordedAction } from "./model.js";
+import type { EtcdVariant, EventPlan, StudyAction } from "./model.js";
 import type { OccurrenceRow } from "./results.js";
 
 /** An event that targets the leader waits while there is no leader. This is how often it checks again. */
@@ -25,7 +24,7 @@ const PURPOSE = { spread: 0, end: 1, failure: 2, delay: 3 } as const;
  */
 export interface Occurrence {
   readonly event: string;
-  readonly kind: string;
+  readonly kind: StudyAction["kind"];
   target: string;
   atUs: Micros;
   endedUs: Micros | null;
@@ -142,7 +141,7 @@ export class EventSchedule {
     const host = this.#host;
     const occurrence: Occurrence = {
       event: event.name,
-      kind: recordedAction(event.action.kind),
+      kind: event.action.kind,
       target: "",
       atUs: host.now,
       endedUs: null,

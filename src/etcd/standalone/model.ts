@@ -157,15 +157,3 @@ export interface EventPlan {
   /** The duration of each occurrence. Undefined means that it never ends. A defragmentation takes this long for each member. */
   readonly endAfterUs: Variate | undefined;
 }
-
-/** Results, and the default names of events, keep the names that these actions had in release 0.1.0. */
-export const RECORDED_ACTIONS = {
-  crash: "kill",
-  power: "powerOff",
-  linkDown: "cut",
-  slowLink: "degrade",
-} as const;
-
-export function recordedAction(kind: StudyAction["kind"]): string {
-  return Object.entries(RECORDED_ACTIONS).find(([current]) => current === kind)?.[1] ?? kind;
-}

@@ -2,9 +2,11 @@
  * The results of one run of an etcd study, as plain data that a worker can send and from which the tables are
  * built.
  */
+
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
+import type { StudyAction } from "./model.js";
 
 /**
  * The reason for an election:
@@ -35,7 +37,7 @@ export interface ElectionRow {
 
 export interface OccurrenceRow {
   readonly event: string;
-  readonly kind: string;
+  readonly kind: StudyAction["kind"];
   /** The members or links that the event affected. */
   readonly target: string;
   readonly atUs: Micros;

@@ -17,8 +17,6 @@ export interface EtcdStudyOptions
   extends Pick<ExperimentInputOptions, "seed" | "replications" | "replication" | "horizon"> {
   /** Runs only the variant with this name, or else with this index. */
   readonly variant?: string | number;
-  /** The name of `variant` in version 0.1. */
-  readonly cell?: string;
 }
 
 export interface OpenedEtcdStudy {
@@ -31,7 +29,7 @@ export interface OpenedEtcdStudy {
 
 /** Throws {@link BadInput} with every validation error. */
 export function openEtcdStudy(name: string, options: EtcdStudyOptions): OpenedEtcdStudy {
-  const { cell, variant, seed, replications, replication, horizon } = options;
+  const { variant, seed, replications, replication, horizon } = options;
   const files = recorded(userFiles());
   const { from } = files;
   const path = scenarioFile(name, from);
@@ -53,19 +51,14 @@ export function openEtcdStudy(name: string, options: EtcdStudyOptions): OpenedEt
     throw new BadInput([`${message}, got ${formatDuration(horizonUs)}`]);
   }
   const given = {
-    cell,
     variant: variant?.toString(),
     seed,
     replications: replications?.toString(),
     replication: replication?.toString(),
     horizon: horizon === undefined ? undefined : formatDuration(horizon),
   };
-  const selected = given.variant ?? cell;
   return {
-    study:
-      selected === undefined
-        ? study
-        : withOneVariant(study, selected, variant === undefined ? "--cell" : "--variant"),
+    study: given.variant === undefined ? study : withOneVariant(study, given.variant),
     objectives,
     path,
     inputs: inputsOfEtcdStudy(path, given, files),
@@ -73,7 +66,7 @@ export function openEtcdStudy(name: string, options: EtcdStudyOptions): OpenedEt
   };
 }
 
-function withOneVariant(study: EtcdStudyModel, selected: string, flag: string): EtcdStudyModel {
+function withOneVariant(study: EtcdStudyModel, selected: string): EtcdStudyModel {
   const names = study.cells.map(({ name }) => name);
   const index =
     !names.includes(selected) && /^[0-9]+$/.test(selected) ? Number(selected) : names.indexOf(selected);
@@ -82,6 +75,6 @@ function withOneVariant(study: EtcdStudyModel, selected: string, flag: string): 
   const nearest = closestOf(selected, names);
   const hint = nearest === undefined ? "" : `; did you mean "${nearest}"?`;
   throw new BadInput([
-    `${flag}: expected a variant of the study (${names.join("; ")}), got "${selected}"${hint}`,
+    `--variant: expected a variant of the study (${names.join("; ")}), got "${selected}"${hint}`,
   ]);
 }

@@ -1,5 +1,7 @@
 /** The result files of an EtcdStudy. docs/reference/output-studies.md explains every column. */
+
 import { present } from "../../base/assert.js";
+import { releasedEventKind } from "../../etcd/standalone/released-kinds.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import type { VariantVerdict } from "../execution/kind.js";
 import {
@@ -63,7 +65,7 @@ const TABLES: Readonly<Record<string, TableMaker>> = {
     ({ occurrences }) =>
       occurrences.map((row) => [
         row.event,
-        row.kind,
+        releasedEventKind(row.kind),
         row.target,
         ...[row.atUs, row.endedUs, row.leaderUs, row.writeUs, row.doneUs].map(seconds),
         row.refusal,

@@ -1,5 +1,6 @@
 /** The result tables of a scenario. docs/reference/output-files.md leads to their columns. */
 
+import { releasedFailureKind } from "../../base/failures/released-kinds.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import type { StageSpan, UserSpan } from "../../base/metrics/recovery-breakdown.js";
 import { STAGES } from "../../base/metrics/replication.js";
@@ -139,7 +140,7 @@ function failuresTable(replications: readonly WritableRun[]): Table {
     rowsOf: (run) =>
       run.failures.map((row) => [
         row.failure,
-        row.kind,
+        releasedFailureKind(row.kind),
         row.scope,
         seconds(row.atUs),
         seconds(row.endedUs),

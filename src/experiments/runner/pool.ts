@@ -17,7 +17,6 @@ import {
   type JobProgress,
   type JobReply,
   type JobRequest,
-  jobFunction,
   type SharedData,
   type TaskModule,
 } from "./worker-messages.js";
@@ -143,7 +142,7 @@ async function runInline<Common, Job, Result>(
   { workers, signal }: PoolOptions,
 ): Promise<void> {
   const task = set.load?.() ?? (set.task === undefined ? import("./task.js") : importModule(set.task));
-  const runJob = jobFunction((await task) as TaskModule<Common, Job, Result>);
+  const { runJob } = (await task) as TaskModule<Common, Job, Result>;
   // Jobs that are too short for a worker need no guard. A signal can wait for their end, and temporary files are removed.
   const guard = signal && workers === 0 ? guards.get(signal) : undefined;
   const blocking: JobContext["blocking"] = async (work) => {

@@ -1,6 +1,5 @@
 /** The messages between the pool and its workers, and the interface of the module that a worker runs. */
 import { inspect } from "node:util";
-import { present } from "../../base/assert.js";
 import type { LivelockError } from "../../engine/simulation.js";
 
 /** Sent before a worker's first job, and again whenever the jobs' shared data changes. */
@@ -48,20 +47,12 @@ export function inSteps(onProgress: (fraction: number) => void): (fraction: numb
 export type RunJob<Common, Job, Result> = (common: Common, job: Job, context?: JobContext) => Promise<Result>;
 
 export interface TaskModule<Common, Job, Result> {
-  readonly runJob?: RunJob<Common, Job, Result>;
-  /** The name of `runJob` in version 0.1. */
-  readonly runCell?: RunJob<Common, Job, Result>;
+  readonly runJob: RunJob<Common, Job, Result>;
   /**
    * Imports the modules that the jobs will probably need. A worker that starts before its jobs are known
    * calls it while it waits.
    */
   readonly preload?: () => Promise<unknown>;
-}
-
-export function jobFunction<Common, Job, Result>(
-  task: TaskModule<Common, Job, Result>,
-): RunJob<Common, Job, Result> {
-  return present(task.runJob ?? task.runCell, "a task module exports runJob");
 }
 
 /** Formats an error with its stack, which a bug report needs. */

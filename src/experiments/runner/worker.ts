@@ -8,7 +8,6 @@ import {
   type JobProgress,
   type JobReply,
   type JobRequest,
-  jobFunction,
   PLAIN_CONTEXT,
   type SharedData,
   type TaskModule,
@@ -44,7 +43,7 @@ export function serveJobs(
     try {
       const { task, common } = present(shared, "the shared data arrives before the first job");
       const onProgress = inSteps((fraction) => pool.postMessage({ index, fraction } satisfies JobProgress));
-      const runJob = jobFunction(await loadTask(task));
+      const { runJob } = await loadTask(task);
       reply({ index, result: await runJob(common, job, { ...PLAIN_CONTEXT, onProgress }) });
     } catch (error) {
       // Either the task threw, or its result cannot be sent to another thread.

@@ -52,8 +52,6 @@ export interface FrameworkContext {
    * slower and makes the same decisions.
    */
   readonly referenceScan?: boolean;
-  /** @deprecated Use `referenceScan`. */
-  readonly literalScan?: boolean;
   /** Returns the current PodDisruptionBudgets. It is called when preemption selects victims. */
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
@@ -94,7 +92,7 @@ export class SchedulingFramework {
   constructor(profile: ProfileSpec, registry: ReadonlyMap<string, PluginFactory>, context: FrameworkContext) {
     this.profile = profile;
     this.#context = context;
-    const isReferenceScan = context.referenceScan ?? context.literalScan ?? false;
+    const isReferenceScan = context.referenceScan ?? false;
     const { streams, cache, jobs, now = () => 0, cpuMilliOf = () => undefined } = context;
     const { kubernetesVersion, typicalPods } = profile;
     const pluginContext = {

@@ -1,6 +1,6 @@
 /** Why a store has lost acknowledged writes, and the remedies. Unlike those of the other entries, their texts are sentences. */
 
-import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
+import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { CAUSES, type ConditionRow } from "../../base/metrics/conditions.js";
 import type { DamageFacts } from "../../base/metrics/damage-facts.js";
 import { parseSubject } from "../../base/metrics/subject.js";
@@ -119,9 +119,7 @@ function withLateFence([sentence, remedies]: Loss, rows: readonly ConditionRow[]
   if (fence === undefined) return [sentence, remedies];
   const cut = run.failures?.find(
     ({ kind, atUs, endedUs }) =>
-      hasRecordedTrait(kind, "partitionsNetwork") &&
-      atUs < fence.fromUs &&
-      (endedUs ?? Infinity) > fence.fromUs,
+      hasTrait(kind, "partitionsNetwork") && atUs < fence.fromUs && (endedUs ?? Infinity) > fence.fromUs,
   );
   if (cut === undefined) return [sentence, remedies];
   return [

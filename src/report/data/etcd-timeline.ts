@@ -26,13 +26,13 @@ const STATES: Readonly<Record<MemberState, readonly [text: string, health: Healt
   leaderWithoutQuorum: ["leader without a quorum", "degraded"],
 };
 
-/** The actions that last until they are undone, by their recorded names. The others are steps of an operator. */
-const FAULTS: Readonly<Record<string, string>> = {
-  kill: "crash",
-  powerOff: "power loss",
+/** The actions that last until they are undone. The others are steps of an operator. */
+const FAULTS: Readonly<Partial<Record<OccurrenceRow["kind"], string>>> = {
+  crash: "crash",
+  power: "power loss",
   isolate: "isolation",
-  cut: "partition",
-  degrade: "slow link",
+  linkDown: "partition",
+  slowLink: "slow link",
   slowDisk: "slow disk",
 };
 

@@ -1,5 +1,5 @@
 /** Builds the lanes, the marks and the opening range of the timeline for one run. */
-import { FAILURE_KINDS, kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { FAILURE_KINDS } from "../../base/failures/failure-kinds.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
 import { type InjectedFailure, outageStartUs, type Replication } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
@@ -43,11 +43,7 @@ function failureMarks(injected: readonly InjectedFailure[]): Mark[] {
       if (atUs === null) return [];
       const names = listText([...new Set(failures.map(({ failure }) => failure))]);
       const kinds = listText([
-        ...new Set(
-          failures.map(({ kind, scope }) =>
-            kind === "step" ? scope : FAILURE_KINDS[kindOfRecorded(kind)].label,
-          ),
-        ),
+        ...new Set(failures.map(({ kind, scope }) => (kind === "step" ? scope : FAILURE_KINDS[kind].label))),
       ]);
       return { at: atUs / SECOND, kind, text: kind === "failure" ? `${names} (${kinds})` : `${names} ends` };
     });

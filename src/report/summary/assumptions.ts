@@ -12,7 +12,6 @@
 
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { type Assumption, type AssumptionCondition, unconditional } from "../../base/assumption.js";
-import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
@@ -159,7 +158,7 @@ function decidingDefaults(outage: Outage, defaults: readonly Conditional[]): Con
   const [service] = outage.services;
   if (service === undefined || !isHarmed(service)) return [];
   const { stages, row } = slowestRecovery(outage.results, service);
-  const failureKind = row && row.kind !== "step" && kindOfRecorded(row.kind);
+  const failureKind = row?.kind;
   const lastedUntilRepair = isUnrecovered(service) || stages.some(({ stage }) => stage === "repaired");
   const wasCutOff = lastedUntilRepair && causesOfMostHarmed(outage).some(({ kind }) => kind === "partition");
   const longestStagesFirst = isUnrecovered(service) ? [] : stages.toSorted((a, b) => b.seconds - a.seconds);

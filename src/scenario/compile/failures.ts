@@ -3,8 +3,9 @@
  * into one failure per target.
  */
 
-import { FAILURE_KINDS, hasTrait, recordedKind } from "../../base/failures/failure-kinds.js";
+import { FAILURE_KINDS, hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureParameters } from "../../base/failures/fault-injector.js";
+import { releasedFailureKind } from "../../base/failures/released-kinds.js";
 import { type FailureTarget, isMachine } from "../../base/failures/targets.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import type { Variate } from "../../base/units/variate.js";
@@ -89,7 +90,7 @@ export function compileFailures(
     );
     return inCluster(groups, failure, cluster.topology, placeBelow(place, "failures", index), problems).map(
       (group) => {
-        const base = failure.name ?? `${recordedKind(failure.kind)}-${group.name}`;
+        const base = failure.name ?? `${releasedFailureKind(failure.kind)}-${group.name}`;
         const targetName = failure.separateRuns === true ? targetInSeparateRuns(group.name) : group.name;
         const fullName = each && failure.name !== undefined ? `${base}/${targetName}` : base;
         const name = failure.name !== undefined && !each ? fullName : uniqueName(fullName, names);

@@ -14,7 +14,7 @@ import type {
   StudyOccurrence,
   StudyScope,
 } from "../../etcd/standalone/model.js";
-import { recordedAction } from "../../etcd/standalone/model.js";
+import { releasedEventKind } from "../../etcd/standalone/released-kinds.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { deleteKeysCommand } from "../compile/etcd-database.js";
 import { keysGiven } from "../fields.js";
@@ -59,7 +59,7 @@ export function compileEtcdEvents(
     const occurrence = occurrenceOf(event, plans, at, context);
     const targets = targetsOf(event, placeBelow(at, "scope"), context);
     for (const { name: target, action } of actionsOf(event, targets, plans, at, context)) {
-      const baseName = event.name ?? `${recordedAction(action.kind)}${event.scope ? `-${target}` : ""}`;
+      const baseName = event.name ?? `${releasedEventKind(action.kind)}${event.scope ? `-${target}` : ""}`;
       const wanted = each && event.name !== undefined ? `${event.name}/${target}` : baseName;
       if (plans.some(({ name }) => name === wanted) && event.name !== undefined) {
         const message = "expected each event to have a unique name";

@@ -1,7 +1,4 @@
-/**
- * Tests that the former names and alternative spellings of commands and flags still work, and that the help
- * does not show them.
- */
+/** Tests that the synonyms of flags and values work. */
 import { afterAll, describe, expect, it } from "vitest";
 import { deployment, Workspace } from "./harness.js";
 
@@ -45,14 +42,6 @@ describe("a scenario that uses zones", () => {
 
 describe("an alias", () => {
   it.each([
-    ["views scenario.yaml a-web-0", "views", "believe"],
-    ["help views", "views", "believe"],
-    [
-      "run scenario.yaml --no-challenge --out out --json --reference-scan",
-      "--reference-scan",
-      "--literal-scan",
-    ],
-    ["worst scenario.yaml --out worst.yaml --tries 1 --max-failures 1", "--max-failures", "--most"],
     [
       "schedule --snapshot scenario.yaml --without-centre a --without-centre b",
       "--without-centre",
@@ -72,19 +61,14 @@ describe("an alias", () => {
   });
 
   it("is validated like the documented flag, and named in the error", async () => {
-    const { code, stderr } = await run("import alibaba-2018 tasks.csv --out out --share 200%");
+    const { code, stderr } = await run("explain --snapshot scenario.yaml --without-zone");
     expect(code).toBe(2);
-    expect(stderr).toContain("'--share <percent>' argument '200%' is invalid");
+    expect(stderr).toContain("'--without-zone <zone>' argument missing");
   });
 
-  it.each([
-    ["--help", "views", "believe"],
-    ["run --help", "--reference-scan", "--literal-scan"],
-    ["worst --help", "--max-failures", "--most"],
-    ["import alibaba-2018 --help", "--fraction", "--share"],
-  ])("is hidden from %s", async (line, documented, alias) => {
-    const { stdout } = await run(line);
-    expect(stdout).toContain(documented);
-    expect(stdout).not.toContain(alias);
+  it("has no entry of its own in the help", async () => {
+    const { stdout } = await run("schedule --help");
+    expect(stdout).toContain("--without-centre");
+    expect(stdout).not.toMatch(/--without-(zone|center) </);
   });
 });

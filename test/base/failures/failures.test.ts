@@ -2,8 +2,6 @@ import { describe, expect, it } from "vitest";
 import {
   FAILURE_KINDS,
   type FailureKindName,
-  kindOfRecorded,
-  recordedKind,
   targetsAtRisk,
 } from "../../../src/base/failures/failure-kinds.js";
 import {
@@ -15,6 +13,7 @@ import {
   untestedSelectors,
 } from "../../../src/base/failures/failure-selectors.js";
 import type { FaultInjector } from "../../../src/base/failures/fault-injector.js";
+import { releasedFailureKind } from "../../../src/base/failures/released-kinds.js";
 import { scopeText, type TargetName, targetsOfScope } from "../../../src/base/failures/target-names.js";
 import { type FailureTarget, isMachine } from "../../../src/base/failures/targets.js";
 
@@ -65,8 +64,8 @@ describe("a kind of failure", () => {
     ["linkDown", "cut"],
     ["apiUnreachable", "loseApi"],
     ["power", "power"],
-  ] as const)("%s keeps its released name %s in the results", (kind, recorded) => {
-    expect([recordedKind(kind), kindOfRecorded(recorded)]).toEqual([recorded, kind]);
+  ] as const)("%s is written as %s", (kind, released) => {
+    expect(releasedFailureKind(kind)).toBe(released);
   });
 
   it("puts no machine at risk if it only degrades the network", () => {

@@ -58,15 +58,6 @@ describe("npm run fuzz:etcd", () => {
     expect((await fuzz("--replay", "without-bug.json")).code).toBe(0);
   }, 60_000);
 
-  it("accepts --lives and --plant as aliases that the help does not list", async () => {
-    const rest = ["--json", "--no-shrink", "--workers", "0"];
-    const { code, stdout } = await fuzz("--lives", "1", "--plant", "double-vote", ...rest);
-    expect([code, JSON.parse(stdout).lives]).toEqual([1, 1]);
-    const help = await fuzz("--help");
-    expect(help.code).toBe(0);
-    expect(help.stdout).not.toMatch(/--lives|--plant/);
-  }, 60_000);
-
   it("rejects invalid arguments", async () => {
     expect((await fuzz("--runs", "many")).code).toBe(2);
     expect((await fuzz("--inject-bug", "nothing")).code).toBe(2);

@@ -6,15 +6,12 @@ const run = (script: string, ...args: string[]) =>
   spawnSync(process.execPath, [`build/tools/validation/${script}`, ...args], { encoding: "utf8" });
 
 describe("the validation commands", () => {
-  it.each(["--reference-scan", "--literal-scan"])(
-    "accept the flag %s for the scheduler's recordings",
-    (flag) => {
-      const recording = "tools/recordings/kube-scheduler-1.34/02-resources-extended.json.gz";
-      const { status, stdout } = run("conformance.js", flag, recording);
-      expect(status).toBe(0);
-      expect(stdout).toMatch(/^STEPWISE .*\n\S+ +1 +(\d+) +\1 +0 /);
-    },
-  );
+  it("accept the flag --reference-scan for the scheduler's recordings", () => {
+    const recording = "tools/recordings/kube-scheduler-1.34/02-resources-extended.json.gz";
+    const { status, stdout } = run("conformance.js", "--reference-scan", recording);
+    expect(status).toBe(0);
+    expect(stdout).toMatch(/^STEPWISE .*\n\S+ +1 +(\d+) +\1 +0 /);
+  });
 
   it("exit with 2 for a folder without recordings of failovers", () => {
     expect(run("failovers/main.js", "docs/validation").status).toBe(2);

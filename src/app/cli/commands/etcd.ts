@@ -1,5 +1,5 @@
 /** `seatrial etcd` simulates the variants of an EtcdStudy and prints their results side by side. */
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import type { EtcdStudyOptions } from "../../../experiments/input/open-etcd-study.js";
 import { openEtcdExperiment } from "../../experiments/etcd.js";
 import { runAndShow } from "../experiment.js";
@@ -36,7 +36,6 @@ export function addEtcdCommand(program: Command, run: Run): void {
     )
     .argument("<file>", "a file of kind EtcdStudy, or the name of a shipped one")
     .option("--variant <name>", "run only this variant, given by its name or counted from 0")
-    .addOption(new Option("--cell <name>").hideHelp().conflicts("variant"))
     .option("--seed <text>", "random seed, in place of the study's")
     .addOption(
       wholeNumber("--replications <n>", "runs of each variant, in place of the study's", 1, REPLICATIONS_MAX),

@@ -7,17 +7,13 @@ import { projectDisplayName, projectName } from "../../../experiments/import/nam
 import type { ImportedScenario } from "../../../experiments/import/write-scenario.js";
 import { BadInput } from "../../../experiments/input/bad-input.js";
 import { refuseToOverwrite, userFiles, writeFiles } from "../../../experiments/input/files.js";
-import type { ExperimentOptions } from "../../../experiments/runner/experiment.js";
 import type { AdviseOnSource } from "../../../kube/read/unrendered-sources.js";
 import { generateScenario } from "../../../scenario/init/generate.js";
 import { SCENARIO_FILE } from "../../../scenario/init/starter.js";
 import { parseSites } from "../../../scenario/init/study/sites.js";
 import type { InitSourceOptions } from "./sources.js";
 
-/** `workers`, `workerHeapMiB`, `onProgress` and `run` are accepted for compatibility and have no effect. */
-export interface InitOptions
-  extends InitSourceOptions,
-    Partial<Pick<ExperimentOptions, "workers" | "workerHeapMiB" | "onProgress">> {
+export interface InitOptions extends InitSourceOptions {
   /** The scenario's folder. */
   readonly out: string;
   /** Fails instead of warning if a file is left out, or has something that is not simulated. */
@@ -32,7 +28,6 @@ export interface InitOptions
   readonly onStart?: (name: string) => void;
   /** Called once the nodes are known. */
   readonly onNodes?: () => void;
-  readonly run?: unknown;
 }
 
 export interface InitializedScenario extends ImportedScenario {

@@ -2,7 +2,8 @@
  * The page's state as a URL fragment, such as `#scenario=link-cut&runs=2&change=nodes:a-web-0:3:130&t=135`. The
  * address says what is shown, so a link needs no code of its own. work.ts adds what was typed into the forms of a study.
  */
-import { FAILURE_KIND_NAMES, recordedKind } from "../../../base/failures/failure-kinds.js";
+import { FAILURE_KIND_NAMES } from "../../../base/failures/failure-kinds.js";
+import { releasedFailureKind } from "../../../base/failures/released-kinds.js";
 import type { TimeRange } from "../../../report/data/timeline-types.js";
 import { type Change, type ChangeBody, PATCH_SOURCES, REPAIR_FIELDS, TIMERS } from "../changes.js";
 import { type RunChoice, SEARCHES } from "../messages.js";
@@ -198,8 +199,8 @@ type Fields<One> = { readonly [Field in Exclude<keyof One, "kind">]: Codec<One[F
 const CHANGE_FIELDS: { readonly [One in ChangeBody as One["kind"]]: Fields<One> } = {
   fail: {
     failure: {
-      format: recordedKind,
-      parse: (text) => FAILURE_KIND_NAMES.find((kind) => recordedKind(kind) === text),
+      format: releasedFailureKind,
+      parse: (text) => FAILURE_KIND_NAMES.find((kind) => releasedFailureKind(kind) === text),
     },
     scope: TEXT,
     target: LIST,

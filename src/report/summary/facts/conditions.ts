@@ -107,7 +107,7 @@ const CONTROL_PLANE_CONDITIONS: readonly ConditionName[] = [
 
 /** After a network partition, the absence of a problem is a result. */
 export function controlPlaneFacts({ results: { runs } }: FactSources): Fact[] {
-  const hasCut = runs.some(({ failures }) => failures.some(({ kind }) => kind === "cut"));
+  const hasCut = runs.some(({ failures }) => failures.some(({ kind }) => kind === "linkDown"));
   const isDisturbed = runs.some(({ conditions }) =>
     conditions?.some(({ condition }) => CONTROL_PLANE_CONDITIONS.includes(condition)),
   );
