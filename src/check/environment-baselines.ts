@@ -76,7 +76,7 @@ function donorsFor(baseline: Baseline, name: string, result: CheckResult, names:
     // A new environment may be production, so the weakness of another stage does not excuse it.
     if (own === undefined && remains && isOther) return [];
     const part = inNamespacesOf(result, one);
-    const workloads = [...part.workloads, ...part.unchecked.flatMap(({ subject }) => subject ?? [])];
+    const workloads = [...part.workloads, ...part.unchecked.map(({ subject }) => subject)];
     return {
       ...part,
       from: one.name,
@@ -178,7 +178,7 @@ function joined(parts: readonly Part[]): Omit<Part, "unchecked"> {
   return {
     services: parts.flatMap(({ services }) => services),
     workloads: parts.flatMap(({ workloads }) => workloads),
-    workers: parts.flatMap(({ workers = [] }) => workers),
+    workers: parts.flatMap(({ workers }) => workers),
     findings: parts.flatMap(({ findings }) => findings),
   };
 }
@@ -221,7 +221,7 @@ function inNamespacesOf(result: CheckResult, part: Part): Part {
     unchecked: part.unchecked,
     services: part.services.map(moved),
     workloads: part.workloads.map(moved),
-    workers: part.workers?.map(moved),
+    workers: part.workers.map(moved),
     findings: part.findings.map((one) => ({
       ...one,
       id: moved(one.id),

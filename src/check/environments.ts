@@ -132,6 +132,7 @@ function nothingChecked({ name, unread = [] }: CheckInput, gaps: readonly Omissi
     findings: [],
     services: [],
     workloads: [],
+    workers: [],
     unchecked,
     trials,
     runs: 0,

@@ -28,7 +28,7 @@ export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubje
     if (entry !== undefined) return isLoss(entry, serving) ? [lossAt(entry, subject, entry.message)] : [];
     // A deletion is deliberate, unless the Service may only have moved to where it is not checked.
     if (parseSubject(subject).kind !== "service") return [];
-    // A baseline of an earlier release names a Service's workloads only in its findings.
+    // A baseline names a Service's workloads only in its findings.
     const backends = baseline.findings.flatMap((one) => (one.subject === subject ? one.workloads : []));
     const orphan = [...workers].find(
       (one) => !formerWorkers.has(one) && (backends.includes(one) || nameText(one) === nameText(subject)),
@@ -104,7 +104,7 @@ function isLoss({ type, affectsVerdict, backends = [] }: Omission, checked: Read
 
 /** A baseline is often checked in another folder, so files are compared by their names alone. */
 function addedGaps({ unchecked }: Pick<CheckResult, "unchecked">, baseline: Baseline): Omission[] {
-  const keyOf = ({ subject = "", kind }: Baseline["unchecked"][number]): string =>
+  const keyOf = ({ subject, kind }: Baseline["unchecked"][number]): string =>
     kind === undefined ? (subject.split("/").findLast((part) => part !== "") ?? "") : subject;
   const before = Map.groupBy(baseline.unchecked, keyOf);
   const gaps = unchecked.filter(({ affectsVerdict }) => affectsVerdict);

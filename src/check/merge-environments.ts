@@ -71,7 +71,7 @@ export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckRev
     }),
     services,
     workloads: sortTexts(all((review) => review.workloads)),
-    workers: sortTexts(all(({ workers = [] }) => workers)),
+    workers: sortTexts(all(({ workers }) => workers)),
     unchecked: distinct(
       [
         ...reviews.flatMap(omissionsIn),
@@ -146,7 +146,7 @@ function summaryOf({
     return { id, severity, subject, title, workloads, affected, ...outcome, ...accepted };
   });
   const unchecked = review.unchecked.map(({ subject, kind }) => ({ subject, ...(kind && { kind }) }));
-  const { services, workloads, workers = [] } = review;
+  const { services, workloads, workers } = review;
   return {
     name,
     isProduction,

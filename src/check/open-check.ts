@@ -4,6 +4,7 @@ import { stopOrWarn, type Warn } from "../experiments/input/bad-input.js";
 import { declaredKind } from "../experiments/input/file-kind.js";
 import type { FileSource } from "../kube/read/file-source.js";
 import { Problems } from "../kube/read/problems.js";
+import { baselineOf } from "../migration/baseline.js";
 import { isLinkOut } from "../repository/checkout.js";
 import { type Baseline, readBaseline } from "../scenario/check/baseline.js";
 import { type CheckConfig, NO_CONFIG, readCheckConfig } from "./config.js";
@@ -28,9 +29,15 @@ export function openCheckFiles(
   const file = options.config ?? findConfig(paths, from, problems);
   const config = file === undefined ? undefined : readCheckConfig(file, from, problems);
   const baseline =
-    options.baseline === undefined ? undefined : readBaseline(options.baseline, from, problems);
+    options.baseline === undefined ? undefined : openBaseline(options.baseline, from, problems);
   stopOrWarn(problems, warn);
   return { config: config ?? NO_CONFIG, baseline };
+}
+
+/** Returns undefined if the file has errors. */
+export function openBaseline(file: string, from: FileSource, problems: Problems): Baseline | undefined {
+  const stored = readBaseline(file, from, problems);
+  return stored && baselineOf(stored, { file });
 }
 
 function findConfig(paths: readonly string[], from: FileSource, problems: Problems): string | undefined {

@@ -61,7 +61,7 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
   }
   const hasFailures = findings.some(({ fails }) => fails) || (comparison?.changes.lost.length ?? 0) > 0;
   // The fields are named, because `result` may be an assessment, whose other fields are not part of the output.
-  const { name, services, workloads, workers = [], unchecked, trials, runs, assumptions } = result;
+  const { name, services, workloads, workers, unchecked, trials, runs, assumptions } = result;
   return {
     name,
     passed: failOn === "never" || (services.length > 0 && !hasFailures),

@@ -15,6 +15,7 @@ import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { mean } from "../engine/variates.js";
+import { isFormerlyPrintedTime } from "../migration/drill-sheet.js";
 import type { Exercise } from "../outages/exercises.js";
 import { fullReference } from "../scenario/scalars.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
@@ -94,11 +95,7 @@ export function confirmationsOf(sources: CalibrationSources): Calibration[] {
 /** The sheet rounds its expected times, and one that was confirmed must not replace a distribution. */
 function isAsPrinted({ expected, measuredUs }: ComparedStage): boolean {
   if (expected === undefined || measuredUs === undefined) return false;
-  // The sheets of version 0.5.0 have the medians.
-  return (
-    Math.abs(measuredUs - expected.expectedUs) < SECOND ||
-    Math.abs(measuredUs - expected.medianUs) <= SECOND / 2
-  );
+  return Math.abs(measuredUs - expected.expectedUs) < SECOND || isFormerlyPrintedTime(measuredUs, expected);
 }
 
 /** On average, a node fails 5 s after it renewed its Lease, and the controller checks 2.5 s after the deadline. */

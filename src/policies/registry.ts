@@ -3,6 +3,7 @@
  * are derived from it.
  */
 
+import { mayReplaceBuiltIn } from "../migration/policy.js";
 import { markBuiltIn } from "./fast/plugin-shortcuts.js";
 import type { PluginFactory } from "./framework/plugin.js";
 import { defaultPreemption } from "./kubernetes/default-preemption.js";
@@ -86,12 +87,9 @@ export const POLICY_REGISTRY: readonly PluginFactory[] = [
   fgdRandom,
 ].map(markBuiltIn);
 
-/** Users' policies could have these names in release 0.3.0, so such a policy takes the place of the built-in one. */
-const REPLACEABLE: readonly string[] = [fcfs.name, shortestJobFirst.name];
-
 /** Whether a user's policy can have this name. */
 export function isFreeName(name: string): boolean {
-  return REPLACEABLE.includes(name) || POLICY_REGISTRY.every((builtIn) => builtIn.name !== name);
+  return mayReplaceBuiltIn(name) || POLICY_REGISTRY.every((builtIn) => builtIn.name !== name);
 }
 
 /** Returns the built-in policies and the user's policies by name. Throws if two have the same name. */

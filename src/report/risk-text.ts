@@ -164,7 +164,7 @@ function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[], hasTr
   ];
   const change = `${changesText(first.fix)}${lines.length > 0 ? ` (${listText(lines, NAMED_MAX)})` : ""}`;
   const subject = first.of === "cluster" && others.length === 0 ? "" : ` for ${names}`;
-  if (first.fix.simulated !== false) return `Fix${subject}: ${change}.`;
+  if (first.fix.simulated) return `Fix${subject}: ${change}.`;
   return `Try${subject}: ${change}.${hasTryFixes ? " --try-fixes tests it." : ""}${hint}`;
 }
 
@@ -186,7 +186,7 @@ export function riskFixText(
   return {
     remedy: `For ${namesOf([risk, ...alike])}, ${changesText(fix)}.`,
     ...(edit && { location: sourcePlaceText(edit) }),
-    ...(fix.simulated !== false && { isSimulated: true }),
+    ...(fix.simulated && { isSimulated: true }),
   };
 }
 

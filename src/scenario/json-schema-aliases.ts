@@ -1,8 +1,10 @@
 /**
  * The generated JSON Schema contains only the stored names of fields and values. This module adds the
- * alternative spellings from `spellings.ts` to it.
+ * synonyms from `spellings.ts` to it, and the names that the migration accepts.
  */
-import { currentSpellings, FORMER_KEYS, FORMER_VALUES, formerNames } from "./spellings.js";
+
+import { formerKeys, formerValues } from "../migration/scenario.js";
+import { currentSpellings } from "./spellings.js";
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
@@ -33,7 +35,7 @@ interface Keywords {
 function withKeyAliases(node: JsonSchema): JsonSchema {
   const { properties = {}, required = [], allOf = [] } = node as Keywords;
   const keys = [...new Set([...Object.keys(properties), ...required])];
-  const former = (key: string): string[] => formerNames(FORMER_KEYS, key, keys);
+  const former = (key: string): string[] => formerKeys(key, keys);
   const spellings = (key: string): string[] =>
     [...currentSpellings(key), ...former(key)].filter(
       (name) => name === key || !Object.hasOwn(properties, name),
@@ -63,7 +65,7 @@ function withValueAliases(node: JsonSchema, key?: string): JsonSchema {
   const { const: only, ...rest } = node;
   const stored = ((node as Keywords).enum ?? [only]).filter((value) => typeof value === "string");
   const current = stored.flatMap(currentSpellings);
-  const old = stored.flatMap((value) => formerNames(FORMER_VALUES, value, [...stored, key]));
+  const old = stored.flatMap((value) => formerValues(value, [...stored, key]));
   const all = [...new Set([...current, ...old])];
   if (all.length === stored.length) return node;
   return {

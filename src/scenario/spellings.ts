@@ -2,45 +2,17 @@
  * The accepted spellings of keys and enumerated values in Scenario, Study and EtcdStudy files.
  *
  * The schemas and the parsed objects use one name per field, its *stored* name, which is the one that the manual
- * documents. A file may use any spelling listed here; `aliases.ts` translates it before validation.
+ * documents. A file may use a synonym, or a name that migration/scenario.ts knows; `aliases.ts` translates it before
+ * validation.
  */
 import type { YamlPath } from "../kube/read/yaml-document.js";
-
-/**
- * A name of release 0.1.0 and its replacement. If other fields have the same current name, `beside` is a name that
- * occurs only near the renamed one: a key of the same mapping, a value of the same enum, or that enum's key.
- */
-export type FormerName = readonly [former: string, current: string, beside?: string];
-
-export const FORMER_KEYS: readonly FormerName[] = [
-  ["asks", "endpoint"],
-  ["atOnce", "concurrency", "maxSurge"],
-  ["door", "entryPoint"],
-  ["doors", "entryPoints"],
-  ["endpointRetryShare", "endpointRetryFraction"],
-  ["is", "type", "service"],
-  ["kept", "keepAliveFraction"],
-  ["mayWait", "allowPending"],
-  ["most", "maxFraction"],
-  ["recoveryShare", "recoveryThreshold"],
-  ["says", "description", "modes"],
-  ["share", "fraction", "blocking"],
-  ["takes", "duration", "maxSurge"],
-];
-
-export const FORMER_VALUES: readonly FormerName[] = [
-  ["balancer", "loadBalancer"],
-  ["cut", "linkDown"],
-  ["degrade", "slow", "moveLeader"],
-  ["drawn", "random", "synchronized"],
-  ["kill", "crash", "moveLeader"],
-  ["loseApi", "apiUnreachable"],
-  ["nobody", "never", "preempts"],
-  ["powerOff", "power", "moveLeader"],
-  ["seen", "observed"],
-  ["slowDisk", "slow", "moveLeader"],
-  ["together", "synchronized"],
-];
+import {
+  formerKeys,
+  formerKeysAnywhere,
+  formerValues,
+  isFormerName,
+  migratedKey,
+} from "../migration/scenario.js";
 
 /**
  * Synonyms that are accepted anywhere in a field name or an enum value. For example, `eachZone` means the
@@ -49,13 +21,6 @@ export const FORMER_VALUES: readonly FormerName[] = [
 export const SYNONYMS = { centre: ["zone", "center"], site: ["region"] } as const;
 
 const ANY_SYNONYM = new RegExp(Object.values(SYNONYMS).flat().join("|"), "i");
-
-/** Returns the former names of a key or a value. See {@link FormerName} for what counts as `near` it. */
-export function formerNames(table: readonly FormerName[], name: string, near: readonly unknown[]): string[] {
-  return table
-    .filter(([, current, beside = name]) => current === name && near.includes(beside))
-    .map(([former]) => former);
-}
 
 /** Returns the spellings of a stored name that are not deprecated, beginning with the name itself. */
 export function currentSpellings(stored: string): string[] {
@@ -67,7 +32,7 @@ export function currentSpellings(stored: string): string[] {
 
 /** Returns the schema field in `stored` that the key `written` refers to, or undefined if there is none. */
 export function storedKey(written: string, stored: readonly string[]): string | undefined {
-  return storedName(FORMER_KEYS, written, stored, stored);
+  return storedName(written, stored, (name) => formerKeys(name, stored));
 }
 
 /** Returns the enum value in `stored` that `written` is a spelling of, or undefined if there is none. */
@@ -76,23 +41,20 @@ export function storedValue<Value extends string>(
   stored: readonly Value[],
   key?: string | number,
 ): Value | undefined {
-  return storedName(FORMER_VALUES, written, stored, [...stored, key]);
+  return storedName(written, stored, (name) => formerValues(name, [...stored, key]));
 }
 
 /** An exact match wins, so an alias never hides a real name. */
 function storedName<Name extends string>(
-  table: readonly FormerName[],
   written: string,
   stored: readonly Name[],
-  near: readonly unknown[],
+  migratedFrom: (name: Name) => readonly string[],
 ): Name | undefined {
   const exact = stored.find((name) => name === written);
   if (exact !== undefined) return exact;
   // Most other names are the user's own, such as those of labels. They need not be compared with every spelling.
-  if (!ANY_SYNONYM.test(written) && !table.some(([former]) => former === written)) return undefined;
-  return stored.find((name) =>
-    [...currentSpellings(name), ...formerNames(table, name, near)].includes(written),
-  );
+  if (!ANY_SYNONYM.test(written) && !isFormerName(written)) return undefined;
+  return stored.find((name) => [...currentSpellings(name), ...migratedFrom(name)].includes(written));
 }
 
 /** Returns true if two path segments are equal or are different spellings of the same field name. */
@@ -114,13 +76,11 @@ export function pathAsWritten(data: unknown, path: YamlPath): YamlPath {
 
 /** Returns all accepted spellings of a field name. `key` may be any one of those spellings. */
 function spellingsOfAnyKey(key: string): string[] {
-  const renamed = FORMER_KEYS.find(([former]) => former === key)?.[1];
   const stored = Object.entries(SYNONYMS).reduce(
     (name, [word, others]) => others.reduce((next: string, other) => replaceWord(next, other, word), name),
-    renamed ?? key,
+    migratedKey(key),
   );
-  const former = FORMER_KEYS.filter(([, current]) => current === stored).map(([name]) => name);
-  return [...currentSpellings(stored), ...former];
+  return [...currentSpellings(stored), ...formerKeysAnywhere(stored)];
 }
 
 /** Replaces one word of a camelCase name; the word may be in the plural. */

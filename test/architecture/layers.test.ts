@@ -57,6 +57,21 @@ const STORE_TEXT = ["capacity", "check"];
 const LIBRARY = [...MODEL, "scenario", ...ANALYSES, "report", "app/experiments"];
 
 /**
+ * A file of `migration` is part of the layer that reads its format. It may import what that layer may, and no layer before
+ * that one may import it.
+ */
+const MIGRATIONS: Readonly<Record<string, string>> = {
+  "migration/reduced-copy.ts": "kube/read",
+  "migration/policy.ts": "policies",
+  "migration/scenario.ts": "scenario",
+  "migration/etcd-study.ts": "scenario",
+  "migration/results-folder.ts": "experiments",
+  "migration/study-shard.ts": "assessment",
+  "migration/baseline.ts": "check",
+  "migration/drill-sheet.ts": "drill",
+};
+
+/**
  * The folders and files that each layer may import besides its own. A file belongs to the layer with the longest
  * matching path, so a sub-folder can have stricter rules than its parent.
  */
@@ -277,7 +292,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   commander: ["app/cli"],
   diff: ["check/fixes/diff.ts", "remedies/patch/unified-diff.ts"],
   yaml: ["kube/read/yaml.ts", "kube/read/yaml-splice.ts", "kube/read/yaml-spans.ts"],
-  zod: ["scenario"],
+  zod: ["scenario", "migration/etcd-study.ts"],
   jiti: ["policies/load.ts"],
   // These are loaded with `require` on first use, and statically by the shim of the web page.
   "csv-parse": [],
@@ -406,6 +421,12 @@ describe("the checks themselves", () => {
     }
   });
 
+  it("give a migration the rules of the layer that reads its format", () => {
+    expect(forbiddenImports(parse("check/x.ts", 'import "../migration/scenario.js";'))).toEqual([]);
+    expect(forbiddenImports(parse("scenario/x.ts", 'import "../migration/baseline.js";'))).toHaveLength(1);
+    expect(forbiddenImports(parse("migration/scenario.ts", 'import "../check/x.js";'))).toHaveLength(1);
+  });
+
   it("reject an import of report by check, and one of app by report", () => {
     expect(forbiddenImports(parse("check/x.ts", 'import "../report/causes.js";'))).toHaveLength(1);
     expect(forbiddenImports(parse("report/x.ts", 'import "../app/experiments/open.js";'))).toHaveLength(1);
@@ -454,12 +475,16 @@ function forbiddenImports(file: SourceFile): string[] {
     (MAY_IMPORT_TYPES[layer ?? ""] ?? []).some((path) => isWithin(target, path)) &&
     !valueImports(file).includes(target);
   return localImports(file)
-    .filter((target) => layerOf(target) !== layer && !allowed.some((path) => isWithin(target, path)))
+    .filter(
+      (target) =>
+        layerOf(target) !== layer && !allowed.some((path) => isWithin(MIGRATIONS[target] ?? target, path)),
+    )
     .filter((target) => !isAllowedType(target))
     .map((target) => `${file.path} imports ${target}`);
 }
 
 function layerOf(path: string): string | undefined {
+  if (Object.hasOwn(MIGRATIONS, path)) return MIGRATIONS[path];
   return Object.keys(MAY_IMPORT)
     .filter((layer) => isWithin(path, layer))
     .sort((a, b) => b.length - a.length)[0];

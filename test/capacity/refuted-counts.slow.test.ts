@@ -30,6 +30,7 @@ const RISK: Risk = {
   place: "node",
   misses: [MISS],
   witness: { file: "risks/web.yaml", fields: {} },
+  needs: [],
   fix: null,
 };
 
@@ -41,7 +42,7 @@ async function planWith(nodesNeeded: number, options: PlanOptions) {
     if (depth === "full") challenged.push(length);
     const isToday = depth !== "full" && length === 2;
     const risks = isToday || length >= nodesNeeded ? [] : [RISK];
-    return { samples: 1, simulations: 1, risks, untried: [], chosenRuns: [] };
+    return { samples: 1, simulations: 1, risks, untried: [], searches: [], chosenRuns: [] };
   });
   const ofPool = {
     horizon: "12m",

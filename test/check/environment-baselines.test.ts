@@ -5,8 +5,9 @@ import { baselinesFor, withFormerEnvironments } from "../../src/check/environmen
 import { mergeEnvironments } from "../../src/check/merge-environments.js";
 import { reviewCheck } from "../../src/check/review.js";
 import { omittedPath } from "../../src/kube/read/omissions.js";
+import { baselineOf } from "../../src/migration/baseline.js";
 import { checkSarif } from "../../src/report/check/sarif.js";
-import { type Baseline, baselineOf } from "../../src/scenario/check/baseline.js";
+import type { Baseline } from "../../src/scenario/check/baseline.js";
 import { finding, result } from "../report/check/results.js";
 
 type Environments = Record<string, CheckResult>;

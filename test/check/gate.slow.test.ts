@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest";
 import { formatCheck } from "../../src/app/experiments/check-folder.js";
 import type { CheckResult } from "../../src/base/check/result.js";
 import { readCheckInput } from "../../src/check/input.js";
+import { openBaseline } from "../../src/check/open-check.js";
 import { reviewCheck } from "../../src/check/review.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Problems } from "../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { readBaseline } from "../../src/scenario/check/baseline.js";
 import {
   type Application,
   generateApplication,
@@ -37,7 +37,7 @@ function sourceOf(files: Files) {
 /** Passes a result through the JSON output, as a user does. */
 function baselineOf(result: CheckResult) {
   const json = formatCheck({ review: reviewCheck(result), folder: "out", files: [] }, "json");
-  return readBaseline("k8s/before.json", sourceOf({ "before.json": json }), new Problems());
+  return openBaseline("k8s/before.json", sourceOf({ "before.json": json }), new Problems());
 }
 
 function wellBuiltDeployment(seed: string): Application {

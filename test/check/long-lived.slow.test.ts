@@ -165,6 +165,7 @@ describe("long-lived connections", () => {
         findings: [],
         services: [SERVICE],
         workloads: [],
+        workers: [],
         unchecked: [],
         hasFewerTrials,
       };

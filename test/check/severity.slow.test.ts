@@ -1,10 +1,10 @@
 /** Tests that chance, names and resource requests decide neither the findings nor their severity. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { openBaseline } from "../../src/check/open-check.js";
 import { reviewCheck } from "../../src/check/review.js";
 import { Problems } from "../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
-import { readBaseline } from "../../src/scenario/check/baseline.js";
 import { application, HOSTNAME, ownTerms } from "./fixes/applications.js";
 import { assessed } from "./harness.js";
 
@@ -80,7 +80,7 @@ describe("a baseline of an earlier release", () => {
   it("passes its unchanged manifests at every level, and fails a Service that has lost its pods", async () => {
     const textOf = (name: string) => readFileSync(new URL(`fixtures/${name}`, import.meta.url), "utf8");
     const stored = withTexts(NO_FILES, "", [{ path: "baseline.json", text: textOf("baseline.json") }]);
-    const baseline = readBaseline("baseline.json", stored, new Problems());
+    const baseline = openBaseline("baseline.json", stored, new Problems());
     const result = await assessed(textOf("app.yaml"));
     expect(result.findings.find(({ rule }) => rule === "shared-volume")).toMatchObject({
       severity: "warning",

@@ -15,6 +15,7 @@ const RISK: Risk = {
   place: "site city",
   misses: [],
   witness: { file: "witness.yaml", fields: {} },
+  needs: [],
   fix: null,
 };
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
+import { FORMER_KEYS, FORMER_VALUES } from "../../src/migration/scenario.js";
 import { withTopologyTerms } from "../../src/scenario/aliases.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
 import { etcdStudyJsonSchema, scenarioJsonSchema } from "../../src/scenario/json-schema.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
-import { FORMER_KEYS, FORMER_VALUES } from "../../src/scenario/spellings.js";
 import { parseStudy, variantScenario } from "../../src/scenario/study.js";
 import { etcdStudyReference, scenarioReference } from "../../tools/docs/field-reference.js";
 import { expectProblems } from "./problems.js";

@@ -6,7 +6,8 @@ import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import { userFiles } from "../../experiments/input/files.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
-import { type Baseline, baselineOf } from "../../scenario/check/baseline.js";
+import { baselineOf } from "../../migration/baseline.js";
+import type { Baseline } from "../../scenario/check/baseline.js";
 import type { CheckManifestsOptions } from "./check.js";
 
 export interface BaseFiles {
@@ -38,7 +39,7 @@ export async function checkBase(
     throw new BadInput(["--base: expected values in files, got - (standard input)"]);
   const from = userFiles(cwd);
   const origin = { file: ref, commit: commit ?? "" };
-  const empty = baselineOf({ findings: [] }, origin);
+  const empty = baselineOf({ findings: [], workers: [] }, origin);
   const present = (paths.length === 0 ? ["."] : paths).filter((path) => {
     const own = pathOf(path);
     const exists = from.list(own) !== undefined || expandPaths([own], from, new Problems()).length > 0;

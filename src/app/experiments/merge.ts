@@ -8,7 +8,7 @@ import {
   finishExperiment,
   resultFiles,
 } from "../../experiments/execution/execute.js";
-import { headDifferences, withCurrentCommand } from "../../experiments/execution/head.js";
+import { headDifferences } from "../../experiments/execution/head.js";
 import type { ExperimentHead, ExperimentKind } from "../../experiments/execution/kind.js";
 import {
   moveIntoSubFolder,
@@ -20,6 +20,7 @@ import { BadInput } from "../../experiments/input/bad-input.js";
 import { makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
 import { compareTableOrder, parseShard, type Shard } from "../../experiments/runner/runs.js";
 import { realPathOf } from "../../kube/read/files.js";
+import { migratedHead } from "../../migration/study-shard.js";
 import { ETCD_STUDY } from "./etcd.js";
 import { LAYOUTS } from "./layouts.js";
 import type { ExperimentDetails } from "./open.js";
@@ -58,7 +59,7 @@ export function mergeShards(
   ];
   if (errors.length > 0) throw new BadInput(errors);
   if (first === undefined) throw new BadInput(["expected the results of at least one shard"]);
-  const head = withCurrentCommand(first.head);
+  const { head } = first;
   const kind = KINDS[head.kind];
   // Result tables have a stable format, so any version can merge them. The format of `runs.bin` is internal,
   // so only the version of Seatrial that wrote it can.
@@ -105,7 +106,7 @@ function findShards(folders: readonly string[]): { shards: FinishedShard[]; unfi
       return [];
     }
     const { shard: _, ...head } = found;
-    return [{ ...shard, folder, head }];
+    return [{ ...shard, folder, head: migratedHead(head) }];
   });
   if (errors.length > 0) throw new BadInput(errors);
   return { shards, unfinished };

@@ -8,6 +8,7 @@ import { withCurrentNames, withFormerNames } from "../../base/translation.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { ResultFile } from "../../experiments/results/results-folder.js";
 import { PLACEMENTS_FILE } from "../../experiments/results/study-tables.js";
+import { migratedChallenge, type StoredChallenge } from "../../migration/study-shard.js";
 
 export function challengeFiles(challenged: readonly ChallengedVariant[]): ResultFile[] {
   return challenged.length === 0
@@ -20,13 +21,16 @@ export function challengeFiles(challenged: readonly ChallengedVariant[]): Result
       ];
 }
 
-/** The shards of earlier versions have no such file. */
+/** A shard that has challenged nothing has no such file. */
 export function readChallenges(folder: string): ChallengedVariant[] {
   const file = join(folder, PLACEMENTS_FILE);
   if (!existsSync(file)) return [];
   try {
     const stored: unknown = JSON.parse(readFileSync(file, "utf8"));
-    if (Array.isArray(stored)) return withCurrentNames(stored, WITH_OMISSION);
+    if (Array.isArray(stored))
+      return withCurrentNames<StoredChallenge[], typeof WITH_OMISSION>(stored, WITH_OMISSION).map(
+        migratedChallenge,
+      );
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }

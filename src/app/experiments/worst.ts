@@ -15,6 +15,7 @@ import { openScenario } from "../../experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
+import { UNSEALED_WORST_CASE } from "../../migration/results-folder.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { trialFactsOf } from "../../outages/trial-facts.js";
 import { scheduleMissText } from "../../report/worst-case.js";
@@ -53,7 +54,7 @@ async function searchAndSave(file: string, options: WorstCaseOptions): Promise<W
   }
   const { out, onSetAside } = options;
   // A file that may not be replaced is refused before the search, which can take minutes.
-  if (out !== undefined) checkSingleResult(out, UNSEALED_STUDY);
+  if (out !== undefined) checkSingleResult(out, UNSEALED_WORST_CASE);
 
   const result = await searchSchedules(opened, { compiled, objectives }, options);
   if (result.kind === "notFound") return result;
@@ -62,7 +63,7 @@ async function searchAndSave(file: string, options: WorstCaseOptions): Promise<W
 
   if (out !== undefined) {
     const text = studyText(result, opened.parsed.file, out, primaryMetricFor(objectives[0]));
-    writeSingleResult(out, text, UNSEALED_STUDY, onSetAside);
+    writeSingleResult(out, text, UNSEALED_WORST_CASE, onSetAside);
   }
   return { kind: "found", failures: result.failures, detail, tried: result.tried };
 }
@@ -73,10 +74,6 @@ function primaryMetricFor(objective: Objective | undefined): string {
   if (metric === "rto") return "availability";
   return METRICS.Scenario.find(metric)?.subjects.includes("cluster") === true ? metric : "podsPendingMax";
 }
-
-/** How the file starts. Versions up to 0.3.0 wrote no hash. */
-const UNSEALED_STUDY =
-  /^# Question: .+\napiVersion: seatrial\.dev\/v1alpha1\nkind: Study\nmetadata: \{ name: worst \}\n/m;
 
 /** A Study with one variant, in which these failures replace those of the scenario. */
 function studyText(

@@ -77,7 +77,7 @@ function firstPatchable(
 function needsOfRisk({ risk, blamedTrials }: RiskEvidence): DiagnosedNeed[] {
   const { results, run, misses } = present(blamedTrials[0], "a risk has a trial");
   const { model } = results;
-  const ofPlacement = (risk.needs ?? []).map((need) => ({ ...need, model, run, failures: model.failures }));
+  const ofPlacement = risk.needs.map((need) => ({ ...need, model, run, failures: model.failures }));
   const needs = [...ofPlacement, ...needsOfMisses(results, misses)];
   if (!risk.isEvenlySpread) return needs;
   const spreadAlready = new Set(ofPlacement.map(({ subject }) => subject));

@@ -58,8 +58,8 @@ export interface Risk {
   readonly misses: readonly SubjectMiss[];
   /** The file in the results folder, and the fields in which it differs from the user's scenario. */
   readonly witness: WitnessFile & { readonly fields: ScenarioFields };
-  /** The fixes that prevent the placement, as remedies/list names them. Older shards lack it. */
-  readonly needs?: readonly RiskNeed[];
+  /** The fixes that prevent the placement, as remedies/list names them. */
+  readonly needs: readonly RiskNeed[];
   /** It is null if no remedy applies, and at the depth `placements`. */
   readonly fix: RiskFix | null;
 }
@@ -119,8 +119,8 @@ export interface RiskFix {
   }[];
   /** What the simulation cannot tell, in full sentences. */
   readonly caveats: readonly string[];
-  /** False if it is only something to try. Older shards lack it, and simulated every fix. */
-  readonly simulated?: boolean;
+  /** False if it is only something to try. */
+  readonly simulated: boolean;
 }
 
 export interface PlacementFindings extends DoubtFindings {
@@ -137,11 +137,11 @@ export interface PlacementFindings extends DoubtFindings {
   readonly states?: readonly ClusterState[];
   /** Whether the survivors carry the load in those states. It is absent without a load model. */
   readonly stateLoads?: readonly StateLoad[];
-  /** The policies that were searched. The shards of version 0.5.0 lack it. */
-  readonly searches?: readonly RiskSearch[];
+  /** The policies that were searched. */
+  readonly searches: readonly RiskSearch[];
 }
 
-/** The shards of version 0.6.0 lack the placement and the scenario that starts on it. */
+/** `witness` is the scenario that starts on `placement`. Both are absent if the placement is unknown. */
 export interface UntriedPlacement extends Pick<Risk, "policy" | "candidate" | "of"> {
   readonly failure: string;
   readonly placement?: RiskPlacement;

@@ -115,7 +115,7 @@ export function mergedRisks(risks: readonly Risk[]): Risk[] {
       ...first,
       ...(parts.every((part) => part.isEvenlySpread) && { isEvenlySpread: true }),
       misses: distinctMisses(parts.map(({ misses, history }) => ({ misses, placement: { history } }))),
-      needs: parts.flatMap(({ needs = [] }) => needs),
+      needs: parts.flatMap(({ needs }) => needs),
       fix: parts.every(({ fix }) => fix !== null) ? first.fix : null,
     };
   });

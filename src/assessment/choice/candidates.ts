@@ -44,7 +44,7 @@ export function joinedFindings(parts: readonly PlacementFindings[]): PlacementFi
     }),
     untried: parts.flatMap(({ untried }) => untried).map(withOwnFile),
     ...distinctUnrestored(parts.flatMap(({ unrestored = [] }) => unrestored)),
-    searches: parts.flatMap(({ searches = [] }) => searches),
+    searches: parts.flatMap(({ searches }) => searches),
   };
 }
 

@@ -48,7 +48,7 @@ export function judgeResults(
   const whole = combined(parts);
 
   const hasAllRuns = results.failure === undefined && failedRuns.length === 0;
-  const hasUnsearchedObjective = placements?.searches?.some(
+  const hasUnsearchedObjective = placements?.searches.some(
     ({ missed, hasEndedAtFail }) => missed ?? hasEndedAtFail,
   );
   assert(

@@ -169,10 +169,7 @@ export function reliesOn({ reasons }: Judgement, name: SimplificationName): bool
 
 /** A minor reason, such as pods that only wait for a repair, changes no result. A PASS lists it as an assumption. */
 export function isMinor(reason: Reason): boolean {
-  return (
-    ("isMinor" in reason && reason.isMinor === true) ||
-    ("measuredBy" in reason && reason.measuredBy !== undefined)
-  );
+  return "isMinor" in reason && reason.isMinor === true;
 }
 
 /** A verdict that could not be judged is neither met nor missed. */

@@ -204,7 +204,7 @@ interface ReasonDetails {
   /** Without `objective`, `spec.requirements` is at risk. */
   atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };
   unrestored: Pick<Unrestored, "place" | "lost">;
-  /** The shards of version 0.6.0 have neither. */
+  /** It has neither if the placement is unknown. */
   untriedPlacement: { readonly placement?: RiskPlacement; readonly witness?: WitnessFile };
   doubt: Omit<ReportedDoubt, "policy" | "candidate">;
   simplification: Reliance;
@@ -233,8 +233,7 @@ interface ReasonDetails {
   dataLoss: { readonly isTotal?: true };
   /** `secondsAnyway` is its length, if no failure caused it. */
   uncoveredOutage: { readonly workloads: readonly string[]; readonly secondsAnyway?: number };
-  /** Shards of version 0.5.0 have `measuredBy` instead of `isMinor`. */
-  badState: ReasonDetails["obstacle"] & { readonly measuredBy?: readonly string[] };
+  badState: ReasonDetails["obstacle"];
   /** `isMinor` is set if the pods only wait for a repair. */
   obstacle: { readonly condition: ConditionName; readonly isMinor?: true };
   unchallenged: UnchallengedCause;
@@ -255,7 +254,7 @@ export type UnchallengedCause =
   | { readonly cause: "oneReplication" }
   /** The scenario is a witness, which repeats a single placement. */
   | { readonly cause: "witness" }
-  /** The shards of a study come from a release that stored no challenge. */
+  /** The shards of a study have no challenge, although a variant needs one. */
   | { readonly cause: "notStored" }
   /** The command was interrupted. */
   | { readonly cause: "stopped" }

@@ -28,7 +28,7 @@ export function searchOf(
   policy: string,
   failure: string,
 ): SearchedRuns | undefined {
-  const search = placements?.searches?.find((candidate) => candidate.policy === policy);
+  const search = placements?.searches.find((candidate) => candidate.policy === policy);
   if (placements === undefined || search === undefined) return undefined;
   // A failure that does not take turns is part of every run, except those of an added one.
   const isAlone = failures.some(({ name, classified }) => name === failure && classified?.isAdded);

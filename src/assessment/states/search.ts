@@ -90,7 +90,7 @@ export function challengeInAllStates(
 
 /** What needs no trial in a further state: the bounds on size and cost, and for a verdict whatever has failed already. */
 function excludedBy(
-  { searches = [], risks }: Challenge,
+  { searches, risks }: Challenge,
   { version, options }: ScenarioReading,
 ): ObjectiveOrRequirements[] {
   const ofSize = boundsOnSize(version);

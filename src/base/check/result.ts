@@ -297,7 +297,7 @@ export interface CheckResult {
   /** The workloads that were checked, as `KIND/NAMESPACE/NAME`. */
   readonly workloads: readonly string[];
   /** Those of them that get no requests, and were checked for the time in which they have no pod. */
-  readonly workers?: readonly string[];
+  readonly workers: readonly string[];
   /** Every other Service and workload, the sources that were not read, and what is not simulated. */
   readonly unchecked: readonly Omission[];
   /** How many zones, nodes or workloads the trials of each kind cover, including the equivalent ones that were skipped. */

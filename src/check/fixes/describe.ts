@@ -13,10 +13,10 @@ import { questionText } from "../../remedies/safety.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
 import { questionsOf } from "../../remedies/workloads/candidates.js";
 import { patchText } from "../../repository/fixes/kustomize-patches.js";
-import { worsening } from "../baseline.js";
 import { worstOfEachKind } from "../findings.js";
 import { ruleOf } from "../rules/list.js";
 import type { CheckAssessment } from "../types.js";
+import { worsening } from "../worsening.js";
 import { editsOf } from "./rounds.js";
 import {
   changesOf,

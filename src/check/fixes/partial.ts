@@ -4,7 +4,7 @@
  */
 import type { Finding, Fix } from "../../base/check/result.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
-import { worsening } from "../baseline.js";
+import { worsening } from "../worsening.js";
 import { describeFix, summaryOf } from "./describe.js";
 import type { AssessedState, Evaluate } from "./rounds.js";
 import { changesOf, isMitigated, seriousRegressions } from "./search.js";

@@ -16,8 +16,8 @@ import {
   stepsOf,
 } from "../../remedies/workloads/candidates.js";
 import type { ClusterTraits } from "../../remedies/workloads/remedy.js";
-import { worsening } from "../baseline.js";
 import { ruleOf } from "../rules/list.js";
+import { worsening } from "../worsening.js";
 import { treatmentOf } from "./treatments.js";
 
 /**

@@ -1,8 +1,8 @@
 /**
  * Decides whether the users of a DNS name have moved when a step that shifts traffic ends.
  *
- * No step can recall an answer from a resolver's cache (RFC 1035, section 3.2.1), so the TTL follows the step. However, the manual
- * of earlier releases advised adding the TTL to the step's `duration`. A step that is long enough is therefore assumed to
+ * No step can recall an answer from a resolver's cache (RFC 1035, section 3.2.1), so the TTL follows the step. However, a
+ * scenario may have added the TTL to the step's `duration`. A step that is long enough is therefore assumed to
  * include it, unless the scenario says otherwise. The doubt `includedTtl` simulates the other reading.
  *
  * For example, with a TTL of 5m, the last users move 7m after the start of a step of 2m, and at the end of a step of 6m.

@@ -21,7 +21,7 @@ export function withShard(head: ExperimentHead, shard: Shard | undefined): Exper
  * names the other fields that differ. The list is empty if the heads are equal.
  */
 export function headDifferences(stored: unknown, head: ExperimentHead): string[] {
-  const other = withCurrentCommand((stored ?? {}) as Partial<ExperimentHead>);
+  const other = (stored ?? {}) as Partial<ExperimentHead>;
   const hashes = ({ inputs }: Partial<ExperimentHead>): object =>
     Object.fromEntries((inputs?.files ?? []).map(({ file, sha256 }) => [file, sha256]));
   const inputs = [
@@ -31,9 +31,7 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
   ];
   // A changed file or option also changes the fields that are derived from it. Those fields are therefore
   // listed only if no file or option changed.
-  // The caveats, the requirements, the tuned axes, the kinds of policies and the names of the failures follow from the inputs, and older versions did not store them.
-  // Those versions also did not give every failure a run, so their runs can be a part of today's.
-  const isOlder = "separateFailures" in head && !("separateFailures" in other);
+  // The caveats, the requirements, the tuned axes, the kinds of policies and the names of the failures follow from the inputs.
   const ignored = [
     "seatrial",
     "caveats",
@@ -42,9 +40,8 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
     "lenientPolicies",
     "clairvoyantPolicies",
     "separateFailures",
-    ...(isOlder ? ["replications"] : []),
   ];
-  const fields = differingKeys(other, withCurrentCommand(head)).filter((key) => !ignored.includes(key));
+  const fields = differingKeys(other, head).filter((key) => !ignored.includes(key));
   const derived = fields.length > 1 ? fields.filter((key) => key !== "inputs") : fields;
   return [
     ...(other.seatrial === head.seatrial
@@ -58,13 +55,6 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
 export function otherVersionOf(stored: unknown, head: ExperimentHead): string | undefined {
   const { seatrial, name, shard } = (stored ?? {}) as Partial<ExperimentHead>;
   return name === head.name && shard === head.shard && seatrial !== head.seatrial ? seatrial : undefined;
-}
-
-/** Versions up to 0.3.0 started the stored command with `npx`. */
-export function withCurrentCommand<Head extends Partial<ExperimentHead>>(head: Head): Head {
-  const { inputs } = head;
-  if (typeof inputs?.command !== "string") return head;
-  return { ...head, inputs: { ...inputs, command: inputs.command.replace(/^npx /, "") } };
 }
 
 function differingKeys(a: object, b: object): string[] {

@@ -17,7 +17,7 @@ export interface StudyPlan {
   readonly name: string;
   readonly question: string;
   readonly seed: string;
-  /** The Kubernetes version of the first variant. Results of Seatrial 0.1.0 have none. */
+  /** The Kubernetes version of the first variant, if it is known. */
   readonly kubernetesVersion?: string | undefined;
   readonly design: StudyDesign;
   readonly axes: readonly { readonly name: string; readonly values: readonly string[] }[];

@@ -57,7 +57,7 @@ export class FileRecord {
   /** Call it with the hashes of files before they are renamed into place. */
   announce(files: ReadonlyMap<string, string>): void {
     for (const [name, hash] of files) this.#add(name, hash);
-    // The first save includes the files of an earlier version, whose list is about to be replaced.
+    // The first save includes the unrecorded results, whose index is about to be replaced.
     if (!this.#isSaved) this.#save();
     else
       appendFileSync(

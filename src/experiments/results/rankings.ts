@@ -78,7 +78,7 @@ function skewRankings(policies: readonly string[], summary: readonly SummaryRow[
   return [first, price].filter((one) => one !== undefined);
 }
 
-/** Returns the metric before the failure in place of `name`, if every run has it. Those of an earlier version do not. */
+/** Returns the metric before the failure in place of `name`, if every run has it. It is only measured on request. */
 export function rankedMetric(
   name: MetricRef,
   summary: readonly Pick<SummaryRow, "metric" | "of" | "n" | "censored">[],

@@ -15,7 +15,7 @@ const SEAL = "# Seatrial replaces this file only while it is unchanged. SHA-256:
 
 /**
  * Throws {@link BadInput} unless the path is free or has a result, and returns why that result must be kept, if it must.
- * `unsealed` recognises the file of a version that wrote no hash.
+ * `unsealed` recognises a result that has no hash.
  */
 export function checkSingleResult(path: string, unsealed: RegExp): SetAsideReason | undefined {
   const stats = unlessSystemError(() => lstatSync(path));

@@ -209,7 +209,6 @@ function runOf(
   });
 }
 
-/** The files of earlier releases end with `censored` or `untilRepair`. */
 function parseMetric(fields: readonly string[], { axes }: StudyNames): MetricValue {
   const [
     _policy,

@@ -1,12 +1,13 @@
 /**
- * Recognises results that the folder's record does not list. Versions up to 0.3.0 kept no record, and a copy of a folder
- * can lack its hidden files. Such results need an index: manifest.json, findings.json or plan.json. The index alone proves
+ * Recognises results that the folder's record does not list, as in a copy of a folder that lacks its hidden files.
+ * Such results need an index: manifest.json, findings.json or plan.json. The index alone proves
  * nothing, because users copy it into folders of their own, so each file must also start as Seatrial's files do.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { chunksOf } from "../../kube/read/files.js";
 import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.js";
+import { keptNoRecord, wroteNoCopyNotice } from "../../migration/results-folder.js";
 import type { FileState } from "./file-record.js";
 import { FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "./fix-file-names.js";
 import { unlessSystemError } from "./system-errors.js";
@@ -57,8 +58,8 @@ export function unrecordedResults(folder: string, stateOf: (name: string) => Fil
     if (index === undefined) return [];
     if (state === "foreign")
       return [name, ...filesOf(index, folder).filter((file) => stateOf(file) !== "changed")];
-    // A recorded index has changed: either the user edited it, or a version without a record wrote its results over ours.
-    return /^0\.[1-3]\./.test(index.seatrial) ? [name, ...filesOf(index, folder)] : [];
+    // A recorded index has changed: either the user edited it, or results without a record were written over ours.
+    return keptNoRecord(index.seatrial) ? [name, ...filesOf(index, folder)] : [];
   });
 }
 
@@ -96,7 +97,7 @@ function planFiles({ seatrial }: Index, folder: string): string[] {
   // `seatrial import snapshot --out snapshot` writes the same names, but its scenario starts with a comment.
   const scenario = startOf(folder, "snapshot/scenario.yaml");
   const isConverted = scenario === "" || SCENARIO.test(scenario);
-  const hasNoNotice = /^0\.[12]\./.test(seatrial);
+  const hasNoNotice = wroteNoCopyNotice(seatrial);
   const manifests = (isConverted ? namesIn("snapshot/manifests") : [])
     .map((name) => `snapshot/manifests/${name}`)
     .filter((name) => hasNoNotice || startOf(folder, name).includes(REDUCED_NOTICE));

@@ -44,7 +44,6 @@ export interface FailedScenarioRun extends NamedRun {
 export interface ExperimentHeader {
   readonly name: string;
   readonly seed: string;
-  /** Results of Seatrial 0.1.0 have none. */
   readonly kubernetesVersion?: string | undefined;
   /** The first policy is the baseline. */
   readonly policies: readonly string[];

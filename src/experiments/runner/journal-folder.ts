@@ -5,6 +5,7 @@
  */
 import { lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { formerJournalFiles } from "../../migration/results-folder.js";
 import { BadInput } from "../input/bad-input.js";
 import { isOtherThanFolder } from "../results/results-folder.js";
 import { freeSetAsideFolder } from "../results/set-aside.js";
@@ -13,8 +14,6 @@ import { startsWithRecord } from "./records.js";
 
 export const RUNS_FILE = "runs.bin";
 export const HEAD_FILE = "study.json";
-/** The files in which Seatrial 0.1 stored the finished runs of an unfinished study. */
-const CSV_JOURNAL_FILES = ["cells.csv", "replications.csv"];
 /** How every version starts `study.json`. */
 const HEAD_START = '{\n  "seatrial": "';
 
@@ -83,10 +82,9 @@ function journalFiles(resultsFolder: string): string[] {
   const text = headText(resultsFolder);
   const startsAsHead = text !== undefined && (text.startsWith(HEAD_START) || HEAD_START.startsWith(text));
   const hasHead = startsAsHead || journalHead(resultsFolder) !== undefined;
-  // Versions up to 0.3.0 removed the head first, so a kill could leave the runs alone.
+  // Runs that have lost their head cannot be resumed, but they are not the user's file either.
   if (!hasHead) return isFile(RUNS_FILE) && startsWithRecord(join(folder, RUNS_FILE)) ? [RUNS_FILE] : [];
-  const tables = text?.startsWith(`${HEAD_START}0.1.`) ? CSV_JOURNAL_FILES : [];
-  return [...tables, RUNS_FILE, HEAD_FILE].filter(isFile);
+  return [...formerJournalFiles(text ?? ""), RUNS_FILE, HEAD_FILE].filter(isFile);
 }
 
 function headText(resultsFolder: string): string | undefined {

@@ -4,7 +4,7 @@
 
 import { FILE_BYTES_MAX, FILE_LIMIT } from "../../base/file-limit.js";
 import { decodeChunks } from "../../base/units/text.js";
-import { completedCopy, isReducedCopy } from "./earlier-copies.js";
+import { completedCopy, isReducedCopy } from "../../migration/reduced-copy.js";
 import type { FileSource } from "./files.js";
 import { readJsonStream } from "./json-stream.js";
 import { Problems } from "./problems.js";

@@ -7,7 +7,7 @@
 import type { Problem } from "../../base/problem.js";
 import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
 import type { WarningKind } from "../../base/warnings.js";
-import { completedCopy, isReducedCopy } from "./earlier-copies.js";
+import { completedCopy, isReducedCopy } from "../../migration/reduced-copy.js";
 import { encryptionOf } from "./encrypted-files.js";
 import { formatPath } from "./field.js";
 import { generatedMarkOf, helmTemplateOf } from "./generated-text.js";

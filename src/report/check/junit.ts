@@ -42,7 +42,7 @@ export function checkJunit(review: CheckReview, pathOf: (file: string) => string
 }
 
 function testCases(review: CheckReview, pathOf: (file: string) => string): TestCase[] {
-  const { findings, accepted, addOns = [], services, workers = [], passed, failOn } = review;
+  const { findings, accepted, addOns = [], services, workers, passed, failOn } = review;
   const { lost, gaps, harmless } = uncheckedParts(review);
   const fileOf = ({ file = "-" }: Partial<Location>) => file !== "-" && { file: pathOf(file) };
   const caseOf = (finding: Finding, element: "failure" | "skipped", message: string): TestCase => ({

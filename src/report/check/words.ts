@@ -149,7 +149,7 @@ function severityCounts(findings: readonly Pick<Finding, "severity">[]): string 
 /** Says what was tried, and with which commit it was compared. Returns "" if no Service was checked. */
 export function coverageText({
   services,
-  workers = [],
+  workers,
   trials,
   baseline,
   environments = [],

@@ -95,7 +95,7 @@ function linkNames({ topology: { centres }, displayNames = {} }: Model): Entry[]
   );
 }
 
-/** A study lists each node, or that of one Deployment. A stored one can also list those of the members of its stores. */
+/** A study lists each node, that of one Deployment, or those of the members of its stores. */
 function nodeFailureNames(
   { failures, objects, displayNames = {} }: Model,
   machines: ReadonlyMap<string, string>,

@@ -180,7 +180,7 @@ function gainSentences(
   const scattered = tied.filter((row) => ranking.rows.indexOf(row) > ranking.rows.indexOf(rival));
   const close = tied.filter((row) => !scattered.includes(row));
   const price = priceText(best.name, rival.name, choice, rankings, ranking, terms);
-  // Shards of earlier releases have only the mean of the whole run, in which a node that is down is not in use.
+  // Nothing is measured before the outage of a runbook's step. In the mean of the whole run, a node that is down is not in use.
   const basis =
     choice.hasFailures && ranking.metric === "nodesUsed" ? " (a mean that includes the failure)" : "";
   return [

@@ -186,7 +186,7 @@ function withRiskFix(
       objects.includes(of) &&
       misses.some(({ failure }) => classOf(failure) === classOf(input.failure)),
   );
-  return risk?.fix ? { ...cause, remedy: "", hasSimulatedFix: risk.fix.simulated !== false } : cause;
+  return risk?.fix ? { ...cause, remedy: "", hasSimulatedFix: risk.fix.simulated } : cause;
 }
 
 const NOTHING_FINISHED: ComparisonAnswer = { sentences: ["No run finished."], baseline: "", facts: [] };

@@ -1,4 +1,7 @@
-/** Reads the JSON output of an earlier check. Fields that the comparison does not need are ignored. */
+/**
+ * Reads the JSON output of an earlier check. Fields that the comparison does not need are ignored, and
+ * migration/baseline.ts completes the rest.
+ */
 import { z } from "zod";
 import { SEVERITIES } from "../../base/check/result.js";
 import type { FileSource } from "../../kube/read/file-source.js";
@@ -31,7 +34,6 @@ const finding = outcome.extend({
   accepted: z.object({ reason: z.string() }).optional(),
 });
 
-/** Earlier releases wrote only Services here, without either field. */
 const unchecked = z.object({ subject: z.string().optional(), kind: z.string().optional() });
 
 const environment = z.object({
@@ -64,7 +66,16 @@ const output = z.object({
 });
 
 export type BaselineOutcome = z.infer<typeof outcome>;
-export type BaselineEnvironment = z.infer<typeof environment>;
+export type StoredCheck = z.infer<typeof output>;
+
+interface Unchecked extends z.infer<typeof unchecked> {
+  readonly subject: string;
+}
+
+export interface BaselineEnvironment extends z.infer<typeof environment> {
+  readonly workers: readonly string[];
+  readonly unchecked: readonly Unchecked[];
+}
 
 export interface BaselineFinding extends z.infer<typeof finding> {
   /** True if it comes from another environment that still exists, so its absence here fixes nothing. */
@@ -78,16 +89,13 @@ export interface Baseline {
   readonly commit?: string;
   /** Includes those that were accepted at the time. */
   readonly findings: readonly BaselineFinding[];
-  /** What was checked. Earlier releases wrote no list of workloads. */
+  /** What was checked. */
   readonly services: readonly string[];
   readonly workloads: readonly string[];
-  readonly workers?: readonly string[] | undefined;
-  /**
-   * True if a release wrote it that tried neither workers, slow starts and long-lived connections, nor reported partial
-   * failures outside rollouts. Only those releases wrote no list of workers.
-   */
-  readonly hasFewerTrials?: boolean;
-  readonly unchecked: readonly z.infer<typeof unchecked>[];
+  readonly workers: readonly string[];
+  /** True if its check did not make all of today's trials. Only migration/baseline.ts knows which. */
+  readonly hasFewerTrials: boolean;
+  readonly unchecked: readonly Unchecked[];
   /** It is undefined if the manifests were read as they are. */
   readonly environments?: readonly BaselineEnvironment[] | undefined;
 }
@@ -95,7 +103,7 @@ export interface Baseline {
 const EXPECTED = "expected the output of seatrial check --format json";
 
 /** Returns undefined if the file has errors. */
-export function readBaseline(file: string, from: FileSource, problems: Problems): Baseline | undefined {
+export function readBaseline(file: string, from: FileSource, problems: Problems): StoredCheck | undefined {
   const reject = (reason: string): undefined =>
     void problems.addFileError(file, `${EXPECTED}, but ${reason}`);
   const text = from.readFile(file);
@@ -110,31 +118,5 @@ export function readBaseline(file: string, from: FileSource, problems: Problems)
   const { data } = document;
   if (typeof data !== "object" || data === null || !("findings" in data))
     return reject("it has no findings list");
-  const read = checkShape(output, data, { document, at: [] }, problems);
-  return read && baselineOf(read, { file });
-}
-
-export function baselineOf(
-  check: z.infer<typeof output>,
-  origin: Pick<Baseline, "file" | "commit">,
-): Baseline {
-  const {
-    findings,
-    accepted = [],
-    services = [],
-    workloads = [],
-    workers,
-    unchecked = [],
-    environments,
-  } = check;
-  return {
-    ...origin,
-    findings: [...findings, ...accepted],
-    services,
-    workloads,
-    workers,
-    hasFewerTrials: workers === undefined,
-    unchecked,
-    environments,
-  };
+  return checkShape(output, data, { document, at: [] }, problems);
 }

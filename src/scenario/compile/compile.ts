@@ -15,7 +15,7 @@ import type { KubernetesVersion } from "../../kube/api/version.js";
 import type { FileSource } from "../../kube/read/files.js";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
-import { releaseNamespaceWarning } from "../../kube/read/release-namespace.js";
+import { withMigratedNamespaces } from "../../migration/scenario.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { addDeclaredAssumptions, withShownFiles } from "../assumptions.js";
@@ -167,16 +167,7 @@ function compileInAnyNamespace(
   overrides: CompileOverrides,
   calibration: Calibration,
 ): Compilation {
-  const result = compileWithFacts(parsed, from, overrides, calibration);
-  const moved = result.problems.hasErrors ? releaseNamespaceWarning(result.problems) : undefined;
-  if (moved === undefined) return result;
-  // Version 0.1.0 read these objects as being in `default`, and a scenario of that time names them so.
-  const former = compileWithFacts(parsed, { ...from, keepsDefaultNamespace: true }, overrides, calibration);
-  if (former.problems.hasErrors) return result;
-  const message =
-    "no namespace is set; using default, as the scenario does, although Helm would use that of the release";
-  former.problems.add({ ...moved, message });
-  return former;
+  return withMigratedNamespaces(from, (source) => compileWithFacts(parsed, source, overrides, calibration));
 }
 
 /** A fact that contradicts what the scenario states is left out. Its simplification then qualifies the result. */

@@ -12,6 +12,7 @@ import type { FileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
+import { checkOneFormOfAxes, migratedAxes } from "../../migration/etcd-study.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
 import {
   checkMetricName,
@@ -28,7 +29,6 @@ import { checkEtcdVariant } from "./checks.js";
 import { compileEtcdVariant } from "./compile.js";
 import { ETCD_STUDY_DEFAULTS } from "./defaults.js";
 import { type EtcdStudyInput, etcdStudySchema, etcdSweepSchema, etcdVariantSchema } from "./schema.js";
-import { translateSweep } from "./sweep.js";
 
 /** Values that replace those of the file. */
 export interface EtcdStudyOverrides {
@@ -105,7 +105,7 @@ export function loadEtcdStudy(
 }
 
 /**
- * Reads the `vary` or `sweep` field and lists the study's variants, even if another part of the file is
+ * Reads the `vary` field and lists the study's variants, even if another part of the file is
  * invalid. Returns undefined if that field itself is invalid.
  */
 function readSweep(
@@ -121,12 +121,8 @@ function readSweep(
     placeBelow(root, "spec"),
     new Problems(),
   );
-  if (fields === undefined) return undefined;
-  const { vary, sweep, design = "factorial" } = fields;
-  if (vary !== undefined && sweep !== undefined) {
-    addProblem(root, ["spec", "sweep"], { message: "expected only vary, which replaces sweep" }, problems);
-    return undefined;
-  }
+  if (fields === undefined || !checkOneFormOfAxes(fields, root, problems)) return undefined;
+  const { vary = {}, design = "factorial" } = fields;
   const varied: VariedDocument = {
     schema: z.strictObject({ spec: etcdVariantSchema }),
     data: document.data,
@@ -135,13 +131,12 @@ function readSweep(
     fixedFields: ["question", "seed", "replications", "objectives"],
     columns: [...RESERVED_COLUMNS, ...OTHER_COLUMNS],
   };
-  const axes =
-    sweep === undefined
-      ? readAxes(vary ?? {}, varied, root, problems)
-      : translateSweep(sweep, root, problems);
-  const place = placeBelow(root, "spec", sweep === undefined ? "vary" : "sweep");
+  const { axes, place } = migratedAxes(fields, etcdVariantSchema, root, problems) ?? {
+    axes: readAxes(vary, varied, root, problems),
+    place: placeBelow(root, "spec", "vary"),
+  };
   for (const [index, { name }] of axes.entries()) {
-    const at = [Object.keys(vary ?? {})[index] ?? index];
+    const at = [Object.keys(vary)[index] ?? index];
     if (axes.findIndex((axis) => axis.name === name) < index) {
       addProblem(place, at, { message: "expected each axis to have a unique name", value: name }, problems);
     }

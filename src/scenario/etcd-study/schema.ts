@@ -5,6 +5,7 @@
 
 import { z } from "zod";
 import type { StudyAction } from "../../etcd/standalone/model.js";
+import { FORMER_VARY_FIELDS } from "../../migration/etcd-study.js";
 import { SCENARIO_API_VERSION } from "../api-version.js";
 import { declaredMetricFields } from "../declared-metrics.js";
 import { ETCD_VERSION_FIELDS } from "../etcd-version.js";
@@ -324,42 +325,10 @@ const event = withExactlyOneOf(
   ["at", "every", "timeToFailure", "after"],
 );
 
-const setting = z.record(z.string().min(1), z.unknown());
-
-const axis = withExactlyOneOf(
-  z.strictObject({
-    name: optional(name, "The name of the axis in results. Default: the last part of `path`."),
-    path: optional(
-      z.string({ error: "expected the path of a field below spec" }).min(1),
-      "The path of a field below spec, such as etcd.electionTimeout or network.links[0].oneWay.",
-    ),
-    values: optional(z.array(z.unknown()).min(1), "With `path`: the values of the field."),
-    variants: optional(
-      z
-        .array(
-          z.strictObject({
-            name: z
-              .string({ error: "expected text (quote numbers)" })
-              .min(1)
-              .describe("The label of the variant in results."),
-            set: optional(setting, "The values to set, keyed by their paths below spec.", {}),
-          }),
-        )
-        .min(1),
-      "Named variants that each set several fields. Use them instead of `path` and `values`.",
-    ),
-  }),
-  ["path", "variants"],
-)
-  .refine((value) => (value.path === undefined) === (value.values === undefined), {
-    error: "expected path and values together",
-  })
-  .meta({ dependentRequired: { path: ["values"], values: ["path"] } });
-
 /** The fields of `spec` that define which parameters the study varies. */
 export const etcdSweepSchema = z.object({
   ...varyFields,
-  sweep: z.array(axis).meta({ description: "Deprecated: use vary.", deprecated: true }).optional(),
+  ...FORMER_VARY_FIELDS,
 });
 
 const objective = withExactlyOneOf(
@@ -468,4 +437,3 @@ export type EtcdClientInput = z.infer<typeof client>;
 export type EtcdEventInput = z.infer<typeof event>;
 export type EtcdScopeInput = z.infer<typeof scope>;
 export type EtcdMemberInput = z.infer<typeof member>;
-export type EtcdAxisInput = z.infer<typeof axis>;

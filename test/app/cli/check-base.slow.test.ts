@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { baseCommit } from "../../../src/app/cli/base-commit.js";
 import type { CheckReview } from "../../../src/base/check/review.js";
-import { baselineOf } from "../../../src/scenario/check/baseline.js";
+import { baselineOf } from "../../../src/migration/baseline.js";
 import { configText } from "../../report/check/results.js";
 import { commit, git, weakApplication } from "./git-repository.js";
 import { Workspace } from "./harness.js";
@@ -88,6 +88,17 @@ describe.skipIf(process.platform === "win32")("check --base", () => {
     expect(stderr).toContain(path);
     expect(stderr.replace(/\b[\da-f]{8}\b/g, "COMMIT")).toMatchSnapshot();
     expect(stderr + workspace.read("results/check/findings.json")).not.toContain("seatrial-base-");
+  });
+
+  it("counts the findings of a worker as new if the base has nothing to check", async () => {
+    const [worker = ""] = weakApplication("mailer")
+      .split(/^---$/m)
+      .filter((text) => text.includes("Deployment"));
+    write("k8s/mailer.yaml", worker);
+    await check("repo/k8s", "--base=HEAD");
+    const { findings } = JSON.parse(workspace.read("results/check/findings.json")) as CheckReview;
+    const ofWorker = findings.filter(({ isWorker }) => isWorker);
+    expect(new Set(ofWorker.map(({ baseline }) => baseline?.state))).toEqual(new Set(["new"]));
   });
 
   it.each([

@@ -2,7 +2,6 @@
 import { cpSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VERSION } from "../../../src/base/version.js";
-import { headDifferences } from "../../../src/experiments/execution/head.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();
@@ -14,14 +13,6 @@ beforeAll(() => cpSync(new URL("stored-by-0.1.0", import.meta.url), workspace.fo
 afterAll(() => workspace.remove());
 
 describe("results of release 0.1.0", () => {
-  it("do not differ from today's by the npx in their command", () => {
-    const stored = JSON.parse(workspace.read("shards/shard-1-of-2/manifest.json"));
-    const today = (command: string) => ({ ...stored, inputs: { ...stored.inputs, command } });
-    expect(headDifferences(stored, today("seatrial run study.yaml"))).toEqual([]);
-    expect(headDifferences(today("seatrial run study.yaml"), stored)).toEqual([]);
-    expect(headDifferences(stored, today("seatrial run other.yaml"))).toEqual(["inputs"]);
-  });
-
   it("are simulated again by --resume, with a warning", async () => {
     // A value that no run produces shows whether a stored run was reused.
     const table = "killed/unfinished/replications.csv";
@@ -57,6 +48,8 @@ describe("results of release 0.1.0", () => {
     expect(JSON.parse(workspace.read("merged/manifest.json"))).toMatchObject({
       seatrial: "0.1.0",
       complete: true,
+      // The shards have `npx` before it.
+      inputs: { command: "seatrial run study.yaml" },
     });
   });
 

@@ -68,6 +68,7 @@ async function search(
         name: "app",
         services: [],
         workloads: [],
+        workers: [],
         unchecked: [],
         runs: 0,
         assumptions: [],

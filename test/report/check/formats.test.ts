@@ -74,7 +74,7 @@ const LARGE = reviewCheck(
 const textOf = (review: CheckReview, details = false): string[] =>
   checkLines(review, { width: 80, details }).map(plainText);
 
-const NO_COVERAGE = { services: [], workloads: [], unchecked: [] };
+const NO_COVERAGE = { workers: [], hasFewerTrials: false, services: [], workloads: [], unchecked: [] };
 
 describe("the text output", () => {
   it("offers seatrial.yaml only for the assumptions that have a setting", () => {

@@ -64,6 +64,7 @@ export function result(findings: readonly Finding[], changes: Partial<CheckResul
     findings,
     services: [...services],
     workloads: [],
+    workers: [],
     unchecked: [],
     trials: { zoneOutage: 3, zonePartition: 3, nodeFailure: 6, drain: 6, rollout: 2, spotInterruption: 0 },
     runs: 12,

@@ -72,7 +72,7 @@ export function areVariantsOfOneChart(environments: readonly Environment[]): boo
   );
 }
 
-/** Each chart is an environment of its own. Earlier releases read the manifests, and skipped the charts. */
+/** Each chart is an environment of its own, so the manifests can be read without the charts. */
 export function isManifestsBesideCharts(environments: readonly Environment[]): boolean {
   const [other, ...more] = environments.filter(({ releases }) =>
     releases.some(({ source }) => source.kind !== "chart"),

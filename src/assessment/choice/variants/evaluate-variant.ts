@@ -90,7 +90,7 @@ export function variantVerdicts(
   );
 }
 
-/** A run of an earlier version does not say which failures occurred, so it counts as having all of them. */
+/** A run whose outcomes are unknown counts as having all failures. */
 function withOccurredFailures(context: ObjectiveContext, runs: readonly JudgedStudyRun[]): ObjectiveContext {
   const failures = runs.flatMap(
     (run) => storedOutcomes(run)?.flatMap(({ occurred = [] }) => occurred) ?? context.failures,

@@ -16,7 +16,7 @@ export function ranksPoliciesByUse({ tunedAxes, policies, primary, also }: Study
   return (tunedAxes !== undefined || policies.length > 1) && [primary, ...also].some(isImprovedByHarm);
 }
 
-/** Puts the metrics before the failure in place of the study's, if every run has them. Those of an earlier version do not. */
+/** Puts the metrics before the failure in place of the study's, if every run has them. Those of a study without failures do not. */
 export function rankedHead<Head extends StudyHead>(head: Head, ended: readonly EndedRun<StudyRun>[]): Head {
   const isMeasuredBeforeFailure = (run: EndedRun<StudyRun>): boolean =>
     run.status !== "done" || run.read().metrics.some(({ metric }) => metric === "nodesUsedBeforeFailure");

@@ -8,6 +8,7 @@ import { withCurrentNames, withFormerNames } from "../../../base/translation.js"
 import type { StudyRun } from "../../../experiments/results/study-runs.js";
 import type { RunSummary } from "../../../experiments/runner/task.js";
 import type { MeasuredRun } from "../../../experiments/statistics/summary.js";
+import { migratedOutcome } from "../../../migration/study-shard.js";
 import type { TrialFacts } from "../../../outages/trial-facts.js";
 import type { PolicyOutcome } from "../../judgement/judge.js";
 import { outcomesOf } from "../../judgement/outcomes.js";
@@ -36,19 +37,19 @@ export function withStoredRtos(run: JudgedStudyRun): JudgedStudyRun {
   const [{ rtos = [] } = {}]: { rtos?: Partial<MetricValue>[] }[] = JSON.parse(run.outcomeJson);
   const metrics = run.metrics.map((value) => ({
     ...value,
-    ...rtos.find(({ metric = "rto", of }) => metric === value.metric && of === value.of),
+    ...rtos.find(({ metric, of }) => metric === value.metric && of === value.of),
   }));
   return { ...run, metrics };
 }
 
-/** Returns undefined for a run of an earlier version, and for a study that requires nothing. */
+/** Returns undefined if the outcomes are unknown, as in a study that requires nothing. */
 export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): PolicyOutcome[] | undefined {
   if (outcomeJson === undefined) return undefined;
   const stored: Omit<PolicyOutcome, "verdicts">[] = withCurrentNames(JSON.parse(outcomeJson), WITH_REASONS);
-  return stored.map((outcome) => ({ ...outcome, verdicts: [] }));
+  return stored.map((outcome) => ({ ...migratedOutcome(outcome), verdicts: [] }));
 }
 
-/** Whether a failure occurred. That is unknown for the runs of an earlier version, which stored no outcome. */
+/** Whether a failure occurred, or the outcomes are unknown. */
 export function mayHaveFailed(run: Pick<StudyRun, "outcomeJson">): boolean {
   return storedOutcomes(run)?.some(({ failure }) => failure !== undefined) ?? true;
 }

@@ -26,6 +26,7 @@ import {
   type StudySummary,
   type VariantRun,
 } from "../../../experiments/statistics/study-summary.js";
+import { NO_OUTCOME_WARNING } from "../../../migration/study-shard.js";
 import { type Judgement, ofCandidate, withReasons } from "../../judgement/judge.js";
 import { RUN_ERROR } from "../../judgement/judge-scenario.js";
 import { fails } from "../../label.js";
@@ -167,11 +168,8 @@ function readRuns({ policies }: JudgedHead, ended: readonly EndedRun<StudyRun>[]
   return { rows, results, policiesWithErrors };
 }
 
-const NO_OUTCOME =
-  "some runs were stored by an earlier version, so the verdict covers only the bounds of the objectives; run them again to check for lost data and lasting outages";
-
 function warningsOf({ warnings, outcomeJson }: StudyRun, head: JudgedHead): readonly string[] {
-  return isJudged(head) && outcomeJson === undefined ? [...warnings, NO_OUTCOME] : warnings;
+  return isJudged(head) && outcomeJson === undefined ? [...warnings, NO_OUTCOME_WARNING] : warnings;
 }
 
 /** A variant is less safe if it recovers clearly later than its baseline in the study's own runs, or if it was refuted. */

@@ -6,7 +6,7 @@ type Mapping = Readonly<Record<string, unknown>>;
 /** A valid alias needs an address, but only its names are read. This one is reserved for documentation (RFC 5737). */
 const PLACEHOLDER_ADDRESS = "192.0.2.1";
 
-/** Returns the members to add to a reduced pod spec. The default policy is written out, for earlier-copies.ts. */
+/** Returns the members to add to a reduced pod spec. The default policy is written out, for migration/reduced-copy.ts. */
 export function resolverSettings({ hostNetwork, dnsPolicy, hostAliases }: Mapping): Mapping {
   const policy = dnsPolicy || "ClusterFirst";
   if (!lacksClusterDns(policy, hostNetwork === true)) return {};

@@ -1,6 +1,7 @@
 /** The requests that the Services receive, and the objective for their recovery. */
 
 import { isDeepEqual } from "../../../base/units/plain-data.js";
+import { hasAssumedObjectiveList } from "../../../migration/scenario.js";
 import { DEFAULT_RATE } from "../../invented-rates.js";
 import type { ScenarioSpec } from "../../schema/scenario.js";
 import type { ClusterFacts } from "../facts.js";
@@ -31,15 +32,13 @@ export function objectivePart({ survivable }: Pick<ClusterFacts, "survivable">):
   };
 }
 
-/**
- * Whether the objectives are still those that `init` assumed. Earlier releases marked the whole list instead of the bound,
- * and the first ones derived the bound, so no edit shows there.
- */
-export function hasAssumedObjectives({ assumptions = [], objectives = [] }: ScenarioSpec): boolean {
+/** Whether the objectives are still those that `init` assumed. */
+export function hasAssumedObjectives(spec: ScenarioSpec): boolean {
+  const { assumptions = [], objectives = [] } = spec;
   const bounds = objectives.map(({ under: _, ...bound }) => bound);
-  return assumptions.some(({ field, text }) =>
-    field === "objectives"
-      ? text !== OBJECTIVE_TEXT || isDeepEqual(objectives, [OBJECTIVE])
-      : text === OBJECTIVE_TEXT && isDeepEqual(bounds, [OBJECTIVE]),
+  const isMarked = assumptions.some(({ field, text }) => field !== "objectives" && text === OBJECTIVE_TEXT);
+  return (
+    (isMarked && isDeepEqual(bounds, [OBJECTIVE])) ||
+    hasAssumedObjectiveList(spec, { objective: OBJECTIVE, text: OBJECTIVE_TEXT })
   );
 }

@@ -36,7 +36,7 @@ export function hasTechnologies(header: string, cells: readonly string[], names:
   return stores.length > 0 && !isRemark && !isCall && !isAddress;
 }
 
-/** Earlier releases ignored these headers, so such a column counts only if it cannot make the table invalid. */
+/** These headers need not mean calls, so such a column counts only if it cannot make the table invalid. */
 const OTHER_CALLS = /^(?:talks[ _-]?to|abhängigkeiten|abhängig von|dépendances|dependencias)$/i;
 
 export function hasCalls(header: string, cells: readonly string[], names: readonly string[]): boolean {
