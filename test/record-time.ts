@@ -1,4 +1,4 @@
-/** Appends the CPU time, the wall time and the end of each test file to SEATRIAL_TEST_TIMES, for .ci/check-budgets.mjs. */
+/** Appends the CPU time and the wall time of each test file to SEATRIAL_TEST_TIMES, which .ci/run reports. */
 import { appendFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,7 +12,7 @@ if (output !== undefined) {
   // Vitest evaluates this module before each test file, and a process runs one file at a time.
   const [startCpuSeconds, startSeconds] = [cpuSeconds(), process.uptime()];
   afterAll(() => {
-    const seconds = [cpuSeconds() - startCpuSeconds, process.uptime() - startSeconds, Date.now() / 1000];
+    const seconds = [cpuSeconds() - startCpuSeconds, process.uptime() - startSeconds];
     const file = relative(ROOT, expect.getState().testPath ?? "");
     appendFileSync(output, `${[...seconds.map((value) => value.toFixed(2)), file].join("\t")}\n`);
   });
