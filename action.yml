@@ -63,21 +63,25 @@ outputs:
 runs:
   using: composite
   steps:
+    # A bash step would see another form of the PATH on Windows.
+    - name: Remember the job's PATH
+      id: job-path
+      uses: actions/github-script@v9
+      with:
+        script: core.setOutput("value", process.env.PATH)
+
+    - name: Install Node.js
+      uses: actions/setup-node@v7
+      with:
+        node-version: "26"
+        package-manager-cache: false
+
     # The package is not on the npm registry, so it is built from the action's own checkout, once per job.
-    # The job's Node.js may be older than the package requires, which must not stop the build.
     - name: Build Seatrial
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
-        [ -f dist/cli/main.js ] || npm ci --include=dev --ignore-scripts=false --engine-strict=false --no-audit --no-fund
-
-    # This action runs on the runner's own Node.js 24, which is faster than 20 and 22. Unlike setup-node, it downloads
-    # nothing and does not change the Node.js of the job's later steps.
-    - name: Find Node.js 24
-      continue-on-error: true
-      uses: actions/github-script@v8
-      with:
-        script: core.exportVariable("SEATRIAL_ACTION_NODE", process.execPath)
+        [ -f dist/cli/main.js ] || npm ci --include=dev --ignore-scripts=false --no-audit --no-fund
 
     # The key is a prefix of the saved ones, so the newest of those is restored.
     - name: Restore the results of earlier trials
@@ -107,7 +111,16 @@ runs:
         SEATRIAL_INPUT_SUMMARY: ${{ inputs.summary }}
         SEATRIAL_INPUT_UPLOAD_SARIF: ${{ inputs.upload-sarif }}
       run: |
-        "${SEATRIAL_ACTION_NODE:-node}" "$GITHUB_ACTION_PATH/tools/action/main.mjs"
+        node "$GITHUB_ACTION_PATH/tools/action/main.mjs"
+
+    # setup-node has put its folder first, also for the job's later steps. A step can only prepend to the PATH.
+    - name: Give the job its own Node.js back
+      if: ${{ always() }}
+      shell: bash
+      env:
+        JOB_PATH: ${{ steps.job-path.outputs.value }}
+      run: |
+        printf '%s\n' "$JOB_PATH" >> "$GITHUB_PATH"
 
     # actions/cache itself saves nothing after a failed check. A saved cache is immutable, so each needs a new key.
     - name: Save the results of the trials

@@ -1,4 +1,3 @@
-import { createRequire } from "node:module";
 import { devNull } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -60,19 +59,9 @@ const MANY_SIMULATIONS = [
   "--single-threaded-gc",
 ];
 
-const require = createRequire(import.meta.url);
-/** Vitest and fast-check use built-ins that Node.js 20 lacks. The commands that a test starts do not get them. */
-const POLYFILLS = "groupBy" in Map ? [] : [require.resolve("core-js/stable")];
-for (const path of POLYFILLS) require(path);
-
 const COMMON: ProjectConfig = {
   // Like a command, a test runs most code only briefly.
-  execArgv: [
-    ...v8FlagsFor(process.versions.v8, ""),
-    ...YOUNG_GENERATION,
-    ...MANY_SIMULATIONS,
-    ...POLYFILLS.map((path) => `--require=${path}`),
-  ],
+  execArgv: [...v8FlagsFor(process.versions.v8, ""), ...YOUNG_GENERATION, ...MANY_SIMULATIONS],
   // These limits catch a test that hangs. They leave room for a machine that is shared with other jobs.
   testTimeout: 180_000,
   hookTimeout: 180_000,

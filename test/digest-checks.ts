@@ -23,7 +23,7 @@ const library = {
   releasedEventKind,
 };
 export const REGENERATE =
-  "The run of a shipped scenario changed. If that is meant, say why in CHANGELOG.md and regenerate the file: npm run digests -- --write. Also rewrite the gallery: SEATRIAL_SCENARIOS=all npm run wording -- docs/gallery";
+  "The run of a shipped scenario changed. If that is meant, say why in CHANGELOG.md and regenerate the file: npm run digests. Also rewrite the gallery: SEATRIAL_SCENARIOS=all npm run wording -- docs/gallery";
 
 export const RECORDED = JSON.parse(readFileSync(join(root, "test/digests.json"), "utf8")) as Record<
   string,

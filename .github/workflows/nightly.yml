@@ -14,13 +14,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - name: Install kube-scheduler, Helm and kustomize
         run: |
           micromamba create --quiet --yes --prefix "$RUNNER_TEMP/kubernetes" --override-channels --channel conda-forge \
@@ -36,7 +36,7 @@ jobs:
       - run: npm run nightly
       - name: Keep the inputs that failed
         if: ${{ failure() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: nightly-results
           path: results

@@ -6,9 +6,8 @@ import { describe, expect, it } from "vitest";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
 describe("the arithmetic of the simulation", () => {
-  // ECMAScript leaves the last bit of these functions to the engine, and Math.pow and ** do differ between V8
-  // 12.4 (Node.js 22) and 13.6 (Node.js 24). The functions that we use (exp, expm1, log, log1p, log2) were
-  // found equal on Node.js 20, 22, 24 and 26.
+  // ECMAScript leaves the last bit of these functions to the engine, and that of Math.pow and ** has changed between
+  // versions of V8. That of the functions that we use (exp, expm1, log, log1p, log2) has not.
   const ENGINE_DEPENDENT =
     /\bMath\.(?:pow|sin|cos|tan|asin|acos|atan|atan2|sinh|cosh|tanh|asinh|acosh|atanh|cbrt|hypot|log10)\b/;
   /** Matches `**`, except for powers of two and BigInt powers, which are exact. */

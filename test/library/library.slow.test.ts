@@ -67,7 +67,7 @@ describe("docs/how-to/write-a-policy.md", () => {
         "--module",
         "nodenext",
         "--target",
-        "es2023",
+        "es2025",
         "--skipLibCheck",
         "--types",
         "node",

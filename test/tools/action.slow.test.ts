@@ -14,6 +14,8 @@ interface Action {
   readonly outputs: Record<string, unknown>;
   readonly runs: {
     readonly steps: readonly {
+      readonly if?: string;
+      readonly uses?: string;
       readonly run?: string;
       readonly env?: Record<string, string>;
       readonly with?: Record<string, string>;
@@ -22,6 +24,7 @@ interface Action {
 }
 
 const ACTION = parse(readFileSync(join(ROOT, "action.yml"), "utf8")) as Action;
+const JOB_PATH = "/opt/the job's node/bin:/usr/bin";
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
@@ -30,6 +33,7 @@ function runAction(inputs: Record<string, string>, event: Record<string, string>
   const runner = {
     GITHUB_ACTION_PATH: ROOT,
     GITHUB_OUTPUT: file("output"),
+    GITHUB_PATH: file("path"),
     GITHUB_STEP_SUMMARY: file("summary"),
     RUNNER_TEMP: workspace.folder,
     GITHUB_EVENT_NAME: "push",
@@ -38,6 +42,7 @@ function runAction(inputs: Record<string, string>, event: Record<string, string>
   const expand = (text: string): string =>
     text
       .replace(/\$\{\{ runner\.temp \}\}/, runner.RUNNER_TEMP)
+      .replace(/\$\{\{ steps\.job-path\.outputs\.value \}\}/, JOB_PATH)
       .replace(
         /\$\{\{ inputs\.([\w-]+) \}\}/,
         (_, name) => inputs[name] ?? ACTION.inputs[name]?.default ?? "",
@@ -61,12 +66,21 @@ function runAction(inputs: Record<string, string>, event: Record<string, string>
       string
     >,
     summary: workspace.read("summary"),
+    prependedPath: workspace.read("path"),
   };
 }
 
 describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
   it("has no expression in a script", () => {
     expect(ACTION.runs.steps.filter(({ run }) => run?.includes("${{"))).toEqual([]);
+  });
+
+  it("installs the required Node.js before its first script, and restores the job's PATH even after an error", () => {
+    const { engines } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+    const first = ACTION.runs.steps.find(({ uses, run }) => run ?? uses?.startsWith("actions/setup-node@"));
+    expect(`>=${first?.with?.["node-version"]}`).toBe(engines.node);
+    expect(runAction({ strict: "yes" }).prependedPath).toBe(`${JOB_PATH}\n`);
+    expect(ACTION.runs.steps.find(({ env }) => env?.JOB_PATH)?.if).toContain("always()");
   });
 
   it("restores and saves the folder that the check uses as its cache", () => {
@@ -85,7 +99,7 @@ describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
     );
     const inputs = { paths: `${folder}\n`, fixes: "false" };
     const { codes, log, outputs, summary } = runAction(inputs);
-    expect(codes, log).toEqual([0, 1]);
+    expect(codes, log).toEqual([0, 1, 0]);
     expect(Object.keys(outputs).sort()).toEqual([...Object.keys(ACTION.outputs), "cache-id"].sort());
     expect(summary).toMatch(/^## Seatrial check of .*: FAIL\n[\s\S]*### Accepted/);
     const { results } = JSON.parse(readFileSync(outputs.sarif ?? "", "utf8")).runs[0];
@@ -117,7 +131,7 @@ describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
       { paths: "clone", fixes: "false", cache: "false" },
       event,
     );
-    expect(codes, log).toEqual([0, 0]);
+    expect(codes, log).toEqual([0, 0, 0]);
     expect([outputs["cache-id"], workspace.has("seatrial-cache")]).toEqual([undefined, false]);
     expect(summary).toContain(`The baseline is commit ${sha.slice(0, 8)}`);
     const outside = runAction({ paths: "missing" }, event).log;
@@ -129,7 +143,7 @@ describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
     [{ strict: "yes" }, 'strict: expected true or false, got "yes"'],
   ])("does not publish earlier results after the invalid input %j", (inputs, message) => {
     const { codes, log, outputs, summary } = runAction(inputs);
-    expect(codes).toEqual([0, 2]);
+    expect(codes).toEqual([0, 2, 0]);
     expect(log).toContain(message);
     expect(outputs).toEqual({ "exit-code": "2" });
     expect(summary).toContain("The check could not run");

@@ -9,7 +9,7 @@ export const BROWSER_OPTIONS = {
   minify: true,
   format: "iife",
   platform: "browser",
-  target: "es2022",
+  target: "es2025",
   charset: "utf8",
   legalComments: "eof",
   logLevel: "warning",

@@ -1,8 +1,7 @@
 /**
  * Defines the runs whose digests (hashes of the results) are stored in test/digests.json. There is one
  * shortened run for each policy of each shipped scenario, and for each variant of each shipped EtcdStudy.
- * Both `npm run digests` (compiled modules, several versions of Node.js) and test/digest-checks.ts
- * use this definition.
+ * Both `npm run digests` and test/digest-checks.ts use this definition.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";

@@ -166,8 +166,6 @@ export class NodeSimulations {
       return { ...NO_FACTS, owner };
     }
     const { owner, template, phase, createdUs, deletingUs, gracePeriodUs } = pod;
-    // This object literal starts with a named field, because V8 is slow to create and read objects whose
-    // literal starts with a spread (`...`).
     const facts: Writable<PodFacts> = {
       annotations: template.annotations,
       phase,

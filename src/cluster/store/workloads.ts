@@ -133,8 +133,6 @@ export class WorkloadStorage {
       name: `${name}-${revision}`,
       workload,
       deployment: deploymentId,
-      // The template is copied field by field, because an object literal that starts with a spread makes the
-      // code that reads it slower in V8 (docs/internals/performance.md).
       template: {
         labels: { ...template.labels, [LABEL_POD_TEMPLATE_HASH]: String(revision) },
         annotations: template.annotations,
