@@ -138,8 +138,7 @@ async function operationsOf(scenario: string, limit: number): Promise<Float64Arr
   if (compiled === undefined || policy === undefined) throw new Error(`${scenario} does not compile`);
   const byList = new Map<object, number[]>();
   const record = (list: object, operation: number): void => {
-    const operations = byList.get(list) ?? [];
-    byList.set(list, operations);
+    const operations = byList.getOrInsert(list, []);
     if (operations.length < limit) operations.push(operation);
   };
   const { push, pop } = EventList.prototype;

@@ -151,7 +151,7 @@ function shownByWord(names: DisplayNames): Map<string, string> {
 export function anyOf(texts: readonly string[]): string {
   return texts
     .toSorted((a, b) => b.length - a.length)
-    .map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&"))
+    .map(RegExp.escape)
     .join("|");
 }
 

@@ -1,6 +1,6 @@
 /** Compiles a pattern that must match a whole name. `*` matches any characters, including `/`; everything else is literal. */
 export function namePattern(pattern: string): RegExp {
-  const literals = pattern.split("*").map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"));
+  const literals = pattern.split("*").map(RegExp.escape);
   return new RegExp(`^${literals.join(".*")}$`, "s");
 }
 

@@ -76,8 +76,7 @@ function renamed(data: unknown, names: Names | AnyConversion, copies: Copies = n
   if (Array.isArray(data)) return data.map((item) => renamed(item, names, copies));
   if (isConversion(names)) return names.toFormer(data as never);
 
-  const known = copies.get(names) ?? new Map<object, unknown>();
-  copies.set(names, known);
+  const known = copies.getOrInsertComputed(names, () => new Map<object, unknown>());
   if (!known.has(data)) {
     const { $object } = names;
     const converted = $object instanceof Conversion ? ($object.toFormer(data) as object) : data;

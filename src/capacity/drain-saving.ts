@@ -86,8 +86,7 @@ function reduced(
   const planners = new Map<number, Planner>();
   const fits: FitsInMonth = (counts, month = breakdown.month ?? 0) => {
     const cluster = month > 0 && timeline ? timeline.autoscaledIn(month) : planner.cluster;
-    const own = planners.get(month) ?? new Planner(cluster.with(change), planner.task);
-    planners.set(month, own);
+    const own = planners.getOrInsertComputed(month, () => new Planner(cluster.with(change), planner.task));
     return own.allows(counts) && own.fits(counts);
   };
   const peak = present(steps[(breakdown.month ?? 1) - 1], "the breakdown is of a planned month").counts;

@@ -76,7 +76,7 @@ export class LossSimulator implements LossTrials<LossFindings> {
   }
 
   losses(candidate: TriedNodes): Promise<TrialLoss[]> {
-    return cached(this.#losses, keyOf(candidate), async () => {
+    return this.#losses.getOrInsertComputed(keyOf(candidate), async () => {
       const { cluster, podCount } = this.#input;
       const { survive } = cluster;
       if (survive.length === 0) return [];
@@ -109,23 +109,26 @@ export class LossSimulator implements LossTrials<LossFindings> {
   }
 
   findings(lossCase: LossCase): Promise<LossFindings> {
-    return cached(this.#findings, `${keyOf(lossCase)} ${lossCase.loss?.failure.name}`, async () => {
-      const { loss, seed, isToday } = lossCase;
-      const { execution, folder, journal } = this.#input;
-      const { compiled, objectives, opened } = await this.#compile(lossCase, loss !== undefined);
-      const model = loss ? { ...compiled.model, failures: [loss.failure] } : compiled.model;
-      if (seed === 0 && isToday !== true) this.#simulations++;
-      const label = `${loss ? `loss of ${loss.name}` : "no loss"}${isToday ? " today" : ""}`;
-      const until = loss?.failure.targetByRound ? undefined : opened.options.until;
-      const underLoss = {
-        ...compiled,
-        model,
-        ...(loss?.among && { failureVariants: loss.among }),
-        replications: loss?.rounds ?? compiled.replications,
-      };
-      const batch = { execution, folder: folder.path, journal, label, until };
-      return findingsOf(await assessCounts({ compiled: underLoss, objectives }, batch));
-    });
+    return this.#findings.getOrInsertComputed(
+      `${keyOf(lossCase)} ${lossCase.loss?.failure.name}`,
+      async () => {
+        const { loss, seed, isToday } = lossCase;
+        const { execution, folder, journal } = this.#input;
+        const { compiled, objectives, opened } = await this.#compile(lossCase, loss !== undefined);
+        const model = loss ? { ...compiled.model, failures: [loss.failure] } : compiled.model;
+        if (seed === 0 && isToday !== true) this.#simulations++;
+        const label = `${loss ? `loss of ${loss.name}` : "no loss"}${isToday ? " today" : ""}`;
+        const until = loss?.failure.targetByRound ? undefined : opened.options.until;
+        const underLoss = {
+          ...compiled,
+          model,
+          ...(loss?.among && { failureVariants: loss.among }),
+          replications: loss?.rounds ?? compiled.replications,
+        };
+        const batch = { execution, folder: folder.path, journal, label, until };
+        return findingsOf(await assessCounts({ compiled: underLoss, objectives }, batch));
+      },
+    );
   }
 
   /** Writes the case to the results folder, and returns the command that repeats one of its runs. */
@@ -204,13 +207,18 @@ export class LossSimulator implements LossTrials<LossFindings> {
 
   async #compileAnew({ counts, seed, isToday }: TriedNodes, hasLosses: boolean): Promise<Compiled> {
     const { opened: given, model, cluster, policy } = this.#input;
-    const promised = await cached(this.#scenarios, JSON.stringify([counts, hasLosses, isToday]), () =>
-      promisedScenario(
-        { ...this.#input, ...(isToday && { resize: sizingOf(model.objects, policy.profiles, {}).applyTo }) },
-        counts,
-        trialRequirements(given.parsed.scenario.spec, cluster, hasLosses),
-        !hasLosses && cluster.survive.length > 0,
-      ),
+    const promised = await this.#scenarios.getOrInsertComputed(
+      JSON.stringify([counts, hasLosses, isToday]),
+      () =>
+        promisedScenario(
+          {
+            ...this.#input,
+            ...(isToday && { resize: sizingOf(model.objects, policy.profiles, {}).applyTo }),
+          },
+          counts,
+          trialRequirements(given.parsed.scenario.spec, cluster, hasLosses),
+          !hasLosses && cluster.survive.length > 0,
+        ),
     );
     // With `--each-failure`, the runs without a loss have those failures.
     const options = {
@@ -234,10 +242,4 @@ function rethrowFor({ counts }: TriedNodes, error: unknown): never {
 
 function keyOf({ counts, seed, isToday = false }: TriedNodes): string {
   return JSON.stringify([counts, seed, isToday]);
-}
-
-function cached<Value>(cache: Map<string, Value>, key: string, compute: () => Value): Value {
-  const value = cache.get(key) ?? compute();
-  cache.set(key, value);
-  return value;
 }

@@ -245,11 +245,8 @@ function knownShape(original: TrialJob, objects: readonly KubernetesObject[], sh
   const shape = {
     key: job === original ? originalKey : keyOf(job),
     job: () => job,
-    restored: (results: TrialResults): TrialResults => {
-      const copy = copies.get(results) ?? restored(results);
-      copies.set(results, copy);
-      return copy;
-    },
+    restored: (results: TrialResults): TrialResults =>
+      copies.getOrInsertComputed(results, () => restored(results)),
   };
   shapes.set(originalKey, shape);
   return shape;

@@ -216,14 +216,13 @@ function failureFactsOf(model: Model): FailureFacts[] {
     const key = JSON.stringify(
       failure.targets.map((one) => (one.kind === "node" ? kindOfNode(one.node) : one)),
     );
-    const times = known.get(key) ?? {
+    const times = known.getOrInsertComputed(key, () => ({
       settlingUs: settlingUs(model, failure),
       getsHelp: getsHelp(model, failure),
       ...(unaided && {
         unaided: { settlingUs: settlingUs(unaided, failure), getsHelp: getsHelp(unaided, failure) },
       }),
-    };
-    known.set(key, times);
+    }));
     const classified = classifyInScenario(failure, model);
     const places = enclosingPlaces(failure, model);
     return {

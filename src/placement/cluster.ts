@@ -268,8 +268,7 @@ export class PlacementCluster {
 
   addNode(object: Node): void {
     const { name, labels } = object.metadata;
-    const id = this.#nodeIds.get(name) ?? this.#nodeIds.size;
-    this.#nodeIds.set(name, id);
+    const id = this.#nodeIds.getOrInsert(name, this.#nodeIds.size);
     this.#insertNode(object, compileNode({ ...object, name, labels }, id, this.cache.resources));
   }
 

@@ -71,8 +71,7 @@ export class Counting {
   }
 
   fits(pod: PlacedPod, { nodes, drained = [], drainCount = 0 }: CountedLoss): boolean {
-    const blockades = this.#blockades.get(pod.info.shape) ?? this.#blockadesOf(pod);
-    this.#blockades.set(pod.info.shape, blockades);
+    const blockades = this.#blockades.getOrInsertComputed(pod.info.shape, () => this.#blockadesOf(pod));
     const gone = new Set([...nodes, ...drained]);
     return blockades.some(({ byNode, largest, total, others }) => {
       const lost = sumOf([...gone], (node) => byNode.get(node) ?? 0);

@@ -164,9 +164,7 @@ const CREATED = new WeakMap<Pod, Pod>();
 const TERMINATING = new WeakMap<Pod, Pod>();
 
 export function asCreated(pod: Pod): Pod {
-  const created = CREATED.get(pod) ?? newPodLike(pod);
-  CREATED.set(pod, created);
-  return created;
+  return CREATED.getOrInsertComputed(pod, () => newPodLike(pod));
 }
 
 function terminating(pod: Pod, name: string, node: string): Pod {

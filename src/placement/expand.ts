@@ -70,9 +70,7 @@ export class Existing {
 function addTo<T extends KubernetesObject>(byOwner: Map<string, T[]>, object: T): void {
   const key = controllerKeyOf(object.metadata);
   if (key === undefined) return;
-  const owned = byOwner.get(key);
-  if (owned === undefined) byOwner.set(key, [object]);
-  else owned.push(object);
+  byOwner.getOrInsert(key, []).push(object);
 }
 
 const NO_PODS: Expansion = { pods: [], replicaSets: [], surplus: 0 };

@@ -37,12 +37,7 @@ export class ShapesByContent {
 
   /** Returns the pod's shape. For a bound pod, the shape only matters for its effect on other pods. */
   of(pod: Pod): PodShape {
-    let shape = this.#byObject.get(pod);
-    if (shape === undefined) {
-      shape = this.#ofTemplate(pod) ?? this.#ofAlike(pod);
-      this.#byObject.set(pod, shape);
-    }
-    return shape;
+    return this.#byObject.getOrInsertComputed(pod, () => this.#ofTemplate(pod) ?? this.#ofAlike(pod));
   }
 
   /**
@@ -58,35 +53,19 @@ export class ShapesByContent {
       status.held !== undefined
     )
       return undefined;
-    let shapes = this.#bySpec.get(spec);
-    if (shapes === undefined) {
-      shapes = new Map();
-      this.#bySpec.set(spec, shapes);
-    }
+    const shapes = this.#bySpec.getOrInsertComputed(spec, () => new Map());
     const key = JSON.stringify([metadata.namespace, metadata.labels, controllerKeyOf(metadata)]);
-    let shape = shapes.get(key);
-    if (shape === undefined) {
-      shape = this.#ofAlike(pod);
-      shapes.set(key, shape);
-    }
-    return shape;
+    return shapes.getOrInsertComputed(key, () => this.#ofAlike(pod));
   }
 
   #ofAlike(pod: Pod): PodShape {
     const key = this.#keyOf(pod);
-    const shape = this.#byKey.get(key) ?? this.#compile(pod);
-    this.#byKey.set(key, shape);
-    return shape;
+    return this.#byKey.getOrInsertComputed(key, () => this.#compile(pod));
   }
 
   /** Like {@link of}, but skips the search for an identical shape. Use it for one-off pods. */
   ofSingle(pod: Pod): PodShape {
-    let shape = this.#byObject.get(pod);
-    if (shape === undefined) {
-      shape = this.#compile(pod);
-      this.#byObject.set(pod, shape);
-    }
-    return shape;
+    return this.#byObject.getOrInsertComputed(pod, () => this.#compile(pod));
   }
 
   #compile(pod: Pod): PodShape {
@@ -212,8 +191,7 @@ class SpreadSelectors {
 
   #addService({ metadata, selector }: Extract<KubernetesObject, { kind: "Service" }>): void {
     if (selector === undefined || Object.keys(selector).length === 0) return;
-    const services = this.#services.get(metadata.namespace) ?? [];
+    const services = this.#services.getOrInsert(metadata.namespace, []);
     services.push({ key: JSON.stringify(selector), matches: compileMatchLabels(selector) });
-    this.#services.set(metadata.namespace, services);
   }
 }

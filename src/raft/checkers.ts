@@ -157,24 +157,19 @@ export class RaftInvariants {
   }
 
   #observedStateOf(id: MemberId): ObservedState {
-    let observed = this.#observed.get(id);
-    if (observed === undefined) {
-      observed = {
-        term: 0,
-        votedFor: NONE,
-        durableTerm: 0,
-        durableVotedFor: NONE,
-        wasLeader: false,
-        hasRestarted: false,
-        entries: [],
-        compactedIndex: 0,
-        stableIndex: 0,
-        commitIndex: 0,
-        quorums: [],
-      };
-      this.#observed.set(id, observed);
-    }
-    return observed;
+    return this.#observed.getOrInsertComputed(id, () => ({
+      term: 0,
+      votedFor: NONE,
+      durableTerm: 0,
+      durableVotedFor: NONE,
+      wasLeader: false,
+      hasRestarted: false,
+      entries: [],
+      compactedIndex: 0,
+      stableIndex: 0,
+      commitIndex: 0,
+      quorums: [],
+    }));
   }
 
   #checkTermAndVote(node: RaftView, observed: ObservedState): void {

@@ -50,9 +50,7 @@ export function meanBreakdowns(
       if (before === undefined || lengthOf(recovery) > lengthOf(before)) worst.set(row.workload, recovery);
     }
     for (const [workload, recovery] of worst) {
-      const list = byWorkload.get(workload);
-      if (list === undefined) byWorkload.set(workload, [recovery]);
-      else list.push(recovery);
+      byWorkload.getOrInsert(workload, []).push(recovery);
     }
   }
   return [...byWorkload]

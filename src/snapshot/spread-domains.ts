@@ -39,8 +39,7 @@ export function domainsOf(
     )
       continue;
     if (constraint.nodeAffinityPolicy === "Honor" && shape.nodeAffinity?.(node) === false) continue;
-    const domain = domains.get(value) ?? { pods: 0, open: false, closed: [] };
-    domains.set(value, domain);
+    const domain = domains.getOrInsertComputed(value, () => ({ pods: 0, open: false, closed: [] }));
     domain.pods += cache.podsOn(id).filter((pod) => isCounted(constraint, info, pod)).length;
     if (why === undefined) domain.open = true;
     else domain.closed.push(why);

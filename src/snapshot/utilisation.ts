@@ -28,13 +28,11 @@ export function utilisationOf({ cache, nodes }: PlacementCluster): ZoneUtilisati
   for (const node of nodes) {
     if (isNodeDown(node)) continue;
     const { zone } = placeOf(node);
-    const sums = zones.get(zone) ?? { nodes: 0, byResource: new Map() };
-    zones.set(zone, sums);
+    const sums = zones.getOrInsertComputed(zone, () => ({ nodes: 0, byResource: new Map() }));
     sums.nodes++;
     const id = cache.nodeByName(node.metadata.name);
     const add = (name: string, requested: number, allocatable: number): void => {
-      const totals = sums.byResource.get(name) ?? { requested: 0, allocatable: 0 };
-      sums.byResource.set(name, totals);
+      const totals = sums.byResource.getOrInsertComputed(name, () => ({ requested: 0, allocatable: 0 }));
       totals.requested += requested;
       totals.allocatable += allocatable;
     };

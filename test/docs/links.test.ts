@@ -62,7 +62,7 @@ function missingPaths(text: string): string[] {
  */
 function hasMatch(folder: string, [segment, ...rest]: readonly string[]): boolean {
   if (segment === undefined) return true;
-  const pattern = new RegExp(`^${segment.replace(/[^\w*]/g, "\\$&").replaceAll("*", ".*")}$`);
+  const pattern = new RegExp(`^${segment.split("*").map(RegExp.escape).join(".*")}$`);
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => pattern.test(entry.name) && (rest.length === 0 || entry.isDirectory()))
     .some((entry) => hasMatch(join(folder, entry.name), rest));

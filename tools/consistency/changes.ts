@@ -91,9 +91,7 @@ export class StoreHistory {
   }
 
   #addVersion(key: string, revision: number, kv: KeyValue | undefined): void {
-    const versions = this.#versions.get(key);
-    if (versions === undefined) this.#versions.set(key, [{ revision, kv }]);
-    else versions.push({ revision, kv });
+    this.#versions.getOrInsert(key, []).push({ revision, kv });
   }
 
   #versionAt(key: string, revision: number): KeyValue | undefined {

@@ -122,9 +122,7 @@ function partition(whole: Part): readonly Part[] {
   for (const operation of whole.operations) {
     const key = onlyKeyOf(operation.request);
     if (key === undefined) return [whole];
-    const part = parts.get(key);
-    if (part === undefined) parts.set(key, [operation]);
-    else part.push(operation);
+    parts.getOrInsert(key, []).push(operation);
   }
   return [...parts]
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -78,9 +78,7 @@ function checkOne(read: SerializableRead, store: StoreHistory): Violation | unde
 function checkProcesses(reads: readonly SerializableRead[]): Violation[] {
   const byProcess = new Map<string, SerializableRead[]>();
   for (const read of reads) {
-    const own = byProcess.get(read.process);
-    if (own === undefined) byProcess.set(read.process, [read]);
-    else own.push(read);
+    byProcess.getOrInsert(read.process, []).push(read);
   }
   return [...byProcess.values()].flatMap(checkProcess);
 }

@@ -289,8 +289,7 @@ function spansOf(operations: readonly Operation[], requests: readonly KvRequest[
   return operations.map(({ callUs, returnUs, answer }, number) => {
     if (answer !== undefined) return { callUs, returnUs, effectClass: -1 };
     const text = JSON.stringify(requests[number]);
-    const effectClass = classes.get(text) ?? classes.size;
-    classes.set(text, effectClass);
+    const effectClass = classes.getOrInsert(text, classes.size);
     return { callUs, effectClass };
   });
 }

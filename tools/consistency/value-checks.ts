@@ -61,11 +61,7 @@ export function findValueContradiction(
 }
 
 function gather(operation: Operation, keys: Map<string, KeyFacts>): void {
-  const factsOf = (key: string): KeyFacts => {
-    const facts = keys.get(key) ?? new KeyFacts();
-    keys.set(key, facts);
-    return facts;
-  };
+  const factsOf = (key: string): KeyFacts => keys.getOrInsertComputed(key, () => new KeyFacts());
   const untilUs = operation.returnUs ?? Number.POSITIVE_INFINITY;
   for (const part of singleKeyWrites(operation)) {
     const facts = factsOf(part.key);

@@ -70,8 +70,7 @@ export class ValueSupply {
   }
 
   #slot(key: string, value: string): number {
-    const values = this.#slots.get(key) ?? new Map<string, number>();
-    this.#slots.set(key, values);
+    const values = this.#slots.getOrInsertComputed(key, () => new Map<string, number>());
     let slot = values.get(value);
     if (slot === undefined) {
       slot = this.#readsLeft.length;

@@ -353,10 +353,9 @@ function layoutsEvaluator(
     const evaluated = setup.layouts.map((layout, index) => {
       const challenge = assessed.get(layout.header.name);
       const key = challenge ?? layout;
-      const result =
-        known.get(key) ?? evaluateLayout(layout, runsOfLayout(setup, index, outcomes), challenge);
-      known.set(key, result);
-      return result;
+      return known.getOrInsertComputed(key, () =>
+        evaluateLayout(layout, runsOfLayout(setup, index, outcomes), challenge),
+      );
     });
     const all: LayoutsView = {
       replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),

@@ -68,9 +68,7 @@ export class StateSimulator implements MarginStates {
   }
 
   #statesAt(load: WorseInput | undefined): Promise<StateFiles[]> {
-    const states = this.#statesByLoad.get(keyOf(load)) ?? this.#findStates(load);
-    this.#statesByLoad.set(keyOf(load), states);
-    return states;
+    return this.#statesByLoad.getOrInsertComputed(keyOf(load), () => this.#findStates(load));
   }
 
   async #findStates(load: WorseInput | undefined): Promise<StateFiles[]> {

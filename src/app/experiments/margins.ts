@@ -110,8 +110,7 @@ function worseInputSimulator(
       known.set(`${key}/${sample.replication}`, sample);
   };
   const simulateTrial = async (worse: WorseInput, trial: ChosenRun): Promise<void> => {
-    const placed = placements.get(trial) ?? onPlacement(opened, compiled, trial);
-    placements.set(trial, placed);
+    const placed = placements.getOrInsertComputed(trial, () => onPlacement(opened, compiled, trial));
     const scenario = scenarioWithWorseInput(placed.files, placed.compiled, worse);
     // A witness keeps all failures if no single one can stand for that of its run.
     const turn = Math.max(0, separateFailuresOf(scenario.model).indexOf(trial.failure));

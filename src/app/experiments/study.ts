@@ -361,8 +361,7 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
   const primaryValues = new WeakMap<EndedRun<StudyRun>, Observation | null>();
   const primaryValue = (run: EndedRun<StudyRun> | undefined): Observation | null | undefined => {
     if (run?.status !== "done") return run === undefined ? undefined : null;
-    if (!primaryValues.has(run)) primaryValues.set(run, primaryOf(plan, run.read().metrics));
-    return primaryValues.get(run);
+    return primaryValues.getOrInsertComputed(run, () => primaryOf(plan, run.read().metrics));
   };
   return {
     variantCount: study.variants.length,

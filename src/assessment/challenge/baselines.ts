@@ -115,9 +115,7 @@ export class OwnRunBaselines {
 
   /** The promise is kept, so that searches which ask at the same time share the simulations. */
   #ownRunsOf(turn: FailureModel): Promise<EvaluatedOwnRuns> {
-    const ownRuns = this.#evaluated.get(turn) ?? this.#evaluate(turn);
-    this.#evaluated.set(turn, ownRuns);
-    return ownRuns;
+    return this.#evaluated.getOrInsertComputed(turn, () => this.#evaluate(turn));
   }
 
   async #evaluate(turn: FailureModel): Promise<EvaluatedOwnRuns> {

@@ -66,7 +66,7 @@ export function podGroups(
 function backendsByService(workloads: readonly MovableWorkload[]): BackendsByService {
   const backends = new Map<string, string[]>();
   for (const { name, services } of workloads)
-    for (const service of services) backends.set(service, [...(backends.get(service) ?? []), name]);
+    for (const service of services) backends.getOrInsert(service, []).push(name);
   return backends;
 }
 

@@ -214,9 +214,10 @@ export class ScenarioReading {
     const timing = this.#hasFixedTime(failure) ? "fixed" : "random";
     const options = timing === "fixed" ? this.options : { ...this.options, roundsMax: RANDOM_ROUNDS_MAX };
     // The time only selects the pods that a trial reports. Nothing here reads them, so 0 serves for every failure.
-    const trials = this.#trialsByTiming.get(timing) ?? new FailureTrials(this.version, 0, options);
-    this.#trialsByTiming.set(timing, trials);
-    return trials;
+    return this.#trialsByTiming.getOrInsertComputed(
+      timing,
+      () => new FailureTrials(this.version, 0, options),
+    );
   }
 }
 

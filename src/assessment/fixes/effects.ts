@@ -80,8 +80,7 @@ function comparisonsOf(
 
     const failure = value.failure ?? "";
     const { model } = valuesBefore.has(key) ? before : after;
-    const likeness = likenessByFailure.get(failure) ?? likenessOf(failure, model);
-    likenessByFailure.set(failure, likeness);
+    const likeness = likenessByFailure.getOrInsertComputed(failure, () => likenessOf(failure, model));
     const objectives = objective
       ? [objective]
       : objectivesUnder(likeness.classified, verdictsByValue.get(`${measure} ${of}`));

@@ -84,10 +84,9 @@ export class OrdinaryOperation {
   async #reachedBy(operation: ClusterOperation): Promise<number> {
     if (isFinished(operation)) return operation.reached;
     const key = operationKey(operation);
-    const reached =
-      this.#reached.get(key) ?? this.#simulate(operation).then((simulated) => simulated.reached);
-    this.#reached.set(key, reached);
-    return reached;
+    return this.#reached.getOrInsertComputed(key, () =>
+      this.#simulate(operation).then((simulated) => simulated.reached),
+    );
   }
 
   /** A drain takes one run for each node on which the rehearsal left pods. The first that does not finish is returned. */

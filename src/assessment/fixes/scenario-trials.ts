@@ -261,8 +261,7 @@ export class ScenarioTrials {
   #optionsFor({ key }: ChangeSet): AssessOptions {
     const { progressOf } = this.#options;
     if (progressOf === undefined) return this.#options;
-    const number = this.#attemptNumbers.get(key) ?? this.#attemptNumbers.size + 1;
-    this.#attemptNumbers.set(key, number);
+    const number = this.#attemptNumbers.getOrInsert(key, this.#attemptNumbers.size + 1);
     return {
       ...this.#options,
       progressOf: (step) => progressOf(`fixes, attempt ${number}${step && ` on ${step}`}`),

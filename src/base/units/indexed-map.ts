@@ -44,8 +44,7 @@ export class IndexedMap<T> {
     const entry = { rank: before?.rank ?? this.#nextRank++, value, indexKeys };
     this.#entries.set(name, entry);
     for (const indexKey of indexKeys) {
-      const list = this.#lists.get(indexKey) ?? { entries: [], values: [] };
-      this.#lists.set(indexKey, list);
+      const list = this.#lists.getOrInsertComputed(indexKey, () => ({ entries: [], values: [] }));
       const at = list.entries.findLastIndex(({ rank }) => rank < entry.rank) + 1;
       list.entries.splice(at, 0, entry);
       list.values.splice(at, 0, value);

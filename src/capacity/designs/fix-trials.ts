@@ -41,8 +41,7 @@ export function designTrials(
   const watched = [...first];
   const known = new Map<string, Known>();
   const evaluate: EvaluateFix<DesignEvidence> = async ({ key, moves }, { kind, failures }) => {
-    const ofCandidate: Known = known.get(key) ?? { repeats: new Map() };
-    known.set(key, ofCandidate);
+    const ofCandidate: Known = known.getOrInsertComputed(key, () => ({ repeats: new Map() }));
     const design = { ...base.design, fixes: moves };
     const repeated = async (trials: readonly DesignTrial[]) => {
       const lacking = trials.filter((trial) => !ofCandidate.repeats.has(trial));

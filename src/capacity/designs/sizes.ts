@@ -219,8 +219,7 @@ export class Sizer {
   }
 
   #shared(key: string, create: () => Promise<SizingProblem>): Promise<SizingProblem> {
-    const problem = this.#problems.get(key) ?? create();
-    this.#problems.set(key, problem);
+    const problem = this.#problems.getOrInsertComputed(key, create);
     // The error of one design's scenario need not be that of another with the same pods.
     problem.catch(() => this.#problems.delete(key));
     return problem;

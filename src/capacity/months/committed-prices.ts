@@ -23,8 +23,7 @@ export function committedPrices(
       throw new BadInput([
         `${opened.file}: procurement.commitment.column: expected spec.topology.prices or --prices too`,
       ]);
-    const list = lists.get(column) ?? readPriceFile(path, opened.options, warn, column);
-    lists.set(column, list);
+    const list = lists.getOrInsertComputed(column, () => readPriceFile(path, opened.options, warn, column));
     if (commonCurrency(currency, list.currency) === undefined)
       throw new BadInput([`${path}: ${column}: expected prices in ${currency}, got ${list.currency}`]);
     const price = priceOf(

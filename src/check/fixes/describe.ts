@@ -104,7 +104,7 @@ export function describeFailure(finding: Finding, failure: Failure, original: Ma
 export function summaryOf(changes: readonly Change[], { workloads }: Finding): string {
   const names = new Map<string, string[]>();
   for (const { summary, workload } of withoutSuperseded(changes))
-    names.set(summary, [...(names.get(summary) ?? []), workload]);
+    names.getOrInsert(summary, []).push(workload);
   const parts = [...names].map(([summary, changed]) =>
     changed.every((one) => one === workloads[0])
       ? summary

@@ -47,7 +47,7 @@ export function nodeFailureRuns(
       target.backends.some((one) => setup.members.has(one)) ? node : holding,
     ).values()) {
       const [node = ""] = same.find(([name]) => chosen.has(name)) ?? same[0] ?? [];
-      chosen.set(node, [...(chosen.get(node) ?? []), target]);
+      chosen.getOrInsert(node, []).push(target);
     }
   }
   const trials = [...chosen].map(([node, observed]) => planned(node, observed));

@@ -168,8 +168,7 @@ export class WatchClients {
   ): Micros {
     const component = this.#components[index];
     assert(component !== undefined, "a watch has a component");
-    const backoff = component.backoffs.get(centre) ?? new RelistBackoff();
-    component.backoffs.set(centre, backoff);
+    const backoff = component.backoffs.getOrInsertComputed(centre, () => new RelistBackoff());
     const sample = (nth: number): number => this.#stream.uniform(gapId, nth);
     return relistedUs(sinceUs, this.#sim.now, serverRestarted && !clientRestarted, backoff, sample);
   }

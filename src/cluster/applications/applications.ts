@@ -416,7 +416,7 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     for (const { cluster, members, operators } of instancesOf(model)) {
       const { memberships, managed, byService, direct } = this.#of({ cluster });
       for (const { workload, role } of members) memberships.set(workload, { entry, role });
-      for (const operator of operators) managed.set(operator, [...(managed.get(operator) ?? []), entry]);
+      for (const operator of operators) managed.getOrInsert(operator, []).push(entry);
       for (const [id, { endpoints }] of services) {
         if (endpoints !== "all") byService.set(id, entry);
         if (endpoints === "direct") direct.set(id, []);

@@ -80,15 +80,13 @@ export class Commit {
    */
   outcome(timeoutUs = this.#losslessUs + SILENCE_US, silenceUs = SILENCE_US): OutcomeTimes {
     const key = `${timeoutUs}/${silenceUs}`;
-    const outcome =
-      this.#outcomes.get(key) ??
+    return this.#outcomes.getOrInsertComputed(key, () =>
       oneOf([
         [this.#confirmedFraction, withTimeout(this.confirmed, Math.max(timeoutUs, this.#losslessUs))],
         [this.#fractionOf("stalled"), failureAfter(silenceUs)],
         [this.#fractionOf("refused"), REFUSED],
-      ]);
-    this.#outcomes.set(key, outcome);
-    return outcome;
+      ]),
+    );
   }
 
   #fractionOf(kind: "stalled" | "refused"): number {

@@ -65,8 +65,12 @@ export class Silences {
   /** Whether the check that `key` names is in a silence that began at least `forUs` ago. */
   hasLasted(forUs: Micros, key: string, check: Check, stages: Stages): boolean {
     const { now } = this.#core.sim;
-    const silence = this.#known.get(key) ?? { fails: 0, stays: 0, fromUs: Infinity, untilUs: Infinity };
-    this.#known.set(key, silence);
+    const silence = this.#known.getOrInsertComputed(key, () => ({
+      fails: 0,
+      stays: 0,
+      fromUs: Infinity,
+      untilUs: Infinity,
+    }));
     if (this.#reassess(silence, check, stages) || now >= silence.untilUs) this.#sample(silence, key, check);
     const hasLasted = now >= silence.fromUs + forUs;
     this.#changesUs.set(key, Math.min(silence.untilUs, hasLasted ? Infinity : silence.fromUs + forUs));

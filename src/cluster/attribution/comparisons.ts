@@ -129,14 +129,13 @@ export class Comparisons {
     within: Stretch,
     isChance?: (worse: Stretch) => boolean,
   ): AddedOutage[] {
-    const added =
-      this.#added.get(record) ??
+    const added = this.#added.getOrInsertComputed(record, () =>
       addedOutages(
         { own: this.own, paired: this.viewOf(record), removed, rules: this.#rules },
         { fromUs: startOf(removed), untilUs: comparedUntilUs(this.outages, this.#rules) },
         isChance,
-      );
-    this.#added.set(record, added);
+      ),
+    );
     return added.filter((one) => overlap(one, within));
   }
 }

@@ -64,9 +64,7 @@ export function counterfactualsOf(
   return {
     without: (removed, seed = 0) => {
       const names = removed === suspects ? "all" : removed.map((one) => suspects.indexOf(one));
-      const record = records.get(`${seed} ${names}`) ?? simulate(removed, seed);
-      records.set(`${seed} ${names}`, record);
-      return record;
+      return records.getOrInsertComputed(`${seed} ${names}`, () => simulate(removed, seed));
     },
   };
 }

@@ -56,9 +56,10 @@ export class RunBlame {
       const history = own.length === 1 && own[0] ? own[0] : mergeHistories(own);
       return { history, causes: causes.filter(({ of }) => services.includes(of)) };
     };
-    const blame = this.#blames.get(services.join()) ?? new ServiceBlame(this.#record, viewOf, this.context);
-    this.#blames.set(services.join(), blame);
-    return blame;
+    return this.#blames.getOrInsertComputed(
+      services.join(),
+      () => new ServiceBlame(this.#record, viewOf, this.context),
+    );
   }
 
   /** The steps that have acted, in order of time. */

@@ -72,11 +72,9 @@ export class ServiceBlame {
   constructor(record: UserRecord, viewOf: (record: UserRecord) => UserView, context: BlameContext) {
     this.#compared = new Comparisons(record, viewOf, context.suspects, context.rules);
     const byTrial = new Map<StepTrial, Comparisons>();
-    this.#comparedWith = shortLived((trial) => {
-      const compared = byTrial.get(trial) ?? new Comparisons(record, viewOf, trial.steps, context.rules);
-      byTrial.set(trial, compared);
-      return compared;
-    });
+    this.#comparedWith = shortLived((trial) =>
+      byTrial.getOrInsertComputed(trial, () => new Comparisons(record, viewOf, trial.steps, context.rules)),
+    );
     this.#context = context;
     this.own = this.#compared.own;
     this.outages = this.#compared.outages.map((outage) => this.#blame(outage));

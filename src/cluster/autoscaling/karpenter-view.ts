@@ -232,12 +232,11 @@ export class KarpenterView {
   }
 
   #claimOf(node: number): Claim {
-    let claim = this.#claims.get(node);
-    if (claim === undefined) {
-      claim = { createdUs: 0 - (this.#model.agesUs.get(node) ?? 0), lastPodEventUs: 0, nominatedUntilUs: 0 };
-      this.#claims.set(node, claim);
-    }
-    return claim;
+    return this.#claims.getOrInsertComputed(node, () => ({
+      createdUs: 0 - (this.#model.agesUs.get(node) ?? 0),
+      lastPodEventUs: 0,
+      nominatedUntilUs: 0,
+    }));
   }
 }
 

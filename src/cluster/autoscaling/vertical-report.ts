@@ -37,8 +37,7 @@ export class VerticalReport {
       const memory = this.#metrics.usageOf(pod, "memory");
       if (memory === undefined) continue;
       const of = this.#core.model.load?.memory.get(pod.workload)?.of ?? pod.workload;
-      const history = this.#histories.get(of) ?? new UsageHistory();
-      this.#histories.set(of, history);
+      const history = this.#histories.getOrInsertComputed(of, () => new UsageHistory());
       history.add(
         pod.id,
         sim.now,

@@ -54,19 +54,15 @@ export class ObjectCopies {
 
   /** The order of the ids does not change. */
   podIds(own: readonly number[]): readonly number[] {
-    let ids = this.#podLists.get(own);
-    if (ids === undefined) {
-      ids = own.map((id) => this.pod(id).id);
-      this.#podLists.set(own, ids);
-    }
-    return ids;
+    return this.#podLists.getOrInsertComputed(own, () => own.map((id) => this.pod(id).id));
   }
 
   details(own: EndpointDetails | undefined): EndpointDetails | undefined {
     if (own === undefined) return undefined;
-    const details = this.#details.get(own) ?? { ...own, terminating: this.podIds(own.terminating) };
-    this.#details.set(own, details);
-    return details;
+    return this.#details.getOrInsertComputed(own, () => ({
+      ...own,
+      terminating: this.podIds(own.terminating),
+    }));
   }
 
   service(own: number): number {

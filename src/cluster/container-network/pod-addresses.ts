@@ -114,12 +114,7 @@ export class PodAddresses {
   }
 
   #rangeOf(node: number): Range {
-    let range = this.#ranges.get(node);
-    if (range === undefined) {
-      range = { taken: new Map(), last: -1 };
-      this.#ranges.set(node, range);
-    }
-    return range;
+    return this.#ranges.getOrInsertComputed(node, () => ({ taken: new Map(), last: -1 }));
   }
 
   /**

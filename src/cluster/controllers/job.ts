@@ -256,18 +256,18 @@ export class JobController implements Controller {
   }
 
   #podsOf(job: JobRecord): JobPods {
-    const pods = this.#pods.get(job.id) ?? new JobPods(job);
-    this.#pods.set(job.id, pods);
-    return pods;
+    return this.#pods.getOrInsertComputed(job.id, () => new JobPods(job));
   }
 
   #stateOf(id: number): JobState {
-    let state = this.#states.get(id);
-    if (state === undefined) {
-      state = { counted: new Set(), failures: 0, lastFailureUs: 0, waiting: false, outcome: "", status: "" };
-      this.#states.set(id, state);
-    }
-    return state;
+    return this.#states.getOrInsertComputed(id, () => ({
+      counted: new Set(),
+      failures: 0,
+      lastFailureUs: 0,
+      waiting: false,
+      outcome: "",
+      status: "",
+    }));
   }
 }
 

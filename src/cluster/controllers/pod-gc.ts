@@ -124,8 +124,7 @@ export class PodGc implements Controller {
   #isOverdue({ id, pods }: NodeRecord): boolean {
     if (pods.size === 0) return false;
     const { now } = this.#core.sim;
-    const sinceUs = this.#missingSinceUs.get(id) ?? now;
-    this.#missingSinceUs.set(id, sinceUs);
+    const sinceUs = this.#missingSinceUs.getOrInsert(id, now);
     return now - sinceUs >= QUARANTINE_US;
   }
 

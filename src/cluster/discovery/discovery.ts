@@ -165,12 +165,9 @@ export class Discovery {
 
   /** Returns the calls made by the pods behind a Service. */
   callsOf(service: number): readonly Call[] {
-    let found = this.#callsOf.get(service);
-    if (found === undefined) {
-      found = this.calls.filter(({ from }) => this.#servicesOfWorkload.get(from)?.includes(service) === true);
-      this.#callsOf.set(service, found);
-    }
-    return found;
+    return this.#callsOf.getOrInsertComputed(service, () =>
+      this.calls.filter(({ from }) => this.#servicesOfWorkload.get(from)?.includes(service) === true),
+    );
   }
 
   /** Returns the calls made by the pods of a workload, in order. */
@@ -356,10 +353,9 @@ export class Discovery {
     // With internalTrafficPolicy Local, the outcome depends on the caller's node.
     if (this.#isNodeLocal(call.callee)) {
       const key = `${this.calls.indexOf(call)}/${pod.node}`;
-      const known =
-        this.#successRatesByNode.get(key) ?? everyTime(call, this.#rateFrom(call, centre, pod.node));
-      this.#successRatesByNode.set(key, known);
-      return known;
+      return this.#successRatesByNode.getOrInsertComputed(key, () =>
+        everyTime(call, this.#rateFrom(call, centre, pod.node)),
+      );
     }
     if (call.successRates.length === 0) {
       const once: number[] = [];

@@ -68,8 +68,7 @@ export class CloudLoadBalancer implements EntryPoint {
       assert(settings !== undefined, `entry point ${model.name} has settings for ${namespace}/${name}`);
       const isShared = settings.targets === "nodes" && !isForwardedPerNode(context, service);
       const key = isShared ? JSON.stringify(settings) : String(service);
-      const balancer = this.#balancers.get(key) ?? this.#create(service, settings);
-      this.#balancers.set(key, balancer);
+      const balancer = this.#balancers.getOrInsertComputed(key, () => this.#create(service, settings));
       this.#byService.set(service, balancer);
     }
   }
@@ -189,13 +188,12 @@ export class CloudLoadBalancer implements EntryPoint {
       for (const to of centres) {
         const [key, isCut] = [linkKey(from, to), this.#isCut(from, to)];
         if (!isCut && !linkViews.has(key)) continue;
-        const view =
-          linkViews.get(key) ??
+        const view = linkViews.getOrInsertComputed(key, () =>
           views.add((sinceUs) => {
             this.#updateDns(balancer);
             notify(sinceUs);
-          });
-        linkViews.set(key, view);
+          }),
+        );
         views.setActual(view, !isCut, () =>
           checkDelayUs(settings, isCut ? "silent" : "passes", false, randomFor(`${name}/link/${key}`)()),
         );

@@ -308,9 +308,7 @@ export class DnsEntryPoint implements EntryPoint {
         ? [{ centre: best, fraction: 1 }]
         : weightedAnswer(best, choices.weights, this.#states);
     const key = JSON.stringify(answer);
-    const known = this.#answers.get(key) ?? answer;
-    this.#answers.set(key, known);
-    return known;
+    return this.#answers.getOrInsert(key, answer);
   }
 
   /** Updates the record for each group of users from the current health check results. */

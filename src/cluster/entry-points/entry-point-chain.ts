@@ -205,12 +205,9 @@ export class EntryPointChain {
    */
   entriesOf(home: number, service = -1): readonly CentreFraction[] {
     const key = service * this.#core.model.topology.centres.length + home;
-    let entries = this.#entries.get(key);
-    if (entries === undefined) {
-      entries = this.#route(0, this.#failover?.centreOf(home) ?? home, service);
-      this.#entries.set(key, entries);
-    }
-    return entries;
+    return this.#entries.getOrInsertComputed(key, () =>
+      this.#route(0, this.#failover?.centreOf(home) ?? home, service),
+    );
   }
 
   /** Returns where the requests fail that {@link entriesOf} leaves out. */

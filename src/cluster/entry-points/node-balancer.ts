@@ -215,10 +215,10 @@ export class NodeBalancer implements EntryPoint {
     if (!this.#pathChecks.has(key) && !network.isSlowed(from, to)) return;
     const own = { ...check, timeoutUs: Math.min(check.everyUs, check.timeoutUs) };
     const notify = (sinceUs: Micros): void => this.#notify(sinceUs);
-    const checks =
-      this.#pathChecks.get(key) ??
-      new PathChecks(`${name}/${key}`, own, this.#context, notify, haproxyDetectionMs);
-    this.#pathChecks.set(key, checks);
+    const checks = this.#pathChecks.getOrInsertComputed(
+      key,
+      () => new PathChecks(`${name}/${key}`, own, this.#context, notify, haproxyDetectionMs),
+    );
     for (const { id, centre } of model.topology.nodes)
       if (centre === to && this.#backends.has(id)) checks.setPath(id, from, to);
       else checks.setFailureRate(id, 0);

@@ -247,11 +247,9 @@ export class Invariants {
   }
 
   #requestsOf(pod: PodRecord): Requests {
-    let requests = this.#requests.get(pod.template.spec);
-    if (requests === undefined) {
-      requests = podRequestsOf(pod.template.spec).effective;
-      this.#requests.set(pod.template.spec, requests);
-    }
-    return requests;
+    return this.#requests.getOrInsertComputed(
+      pod.template.spec,
+      () => podRequestsOf(pod.template.spec).effective,
+    );
   }
 }

@@ -122,8 +122,7 @@ export class Images {
 
   #waitFor(pod: PodRecord, { untilUs }: Pull, wait: ImageWait): Micros {
     const { sim, observer } = this.#core;
-    const sinceUs = this.#waitsSinceUs.get(pod) ?? sim.now;
-    this.#waitsSinceUs.set(pod, sinceUs);
+    const sinceUs = this.#waitsSinceUs.getOrInsert(pod, sim.now);
     if (untilUs - sinceUs >= LONG_WAIT_US) observer.waitsForImages(pod, wait);
     return untilUs - sim.now;
   }

@@ -75,8 +75,7 @@ export class NodeAdmission {
     this.#count(pod, -1);
     const { ports } = this.#demandOf(pod.template.spec);
     if (ports.length === 0) return;
-    const used = this.#ports.get(pod.node) ?? new UsedPorts();
-    this.#ports.set(pod.node, used);
+    const used = this.#ports.getOrInsertComputed(pod.node, () => new UsedPorts());
     used.add(ports);
   }
 

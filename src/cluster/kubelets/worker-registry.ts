@@ -99,11 +99,7 @@ export class WorkerRegistry {
    * because pod ordinals, which select the random number, start again in each revision of a Deployment.
    */
   #streamFor({ workload, revision }: PodRecord, stage: string): CounterBasedStream {
-    let byWorkload = this.#streams.get(stage);
-    if (byWorkload === undefined) {
-      byWorkload = new Map();
-      this.#streams.set(stage, byWorkload);
-    }
+    const byWorkload = this.#streams.getOrInsertComputed(stage, () => new Map());
     let cached = byWorkload.get(workload);
     if (cached?.revision !== revision) {
       const stream = this.#core.streams.counted(`kubelet/${stage}/${workload}/${revision}`);

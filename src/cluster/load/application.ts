@@ -20,11 +20,8 @@ export interface Application {
 const cache = new WeakMap<Model, WeakMap<PodTemplate, Application>>();
 
 export function applicationOf(model: Model, pod: Pick<PodRecord, "namespace" | "template">): Application {
-  const known = cache.get(model) ?? new WeakMap<PodTemplate, Application>();
-  cache.set(model, known);
-  const application = known.get(pod.template) ?? findApplication(model, pod);
-  known.set(pod.template, application);
-  return application;
+  const known = cache.getOrInsertComputed(model, () => new WeakMap<PodTemplate, Application>());
+  return known.getOrInsertComputed(pod.template, () => findApplication(model, pod));
 }
 
 function findApplication(

@@ -47,8 +47,7 @@ export class CallLoad {
         if ((this.#heights.get(load.pod.workload) ?? 0) !== height) continue;
         const calls = this.#outcomes.ofCalls(load.pod);
         serve(load, calls);
-        const total = totals.get(calls) ?? { served: 0, demand: 0 };
-        totals.set(calls, total);
+        const total = totals.getOrInsertComputed(calls, () => ({ served: 0, demand: 0 }));
         for (const { last } of load.parts) {
           total.served += last.served;
           total.demand += last.demand;

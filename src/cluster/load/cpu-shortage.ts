@@ -59,8 +59,7 @@ export class CpuShortages {
       [this.#factors, this.#knownUs] = [key, sim.now];
       this.#known.clear();
     }
-    if (!this.#known.has(workload)) this.#known.set(workload, this.#find(workload));
-    return this.#known.get(workload);
+    return this.#known.getOrInsertComputed(workload, () => this.#find(workload));
   }
 
   #find(workload: string): CpuShortage | undefined {

@@ -50,8 +50,7 @@ export function growthBehind(service: number, pods: PodLoads, outcomes: Response
     known.set(calls, NO_GROWTH);
     const routes = new Map<object, [number, Growth][]>();
     for (const { route, to, demand } of calls.sent) {
-      const parts = routes.get(route) ?? [];
-      routes.set(route, parts);
+      const parts = routes.getOrInsert(route, []);
       for (const { pod, fraction } of to.pods)
         parts.push([(demand * fraction) / (route.call.times ?? 1), ofPod(pod, to.service)]);
     }

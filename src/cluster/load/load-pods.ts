@@ -254,11 +254,6 @@ export class PodLoads {
   }
 
   #curveOf(servers: number): QueueCurve {
-    let curve = this.#curves.get(servers);
-    if (curve === undefined) {
-      curve = new QueueCurve(servers);
-      this.#curves.set(servers, curve);
-    }
-    return curve;
+    return this.#curves.getOrInsertComputed(servers, () => new QueueCurve(servers));
   }
 }

@@ -162,9 +162,7 @@ export class MemoryShortage {
         isCritical: isCriticalPod(pod.template),
         qos: qosClassOf(spec),
       };
-      const users = byNode.get(pod.node);
-      if (users === undefined) byNode.set(pod.node, [user]);
-      else users.push(user);
+      byNode.getOrInsert(pod.node, []).push(user);
     }
     return byNode;
   }

@@ -46,13 +46,12 @@ export class NodeDisk {
 
   setRunning(pod: PodRecord, writer: DiskWriter, isRunning: boolean): void {
     const { sim } = this.#core;
-    const own = this.#pods.get(pod) ?? {
+    const own = this.#pods.getOrInsertComputed(pod, () => ({
       ...writer,
       limits: this.#limitsFor(pod, writer),
       startedUs: undefined,
       earlierUs: 0,
-    };
-    this.#pods.set(pod, own);
+    }));
     own.earlierUs += sim.now - (own.startedUs ?? sim.now);
     own.startedUs = isRunning ? sim.now : undefined;
   }

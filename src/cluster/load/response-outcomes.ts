@@ -152,9 +152,7 @@ export class ResponseOutcomes {
     if (known !== undefined) return known;
     if (this.#open.size === 0) return this.#solve(caller);
     if (!this.#open.has(caller)) return this.#evaluate(caller);
-    const estimate = this.#estimates.get(caller) ?? NO_CALLS;
-    this.#estimates.set(caller, estimate);
-    return estimate;
+    return this.#estimates.getOrInsert(caller, NO_CALLS);
   }
 
   /** Returns the outcome of one attempt of one of the pod's calls. */

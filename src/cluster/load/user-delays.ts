@@ -50,7 +50,7 @@ export class UserDelays {
   /** Records requests that come to `entry` over these paths. */
   addEntry(paths: readonly Ends[], entry: number, requests: number): void {
     if (this.#areLinksNegligible) return;
-    this.#origins.set(entry, [...(this.#origins.get(entry) ?? []), { paths, requests }]);
+    this.#origins.getOrInsert(entry, []).push({ paths, requests });
   }
 
   /** Records the requests that go from an entry centre to the pods of each centre. */
@@ -59,9 +59,8 @@ export class UserDelays {
     for (const [centre, requests] of byCentre.entries()) {
       if (requests <= 0) continue;
       const link = this.#areLinksNegligible ? NO_HOP : this.#linkOf(entry, centre, isKeepAlive);
-      const paths = this.#paths.get(centre) ?? [];
+      const paths = this.#paths.getOrInsert(centre, []);
       paths.push({ entry, requests, link, proxyWait });
-      this.#paths.set(centre, paths);
     }
   }
 

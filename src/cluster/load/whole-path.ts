@@ -183,9 +183,7 @@ export class WholePath {
 
   #successesOf(response: OutcomeTimes): Successes | undefined {
     if (isEmpty(response.succeeds)) return undefined;
-    const successes = this.#successes.get(response) ?? new Successes(response);
-    this.#successes.set(response, successes);
-    return successes;
+    return this.#successes.getOrInsertComputed(response, () => new Successes(response));
   }
 }
 

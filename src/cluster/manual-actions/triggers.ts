@@ -115,8 +115,7 @@ export class Trigger {
     const ids = new Set(items.map(({ id }) => id));
     for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
     const due = items.filter((item) => {
-      const match = known.get(item.id) ?? { sinceUs: since(item), acted: false };
-      known.set(item.id, match);
+      const match = known.getOrInsertComputed(item.id, () => ({ sinceUs: since(item), acted: false }));
       if (match.acted || this.#core.sim.now - match.sinceUs < forUs) return false;
       match.acted = true;
       return true;

@@ -47,8 +47,7 @@ const SUBJECTS = new WeakMap<Model, ReadonlySet<string>>();
 /** Whether an object of the set, given as `kind/namespace/name`, is in the manifests of other clusters only. */
 export function isOnlyElsewhere(set: Model, centre: number, subject: string): boolean {
   const has = ({ model }: ClusterModel): boolean => {
-    const subjects = SUBJECTS.get(model) ?? new Set(model.objects.map(subjectOf));
-    SUBJECTS.set(model, subjects);
+    const subjects = SUBJECTS.getOrInsertComputed(model, () => new Set(model.objects.map(subjectOf)));
     return subjects.has(subject);
   };
   const own = clusterAround(set, centre);

@@ -41,12 +41,10 @@ const cpuRequests = new WeakMap<PodSpec, number>();
 const memoryRequests = new WeakMap<PodSpec, number>();
 
 export function cpuRequestOf(spec: PodSpec): number {
-  let cores = cpuRequests.get(spec);
-  if (cores === undefined) {
-    cores = roundedAmount(podRequestsOf(spec).effective, "cpu") / 1_000;
-    cpuRequests.set(spec, cores);
-  }
-  return cores;
+  return cpuRequests.getOrInsertComputed(
+    spec,
+    () => roundedAmount(podRequestsOf(spec).effective, "cpu") / 1_000,
+  );
 }
 
 /** As for a HorizontalPodAutoscaler, sidecars count, and init containers that end do not. */
@@ -59,12 +57,9 @@ export function runningRequestCores(spec: PodSpec): number {
 }
 
 export function memoryRequestOf(spec: PodSpec): number {
-  let bytes = memoryRequests.get(spec);
-  if (bytes === undefined) {
-    bytes = roundedAmount(podRequestsOf(spec).effective, "memory");
-    memoryRequests.set(spec, bytes);
-  }
-  return bytes;
+  return memoryRequests.getOrInsertComputed(spec, () =>
+    roundedAmount(podRequestsOf(spec).effective, "memory"),
+  );
 }
 
 /** `runningUs` is the time since the pod's containers last started. */

@@ -77,12 +77,10 @@ export class Hops {
     if (!kept.isLossy) return kept;
     const key = `${from}/${to}/pooled/${timeoutUs}`;
     const fresh = this.between(from, to, "newConnection", true);
-    const hop = this.#hops.get(key) ?? {
+    return this.#hops.getOrInsertComputed(key, () => ({
       ...kept,
       outcome: withReconnects(kept.outcome, fresh.outcome, timeoutUs),
-    };
-    this.#hops.set(key, hop);
-    return hop;
+    }));
   }
 
   /** Returns the paths that `slow` failures affect, as `from/to`. */

@@ -41,8 +41,7 @@ export class Reroutings {
     this.#current = undefined;
     if (!network.isRerouted || !links.every(({ from, to }) => network.carries(from, to))) return;
     const routes = new Map(links.map((link) => [link, network.route(link.from, link.to)]));
-    const use = this.#uses.get(network.routesKey) ?? { routes, us: 0 };
-    this.#uses.set(network.routesKey, use);
+    const use = this.#uses.getOrInsertComputed(network.routesKey, () => ({ routes, us: 0 }));
     this.#current = use;
   }
 

@@ -143,9 +143,7 @@ export class Heartbeat {
    * order, before the run.
    */
   pin(node: number, pin: Pin): void {
-    const pins = this.#pins.get(node);
-    if (pins === undefined) this.#pins.set(node, [pin]);
-    else pins.push(pin);
+    this.#pins.getOrInsert(node, []).push(pin);
     this.#scheduleNext(node, this.#next[node] as number);
   }
 

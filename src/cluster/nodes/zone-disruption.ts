@@ -94,9 +94,7 @@ export class Zones {
     this.#zoneOf = nodes.map((node) => {
       // A zone is identified by its region and zone labels. Nodes without these labels form one zone.
       const key = `${node.labels[LABEL_REGION] ?? ""}/${node.labels[LABEL_ZONE] ?? ""}`;
-      const zone = ids.get(key) ?? ids.size;
-      ids.set(key, zone);
-      return zone;
+      return ids.getOrInsert(key, ids.size);
     });
     this.#zonesCount = ids.size;
     this.#growing = new Set(autoscaled.flatMap((node) => this.#zoneOf[node] ?? []));

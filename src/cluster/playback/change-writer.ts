@@ -34,12 +34,7 @@ export class DistinctValues<Value> {
 
   indexOf(value: Value): number {
     const key = typeof value === "string" ? value : JSON.stringify(value);
-    let index = this.#indexes.get(key);
-    if (index === undefined) {
-      index = this.values.push(value) - 1;
-      this.#indexes.set(key, index);
-    }
-    return index;
+    return this.#indexes.getOrInsertComputed(key, () => this.values.push(value) - 1);
   }
 }
 

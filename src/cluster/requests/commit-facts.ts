@@ -15,9 +15,7 @@ import type { ClusterCore } from "../core.js";
 const known = new WeakMap<Commit, CommitFacts>();
 
 export function commitFacts(commit: Commit, core: ClusterCore): CommitFacts {
-  const facts = known.get(commit) ?? findFacts(commit, core);
-  known.set(commit, facts);
-  return facts;
+  return known.getOrInsertComputed(commit, () => findFacts(commit, core));
 }
 
 function findFacts({ of, link, plan, slowedPaths }: Commit, core: ClusterCore): CommitFacts {

@@ -333,9 +333,7 @@ export class PathDiagnosis {
     if (discovery === undefined || this.#core.model.discovery?.hasCycle)
       return this.#searchCalls(pod, centre);
     const key = `calls/${discovery.callerGroupOf(pod, centre)}`;
-    const blame = this.#known.get(key) ?? this.#searchCalls(pod, centre);
-    this.#known.set(key, blame);
-    return blame;
+    return this.#known.getOrInsertComputed(key, () => this.#searchCalls(pod, centre));
   }
 
   #searchCalls(pod: PodRecord, centre: number): Blame {

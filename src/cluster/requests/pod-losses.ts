@@ -597,12 +597,7 @@ export class PodLosses {
   }
 
   #workload(name: string): Workload {
-    let workload = this.#workloads.get(name);
-    if (workload === undefined) {
-      workload = newWorkload(undefined);
-      this.#workloads.set(name, workload);
-    }
-    return workload;
+    return this.#workloads.getOrInsertComputed(name, () => newWorkload(undefined));
   }
 }
 

@@ -51,8 +51,9 @@ export function withFacts(
 ): CauseRow[] {
   const finders = new Map<string | undefined, (row: CauseRow) => CauseFacts>();
   return rows.map((row) => {
-    const find = finders.get(row.cluster) ?? factFinder(model, scopeOf(row, model, store), store, nodesOf);
-    finders.set(row.cluster, find);
+    const find = finders.getOrInsertComputed(row.cluster, () =>
+      factFinder(model, scopeOf(row, model, store), store, nodesOf),
+    );
     const facts = find(row);
     return Object.keys(facts).length === 0 ? row : { ...row, facts };
   });
@@ -336,9 +337,7 @@ function placementFinder(
     if (failure === undefined || !["allReplicasLost", "noQuorum", "noPrimary"].includes(kind)) return {};
     if (isOfClusterRole(facts?.outage)) return {};
     const key = [kind, object, failure, facts?.outage].join("\n");
-    const found = known.get(key) ?? explain(row, nodesOf(failure) ?? new Set());
-    known.set(key, found);
-    return found;
+    return known.getOrInsertComputed(key, () => explain(row, nodesOf(failure) ?? new Set()));
   };
 }
 

@@ -199,20 +199,16 @@ export class Conditions {
     if (ready === "False") return;
     const failures = this.#failedNodes.activeFailures.map(({ model }) => model.name);
     const detail = failures.join(", ");
-    let group = this.#falseNotReady.get(detail);
-    if (group === undefined) {
-      group = {
-        failures,
-        nodes: new Set(),
-        fromUs: now,
-        stillNotReady: new Set(),
-        evicted: 0,
-        wereAllNotReady: false,
-        isClockSkew: true,
-        untilUs: now,
-      };
-      this.#falseNotReady.set(detail, group);
-    }
+    const group = this.#falseNotReady.getOrInsertComputed(detail, () => ({
+      failures,
+      nodes: new Set(),
+      fromUs: now,
+      stillNotReady: new Set(),
+      evicted: 0,
+      wereAllNotReady: false,
+      isClockSkew: true,
+      untilUs: now,
+    }));
     group.nodes.add(node);
     group.isClockSkew &&= this.#failedNodes.isClockSkewed(node);
     group.stillNotReady.add(node);

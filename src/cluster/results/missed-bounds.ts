@@ -28,8 +28,12 @@ export class WatchedBound {
   /** `weight` says how much these requests contribute to a miss. */
   add(slowness: Slowness, weight: number, atUs: Micros): void {
     const key = "from" in slowness ? Object.values(slowness).join() : `${slowness.by} ${slowness.of}`;
-    const tally = this.#tallies.get(key) ?? { slowness, fromUs: atUs, untilUs: atUs, weight: 0 };
-    this.#tallies.set(key, tally);
+    const tally = this.#tallies.getOrInsertComputed(key, () => ({
+      slowness,
+      fromUs: atUs,
+      untilUs: atUs,
+      weight: 0,
+    }));
     tally.untilUs = atUs;
     tally.weight += weight;
   }

@@ -100,7 +100,7 @@ export class PodProblems {
     if (now < this.#model.warmUpUs) return;
     const of = this.#owners.get(pod.workload) ?? pod.workload;
     const key = [condition, of, problem.kind, problem.detail, problem.shortage?.holder?.of].join("\n");
-    const series = this.#series.get(key) ?? {
+    const series = this.#series.getOrInsertComputed(key, () => ({
       of,
       condition,
       problem,
@@ -109,8 +109,7 @@ export class PodProblems {
       lastUs: now,
       gapsUs: [],
       count: 0,
-    };
-    this.#series.set(key, series);
+    }));
     series.gapsUs = [...series.gapsUs, now - series.lastUs].sort((a, b) => b - a).slice(0, 2);
     series.lastUs = now;
     series.pods.add(pod);

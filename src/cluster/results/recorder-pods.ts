@@ -160,8 +160,7 @@ export class PodOutcomes {
     const { nodes, centres } = this.#model.topology;
     const node = nodes[pod.node];
     const { spec } = pod.template;
-    const demand = this.#demands.get(spec) ?? demandOf(spec);
-    this.#demands.set(spec, demand);
+    const demand = this.#demands.getOrInsertComputed(spec, () => demandOf(spec));
     return {
       pod: `${pod.namespace}/${pod.name}`,
       workload: pod.workload,

@@ -146,11 +146,7 @@ export class RecoveryCauses {
    * another service that this one calls.
    */
   improved(service: number, cause: SuccessRateCause, now: Micros, via = service): void {
-    let chains = this.#chains.get(service);
-    if (chains === undefined) {
-      chains = new Map();
-      this.#chains.set(service, chains);
-    }
+    const chains = this.#chains.getOrInsertComputed(service, () => new Map());
     const rise = this.#lastRises.get(service);
     const isOfRise = rise !== undefined && rise.atUs >= (this.#synced.get(service)?.atUs ?? 0);
     const changed = isOfRise ? rise.via : via;

@@ -196,9 +196,7 @@ function userMetrics(failures: readonly FailureRow[]): Measurement[] {
   const byWorkload = new Map<string, FailureRow[]>();
   for (const row of failures) {
     if (!row.censored && row.rtoUs === null) continue; // the workload has no traffic, or was already down
-    const rows = byWorkload.get(row.workload);
-    if (rows === undefined) byWorkload.set(row.workload, [row]);
-    else rows.push(row);
+    byWorkload.getOrInsert(row.workload, []).push(row);
   }
   const lengthOf = (row: FailureRow): number => row.rtoUs ?? row.rtoAtLeastUs ?? 0;
   return [...byWorkload].flatMap(([workload, rows]) => {

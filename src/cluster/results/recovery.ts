@@ -115,11 +115,7 @@ export class RecoveryTracker {
       if (pod.node < 0 || !affectedNodes.has(pod.node)) continue;
       // A pod that is already terminating or finished is not lost to this failure.
       if (!isActive(pod)) continue;
-      let loss = workloads.get(pod.workload);
-      if (loss === undefined) {
-        loss = new WorkloadLoss(this.#becomesEndpoint);
-        workloads.set(pod.workload, loss);
-      }
+      const loss = workloads.getOrInsertComputed(pod.workload, () => new WorkloadLoss(this.#becomesEndpoint));
       loss.markLost(pod);
       if (this.#stopped.has(pod.id)) loss.containersStopped(pod.id);
       byNode.set(pod.node, (byNode.get(pod.node) ?? new Set<WorkloadLoss>()).add(loss));

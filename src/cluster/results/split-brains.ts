@@ -21,8 +21,7 @@ export class SplitBrains {
   started(pod: PodRecord, now: Micros): void {
     if (pod.owner.kind !== "StatefulSet") return;
     const key = `${pod.namespace}/${pod.name}`;
-    const running = this.#running.get(key) ?? new Set();
-    this.#running.set(key, running);
+    const running = this.#running.getOrInsertComputed(key, () => new Set());
     if (running.size === 1 && !running.has(pod)) this.#duplicates.push({ pod, fromUs: now, untilUs: null });
     running.add(pod);
   }

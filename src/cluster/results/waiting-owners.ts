@@ -37,9 +37,7 @@ export function delayedReplacementRows(model: Model, store: ClusterStore): Condi
     if (!pod.removed || pod.deletingUs < 0 || !waitsForOldPod(store, pod)) continue;
     if (pod.disruptionReason !== "DeletionByTaintManager") continue;
     if (pod.endedUs - pod.deletingUs < pod.gracePeriodUs + REPORT_MIN_US) continue;
-    const pods = waits.get(pod.workload);
-    if (pods === undefined) waits.set(pod.workload, [pod]);
-    else pods.push(pod);
+    waits.getOrInsert(pod.workload, []).push(pod);
   }
   return [...waits].map(([of, pods]) => ({
     of,

@@ -31,8 +31,7 @@ export class FreeCapacity {
     if (this.#lowestPriority < priority) return false;
     const [cpu, memory] = [shape.requestOf(CPU), shape.requestOf(MEMORY)];
     const key = `${cpu}/${memory}`;
-    const count = this.#counts.get(key) ?? this.#podsThatFit(cpu, memory);
-    this.#counts.set(key, count);
+    const count = this.#counts.getOrInsertComputed(key, () => this.#podsThatFit(cpu, memory));
     return count < size;
   }
 

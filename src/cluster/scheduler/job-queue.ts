@@ -230,12 +230,7 @@ export class JobQueue implements PodQueue {
   }
 
   #attemptsOf(job: PolicyJob): Attempts {
-    let attempts = this.#attempts.get(job);
-    if (attempts === undefined) {
-      attempts = { isParked: false };
-      this.#attempts.set(job, attempts);
-    }
-    return attempts;
+    return this.#attempts.getOrInsertComputed(job, () => ({ isParked: false }));
   }
 
   #forgetAttempts(pod: PodInfo): void {

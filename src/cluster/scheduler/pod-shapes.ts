@@ -40,11 +40,9 @@ export class ShapesByTemplate {
 
   /** The shape of a pod that is yet to be created. It has no claims, and every pod respects its nomination. */
   placeholder(namespace: string, template: PodTemplate): PodShape {
-    const known = this.#placeholders.get(template);
-    if (known !== undefined) return known;
-    const shape = this.#compiler.compile(namespace, {}, placeholderSpec(template), []);
-    this.#placeholders.set(template, shape);
-    return shape;
+    return this.#placeholders.getOrInsertComputed(template, () =>
+      this.#compiler.compile(namespace, {}, placeholderSpec(template), []),
+    );
   }
 
   /** Like a placeholder, but it has the pod's labels and requests nothing, so only the rules between pods see it. */

@@ -51,7 +51,7 @@ export class Preemptions {
       waiting.preempting =
         hasExecutor && last !== undefined && !last.terminating && !store.pod(last.id).removed;
       if (last === undefined) return;
-      if (waiting.preempting) this.#heldBack.set(last.id, [...(this.#heldBack.get(last.id) ?? []), waiting]);
+      if (waiting.preempting) this.#heldBack.getOrInsert(last.id, []).push(waiting);
       this.evict(last, waiting, (wasGone) => {
         this.release(last.id);
         if (!hasExecutor && (wasGone || hasMissedVictim)) this.#activate(waiting);

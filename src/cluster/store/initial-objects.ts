@@ -415,9 +415,7 @@ class InitialObjects {
           ? pod.phase === "Running"
           : pod.ready && pod.deletingUs < 0;
         if (!isListed || this.#store.service(service).unreachablePort !== undefined) continue;
-        const pods = ready.get(service);
-        if (pods === undefined) ready.set(service, [pod.id]);
-        else pods.push(pod.id);
+        ready.getOrInsert(service, []).push(pod.id);
       }
     }
     for (const { id: service, namespace, name } of this.#store.services) {

@@ -71,11 +71,10 @@ export class PodStorage {
     const pod = this.#live(id);
     if (pod === undefined) return "notFound";
     if (pod.template.spec.schedulingGates.length === 0) return "ok";
-    let ungated = this.#ungated.get(pod.template);
-    if (ungated === undefined) {
-      ungated = { ...pod.template, spec: { ...pod.template.spec, schedulingGates: [] } };
-      this.#ungated.set(pod.template, ungated);
-    }
+    const ungated = this.#ungated.getOrInsertComputed(pod.template, () => ({
+      ...pod.template,
+      spec: { ...pod.template.spec, schedulingGates: [] },
+    }));
     pod.template = ungated;
     this.#log.append({ type: "podGates", pod });
     return "ok";

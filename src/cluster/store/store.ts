@@ -121,11 +121,7 @@ export class ClusterStore {
    */
   numberPod({ kind, id }: PodController, slot = 0): number {
     const key = `${kind}/${id}`;
-    let next = this.#podNumbers.get(key);
-    if (next === undefined) {
-      next = [];
-      this.#podNumbers.set(key, next);
-    }
+    const next = this.#podNumbers.getOrInsert(key, []);
     const number = next[slot] ?? 0;
     next[slot] = number + 1;
     return number;

@@ -74,9 +74,7 @@ export class EndpointSelection {
     const nodes = new Map<number, { ready: number[]; terminating: number[] }>();
     const listsOf = (pod: number) => {
       const node = this.#placement.nodeOf(pod);
-      const lists = nodes.get(node) ?? { ready: [], terminating: [] };
-      nodes.set(node, lists);
-      return lists;
+      return nodes.getOrInsertComputed(node, () => ({ ready: [], terminating: [] }));
     };
     for (const pod of readyEndpoints(endpoints)) listsOf(pod).ready.push(pod);
     for (const pod of endpoints.details?.terminating ?? []) listsOf(pod).terminating.push(pod);

@@ -145,8 +145,7 @@ class Run {
     this.#world.group.start();
     const hosts = new Map<number, ClientHost>();
     for (const plan of clients) {
-      const host = hosts.get(plan.host) ?? this.#world.clientHost(plan.host);
-      hosts.set(plan.host, host);
+      const host = hosts.getOrInsertComputed(plan.host, () => this.#world.clientHost(plan.host));
       startClient(plan, host, etcd, this.#world.streams, this.#service);
     }
     this.#events.start();

@@ -231,9 +231,7 @@ export class WatchHub {
       this.#ranges.push(watcher);
       return;
     }
-    const others = this.#byKey.get(watcher.key);
-    if (others === undefined) this.#byKey.set(watcher.key, [watcher]);
-    else others.push(watcher);
+    this.#byKey.getOrInsert(watcher.key, []).push(watcher);
   }
 
   #leaveSynced(watcher: Watcher): void {
@@ -257,9 +255,7 @@ function isEmptyRange(key: Key, rangeEnd: Key | undefined): boolean {
 
 function addTo(batches: Map<Watcher, WatchEvent[]>, watcher: Watcher, event: WatchEvent): void {
   if (event.kv.modRevision < watcher.nextRevision) return;
-  const batch = batches.get(watcher);
-  if (batch === undefined) batches.set(watcher, [event]);
-  else batch.push(event);
+  batches.getOrInsert(watcher, []).push(event);
 }
 
 function inOrder(batches: Map<Watcher, WatchEvent[]>): Iterable<[Watcher, WatchEvent[]]> {

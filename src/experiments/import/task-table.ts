@@ -144,8 +144,7 @@ class TraceDemand {
 
   add(machines: number, atSeconds: number, seconds = Number.POSITIVE_INFINITY): void {
     const minute = Math.floor((atSeconds + seconds) / MINUTE_SECONDS);
-    const sums = this.#byEndMinute.get(minute) ?? { machines: 0, weightedEnds: 0 };
-    this.#byEndMinute.set(minute, sums);
+    const sums = this.#byEndMinute.getOrInsertComputed(minute, () => ({ machines: 0, weightedEnds: 0 }));
     sums.machines += machines;
     if (Number.isFinite(seconds)) sums.weightedEnds += machines * (atSeconds + seconds);
     this.#weightedStarts += machines * atSeconds;

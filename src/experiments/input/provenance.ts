@@ -47,9 +47,7 @@ export function inputsOfScenario(
       ...hashedFiles([...read, ...code], relativePath, (path) => {
         // The hashes are cached, because `seatrial plan` calls this function for each node count that it tries,
         // and trace files can be large.
-        const hash = hashes.get(path) ?? hashOf(path, from);
-        hashes.set(path, hash);
-        return hash;
+        return hashes.getOrInsertComputed(path, () => hashOf(path, from));
       }),
       ...hashedRenderings(renderings),
     ],

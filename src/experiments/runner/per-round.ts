@@ -8,7 +8,6 @@ export class PerRound<Value> {
     const latest = this.#latest.get(model);
     const values = latest?.round === round ? latest.values : new Map<string, Value>();
     this.#latest.set(model, { round, values });
-    if (!values.has(key)) values.set(key, compute());
-    return values.get(key) as Value;
+    return values.getOrInsertComputed(key, compute);
   }
 }

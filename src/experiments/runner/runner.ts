@@ -162,9 +162,7 @@ function runsOfShard<Kind extends SimulationKind, Result>(
   const unitOf = ({ variant, replication }: RunId): number => {
     if (plan.shardByVariant === true) return variant;
     const key = `${variant}/${replication}`;
-    const unit = units.get(key) ?? units.size;
-    units.set(key, unit);
-    return unit;
+    return units.getOrInsert(key, units.size);
   };
   return [...Array(plan.variantCount).keys()]
     .flatMap((variant) => plan.runs(variant, findRun).map((run): RunId => ({ variant, ...run })))

@@ -340,9 +340,7 @@ export function studentQuantile(degrees: number, p: number): number {
   if (p === 0.5) return 0;
   if (p < 0.5) return -studentQuantile(degrees, 1 - p);
   const key = `${degrees} ${p}`;
-  const quantile = knownQuantiles.get(key) ?? bisectedQuantile(degrees, p);
-  knownQuantiles.set(key, quantile);
-  return quantile;
+  return knownQuantiles.getOrInsertComputed(key, () => bisectedQuantile(degrees, p));
 }
 
 /**

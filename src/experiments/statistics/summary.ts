@@ -177,8 +177,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
     for (const value of metrics) {
       const own = value.metric === "rto" && failureRtos.find(({ of }) => of === value.of);
       const column = columnOf(columns, value);
-      const values = column.byPolicy.get(policy) ?? new Map<number, Observation>();
-      column.byPolicy.set(policy, values);
+      const values = column.byPolicy.getOrInsertComputed(policy, () => new Map<number, Observation>());
       assert(
         !values.has(round ?? replication),
         `metric ${value.metric} of ${value.of} occurs twice in replication ${replication} of ${policy}`,
@@ -202,11 +201,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
 
 function columnOf(columns: Map<string, Column>, { metric, of, unit }: MetricValue): Column {
   const key = `${metric}\n${of}`;
-  let column = columns.get(key);
-  if (column === undefined) {
-    column = { metric, of, unit, byPolicy: new Map() };
-    columns.set(key, column);
-  }
+  const column = columns.getOrInsertComputed(key, () => ({ metric, of, unit, byPolicy: new Map() }));
   assert(column.unit === unit, `metric ${metric} of ${of} is given in ${column.unit} and in ${unit}`);
   return column;
 }

@@ -30,17 +30,13 @@ export class DeviceSelectors {
   >();
 
   evaluate(expression: string, device: Device, driver: string): Selection {
-    let known = this.#results.get(expression);
-    if (known === undefined) {
-      known = { run: environment().parse(adapted(expression)), byDevice: new WeakMap() };
-      this.#results.set(expression, known);
-    }
-    let result = known.byDevice.get(device);
-    if (result === undefined) {
-      result = selectionOf(() => known.run({ device: new CelDevice(device, driver) }));
-      known.byDevice.set(device, result);
-    }
-    return result;
+    const known = this.#results.getOrInsertComputed(expression, () => ({
+      run: environment().parse(adapted(expression)),
+      byDevice: new WeakMap(),
+    }));
+    return known.byDevice.getOrInsertComputed(device, () =>
+      selectionOf(() => known.run({ device: new CelDevice(device, driver) })),
+    );
   }
 }
 

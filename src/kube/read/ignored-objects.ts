@@ -57,8 +57,11 @@ export class IgnoredObjects {
    * describe the object in a check's list of what was not checked.
    */
   note(field: Field, message: string, type: OmissionType = "feature", clause = message): void {
-    const occurrences = this.#effects.get(message) ?? { first: field, omissions: [], count: 0 };
-    this.#effects.set(message, occurrences);
+    const occurrences = this.#effects.getOrInsertComputed(message, () => ({
+      first: field,
+      omissions: [],
+      count: 0,
+    }));
     occurrences.count += 1;
     if (this.#listsOmissions) occurrences.omissions.push(omissionAt(field, clause, type));
   }

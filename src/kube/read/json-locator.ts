@@ -78,8 +78,7 @@ export class JsonLocator {
   }
 
   #rootMember(root: number, name: string): { value: number; shown: number } | undefined {
-    if (!this.#rootMembers.has(name)) this.#rootMembers.set(name, this.#member(root, name));
-    return this.#rootMembers.get(name);
+    return this.#rootMembers.getOrInsertComputed(name, () => this.#member(root, name));
   }
 
   /** Finds the last member with this name, which is the one that JSON.parse keeps. */

@@ -78,8 +78,7 @@ export function addSettingLines(
     return settingLinesOf(field.file, lines, shownName);
   };
   const subject = subjectOf(object);
-  const objects = objectsByTable.get(table) ?? new Map();
-  objectsByTable.set(table, objects);
+  const objects = objectsByTable.getOrInsertComputed(table, () => new Map());
   for (const key of cluster === undefined ? [subject] : [subject, clusterObjectKey(cluster, subject)]) {
     Object.defineProperty(table, key, { get, enumerable: true, configurable: true });
     objects.set(key, { kind: object.kind, field });

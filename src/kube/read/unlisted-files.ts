@@ -60,7 +60,7 @@ export function listingOf(paths: readonly string[], files: readonly string[], fr
       const path = posix.join(folder, entry, ".");
       listed.add(path);
       if (withFiles.has(folder) && !byFolder.has(path) && !found.has(path))
-        unread.set(folder, [...(unread.get(folder) ?? []), entry]);
+        unread.getOrInsert(folder, []).push(entry);
     }
   }
   const unlisted = files.filter((file) => {

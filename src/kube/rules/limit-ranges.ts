@@ -19,7 +19,7 @@ export class LimitRanges {
     for (const object of objects) {
       if (object.kind !== "LimitRange") continue;
       const { namespace } = object.metadata;
-      this.#ranges.set(namespace, [...(this.#ranges.get(namespace) ?? []), object]);
+      this.#ranges.getOrInsert(namespace, []).push(object);
     }
   }
 

@@ -32,9 +32,8 @@ export class PodIndex {
         namespaces.add(namespace);
         const source = { ...template, object, owner: controllerAbove(object) ?? object };
         for (const key of keysOf(namespace, template.labels)) {
-          const sources = this.#sources.get(key) ?? [];
+          const sources = this.#sources.getOrInsert(key, []);
           sources.push(source);
-          this.#sources.set(key, sources);
         }
       }
     }

@@ -167,9 +167,7 @@ export function openbArrivals(name: string, pods: readonly OpenbPod[], mode: Ope
   const templates = new Map<string, PodTemplate>();
   const templateOf = (pod: OpenbPod): PodTemplate => {
     const key = JSON.stringify([pod.cpuMilli, pod.memoryMib, pod.gpus, pod.gpuMilli, pod.models]);
-    const template = templates.get(key) ?? openbTemplate(pod);
-    templates.set(key, template);
-    return template;
+    return templates.getOrInsertComputed(key, () => openbTemplate(pod));
   };
   return {
     name,

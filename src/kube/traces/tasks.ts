@@ -129,8 +129,7 @@ export function taskArrivals(
   const classes: ArrivalClassSpec[] = [];
   for (const [index, task] of tasks.entries()) {
     const key = `${task.cpuMilli}/${task.memoryMib}/${task.priority}`;
-    const template = templates.get(key) ?? templateOf(task);
-    templates.set(key, template);
+    const template = templates.getOrInsertComputed(key, () => templateOf(task));
     const jobKey = `${key}/${task.pods}`;
     const job = task.job && (jobs.get(jobKey) ?? gangOf(name, template, task.pods, requeue));
     if (job !== undefined) jobs.set(jobKey, job);

@@ -14,8 +14,7 @@ export function poolsOf(topology: Topology): Pools {
   for (const node of topology.nodes) {
     if (node.pool === "") continue;
     const name = poolOf(topology, node);
-    const nodes = pools.get(name) ?? [];
-    pools.set(name, nodes);
+    const nodes = pools.getOrInsert(name, []);
     if (nodes.length === 0 || node.joinsAtUs === undefined) nodes.push(node);
   }
   return pools;

@@ -133,8 +133,7 @@ class RehearsedDrains {
   }
 
   holds(node: string, pod: Pod): boolean {
-    const held = this.#held.get(node) ?? this.#drain(node);
-    this.#held.set(node, held);
+    const held = this.#held.getOrInsertComputed(node, () => this.#drain(node));
     return held.has(podKey(pod));
   }
 

@@ -252,9 +252,9 @@ export class LossProofs {
     const drained = drainedWith(nodes, this.#drains);
     const mayWait = ({ object, node }: PlacedPod): boolean =>
       node === undefined || drained.length > 0 || fateOnFailedNode(object, () => undefined) === "replaced";
-    const isProven = this.#known.get(nodes.join()) ?? this.#counting.allFit({ nodes, drained }, mayWait);
-    this.#known.set(nodes.join(), isProven);
-    return isProven;
+    return this.#known.getOrInsertComputed(nodes.join(), () =>
+      this.#counting.allFit({ nodes, drained }, mayWait),
+    );
   }
 
   /** Whether the pods differ in size, and counting leaves the loss of a zone open. */

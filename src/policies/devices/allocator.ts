@@ -174,9 +174,7 @@ class Search {
   }
 
   #candidatesOf(request: DeviceAlternative): Candidates {
-    const candidates = this.#candidates.get(request) ?? candidatesFor(request, this.#inventory);
-    this.#candidates.set(request, candidates);
-    return candidates;
+    return this.#candidates.getOrInsertComputed(request, () => candidatesFor(request, this.#inventory));
   }
 
   #fail(claim: number, text: string): true {

@@ -16,8 +16,11 @@ export class DeviceCounts {
 
   add({ driver, pool, device }: AllocatedDevice, delta: 1 | -1): void {
     const id = `${driver}/${pool}`;
-    const count = this.byPool.get(id) ?? { driver, allocations: new Map<string, number>(), changes: 0 };
-    this.byPool.set(id, count);
+    const count = this.byPool.getOrInsertComputed(id, () => ({
+      driver,
+      allocations: new Map<string, number>(),
+      changes: 0,
+    }));
     count.changes++;
     const { allocations } = count;
     const before = allocations.size;

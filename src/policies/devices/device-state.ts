@@ -224,16 +224,14 @@ export class DeviceState {
 
   #extendedSpec(wanted: PodShape["requests"]): DeviceClaimSpec {
     const key = wanted.map(({ resource, amount }) => `${resource}=${amount}`).join();
-    const spec = this.#extendedSpecs.get(key) ?? {
+    return this.#extendedSpecs.getOrInsertComputed(key, () => ({
       constraints: [],
       requests: wanted.map(({ resource, amount }, index) => {
         const name = `request-${index}`;
         const deviceClassName = this.catalog.classProviding(this.#view.resources.nameOf(resource)) ?? "";
         return { name, alternatives: [{ name, deviceClassName, selectors: [], count: amount }] };
       }),
-    };
-    this.#extendedSpecs.set(key, spec);
-    return spec;
+    }));
   }
 
   /** Equal specs get the same id, because a snapshot has a copy of the template's spec for each pod. */

@@ -89,8 +89,7 @@ const predicates = new WeakMap<object, NodePredicate>();
 export function reaches({ nodeName, nodeSelector }: NodeSelection, node: NodeInfo): boolean {
   if (nodeName !== undefined) return nodeName === node.name;
   if (nodeSelector === undefined) return true;
-  const matches = predicates.get(nodeSelector) ?? compileNodeSelectorTerms(nodeSelector);
-  predicates.set(nodeSelector, matches);
+  const matches = predicates.getOrInsertComputed(nodeSelector, () => compileNodeSelectorTerms(nodeSelector));
   return matches(node);
 }
 

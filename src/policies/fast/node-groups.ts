@@ -113,11 +113,7 @@ export class NodeGroups {
    * {@link ask}.
    */
   domains(key: string): GroupDomains {
-    let domains = this.#domains.get(key);
-    if (domains === undefined) {
-      domains = new GroupDomains(key);
-      this.#domains.set(key, domains);
-    }
+    const domains = this.#domains.getOrInsertComputed(key, () => new GroupDomains(key));
     for (let group = domains.of.length; group < this.count; group++) domains.add(this.sample(group));
     return domains;
   }
@@ -194,10 +190,6 @@ export class GroupDomains {
 
   /** Returns the domain of a label value, and assigns an id if the value is new. */
   ofValue(value: string): number {
-    const existing = this.#ids.get(value);
-    if (existing !== undefined) return existing;
-    const id = this.#ids.size;
-    this.#ids.set(value, id);
-    return id;
+    return this.#ids.getOrInsert(value, this.#ids.size);
   }
 }

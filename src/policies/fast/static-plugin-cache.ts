@@ -128,11 +128,7 @@ export class StaticPluginCache {
    */
   scoresOf(plugin: Plugin, shape: PodShape, groups: NodeGroups): (number | undefined)[] {
     const { scores } = this.#resultsOf(shape, groups);
-    let byGroup = scores.get(plugin);
-    if (byGroup === undefined) {
-      byGroup = [];
-      scores.set(plugin, byGroup);
-    }
+    const byGroup = scores.getOrInsert(plugin, []);
     for (let missing = byGroup.length; missing < groups.count; missing++) byGroup.push(undefined);
     return byGroup;
   }

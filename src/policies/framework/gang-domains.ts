@@ -34,10 +34,8 @@ export class GangDomains {
       .filter((one) => one.tier === tier)
       .map((one) => ({ name: one.metadata.name, contains: this.#membership(one) }));
     const cache = new WeakMap<NodeInfo, string | undefined>();
-    const domainOf: DomainOf = (node) => {
-      if (!cache.has(node)) cache.set(node, domains.find(({ contains }) => contains(node))?.name);
-      return cache.get(node);
-    };
+    const domainOf: DomainOf = (node) =>
+      cache.getOrInsertComputed(node, () => domains.find(({ contains }) => contains(node))?.name);
     this.#tiers.set(tier, domainOf);
     return domainOf;
   }

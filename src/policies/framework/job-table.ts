@@ -85,12 +85,9 @@ export class JobTable implements PolicyJobs {
   }
 
   possibleNodes(job: PolicyJob): readonly number[] {
-    let nodes = this.#possibleNodes.get(job);
-    if (nodes === undefined) {
-      nodes = job.pods[0] === undefined ? [] : this.#parts.possibleNodes(job.pods[0]);
-      this.#possibleNodes.set(job, nodes);
-    }
-    return nodes;
+    return this.#possibleNodes.getOrInsertComputed(job, () =>
+      job.pods[0] === undefined ? [] : this.#parts.possibleNodes(job.pods[0]),
+    );
   }
 
   /** Other pods can rule out nodes, for example by anti-affinity, so each failed attempt renews the answer. */

@@ -14,9 +14,7 @@ export class NodeTree {
   #size = 0;
 
   add(node: number, zone: string): void {
-    const nodes = this.#zones.get(zone);
-    if (nodes === undefined) this.#zones.set(zone, [node]);
-    else nodes.push(node);
+    this.#zones.getOrInsert(zone, []).push(node);
     this.#size++;
   }
 

@@ -11,9 +11,7 @@ export class Nominator {
     this.denominate(pod);
     this.version++;
     pod.nominatedNode = node;
-    const pods = this.#podsByNode.get(node);
-    if (pods === undefined) this.#podsByNode.set(node, [pod]);
-    else pods.push(pod);
+    this.#podsByNode.getOrInsert(node, []).push(pod);
   }
 
   /** Clears the pod's nomination, if it has one. This also happens when a pod is assumed or deleted. */

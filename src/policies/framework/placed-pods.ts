@@ -71,9 +71,8 @@ export class PlacedPods {
     nodes[row + IS_LISTED] = 0;
     this.#count(pod, 1);
     if (pod.shape.hostPorts.length === 0) return;
-    const ports = this.#ports.get(node) ?? new UsedPorts();
+    const ports = this.#ports.getOrInsertComputed(node, () => new UsedPorts());
     ports.add(pod.shape.hostPorts);
-    this.#ports.set(node, ports);
   }
 
   /** Removes the pod from the node, and keeps the order of the remaining pods. */

@@ -96,19 +96,10 @@ export class PodRecords {
   }
 
   #labelSetOf(shape: PodShape, namespaceLabels: Labels): number {
-    let labelSets = this.#labelSets.get(namespaceLabels);
-    if (labelSets === undefined) {
-      labelSets = new Map();
-      this.#labelSets.set(namespaceLabels, labelSets);
-    }
+    const labelSets = this.#labelSets.getOrInsertComputed(namespaceLabels, () => new Map());
     const labels = Object.entries(shape.labels).sort(([a], [b]) => (a < b ? -1 : 1));
     const key = JSON.stringify([shape.namespace, labels]);
-    let labelSet = labelSets.get(key);
-    if (labelSet === undefined) {
-      labelSet = this.#labelSetCount++;
-      labelSets.set(key, labelSet);
-    }
-    return labelSet;
+    return labelSets.getOrInsertComputed(key, () => this.#labelSetCount++);
   }
 }
 

@@ -22,14 +22,8 @@ export const imageLocality: PluginFactory = {
   create: (_args, { kubernetesVersion }) => {
     const countsVolumes = isAtLeast(kubernetesVersion, "1.36");
     const namesByNode = new WeakMap<NodeInfo, ReadonlySet<string>>();
-    const namesOf = (info: NodeInfo) => {
-      let names = namesByNode.get(info);
-      if (names === undefined) {
-        names = new Set(info.images.flatMap((image) => image.names));
-        namesByNode.set(info, names);
-      }
-      return names;
-    };
+    const namesOf = (info: NodeInfo) =>
+      namesByNode.getOrInsertComputed(info, () => new Set(info.images.flatMap((image) => image.names)));
     const plugin: Plugin = {
       name: "ImageLocality",
       // The number of nodes that have an image affects every node's score.

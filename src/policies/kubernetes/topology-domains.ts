@@ -32,12 +32,7 @@ export class DomainColumn {
 
   /** Returns the domain of a label value, and assigns an id if the value is new. */
   ofValue(value: string): number {
-    let domain = this.#idByValue.get(value);
-    if (domain === undefined) {
-      domain = this.#idByValue.size;
-      this.#idByValue.set(value, domain);
-    }
-    return domain;
+    return this.#idByValue.getOrInsert(value, this.#idByValue.size);
   }
 
   #lookUp(node: NodeInfo): number {
@@ -58,11 +53,6 @@ export class TopologyDomains {
   readonly #columns = new Map<string, DomainColumn>();
 
   column(topologyKey: string): DomainColumn {
-    let column = this.#columns.get(topologyKey);
-    if (column === undefined) {
-      column = new DomainColumn(topologyKey);
-      this.#columns.set(topologyKey, column);
-    }
-    return column;
+    return this.#columns.getOrInsertComputed(topologyKey, () => new DomainColumn(topologyKey));
   }
 }

@@ -65,9 +65,7 @@ function create(): Plugin<PodClaims> {
   const rejections = new Map<string, Rejection>();
   const rejectionFor = (reasons: readonly SchedulerReason[]) => {
     const key = reasons.map(({ reason }) => reason).join();
-    const cached = rejections.get(key) ?? unresolvable(NAME, ...reasons);
-    rejections.set(key, cached);
-    return cached;
+    return rejections.getOrInsertComputed(key, () => unresolvable(NAME, ...reasons));
   };
   return {
     name: NAME,

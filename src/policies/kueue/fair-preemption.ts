@@ -43,8 +43,7 @@ function* removals(candidates: Candidates, search: VictimSearch): Iterable<Victi
       continue;
     }
     const allows = strategyTest(present(first, "fair sharing has a strategy"), target, search);
-    const rest = spared.get(target) ?? [];
-    spared.set(target, rest);
+    const rest = spared.getOrInsert(target, []);
     let workload = list.pop();
     for (; workload !== undefined && !allows(workload); workload = list.pop()) rest.push(workload);
     if (workload !== undefined) yield { workload, reason: "InCohortFairSharing" };

@@ -136,14 +136,13 @@ export class Pairs {
   constructor(objects: readonly (ClusterQueue | Cohort)[]) {
     const flavors = objects.flatMap(({ resourceGroups }) => resourceGroups.flatMap((one) => one.flavors));
     for (const { name: flavor, resources } of flavors) {
-      const ids = this.#ids.get(flavor) ?? new Map<string, number>();
-      this.#ids.set(flavor, ids);
+      const ids = this.#ids.getOrInsertComputed(flavor, () => new Map<string, number>());
       for (const { name: resource } of resources) {
         if (ids.has(resource)) continue;
         const id = this.all.length;
         ids.set(resource, id);
         this.all.push({ id, flavor, resource });
-        this.byResource.set(resource, [...(this.byResource.get(resource) ?? []), id]);
+        this.byResource.getOrInsert(resource, []).push(id);
       }
     }
   }
@@ -171,8 +170,10 @@ export class QuotaTree {
     });
     for (const { node, parentName } of nodes) {
       if (parentName === undefined) continue;
-      const parent = this.cohorts.get(parentName) ?? new QuotaNode(parentName, undefined, this.pairs);
-      this.cohorts.set(parentName, parent);
+      const parent = this.cohorts.getOrInsertComputed(
+        parentName,
+        () => new QuotaNode(parentName, undefined, this.pairs),
+      );
       if (parent.root === node) this.cyclicRoots.add(node);
       else {
         node.parent = parent;

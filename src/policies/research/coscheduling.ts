@@ -101,12 +101,11 @@ class Groups {
   #startUs = 0;
 
   of(key: string): Group {
-    let group = this.#groups.get(key);
-    if (group === undefined) {
-      group = { members: new Set(), placed: 0, waiting: new Set() };
-      this.#groups.set(key, group);
-    }
-    return group;
+    return this.#groups.getOrInsertComputed(key, () => ({
+      members: new Set(),
+      placed: 0,
+      waiting: new Set(),
+    }));
   }
 
   addMember(pod: PodInfo): void {

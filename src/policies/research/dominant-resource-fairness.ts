@@ -16,8 +16,7 @@ export const dominantResourceFairness = definePolicy({
     /** The requests of each user's running jobs, by resource. */
     const used = new Map<string, Map<number, number>>();
     const count = ({ user, pods }: PolicyJob, sign: 1 | -1): void => {
-      const amounts = used.get(user) ?? new Map<number, number>();
-      used.set(user, amounts);
+      const amounts = used.getOrInsertComputed(user, () => new Map<number, number>());
       for (const { resource, amount } of pods.flatMap(({ shape }) => shape.requests))
         amounts.set(resource, (amounts.get(resource) ?? 0) + sign * amount);
     };

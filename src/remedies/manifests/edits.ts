@@ -149,9 +149,7 @@ function objectsIn(document: YamlDocument): WrittenObject[] {
     const manifest = data.kind === undefined ? { apiVersion: list.apiVersion, kind, ...data } : data;
     return [{ key: keyOfManifest(manifest), manifest, document, path }];
   };
-  const objects = OBJECTS.get(document) ?? below(document.data, [], { ...document.itemOf });
-  OBJECTS.set(document, objects);
-  return objects;
+  return OBJECTS.getOrInsertComputed(document, () => below(document.data, [], { ...document.itemOf }));
 }
 
 function applyEdit(manifest: unknown, edit: Edit): unknown {

@@ -195,11 +195,8 @@ function matrixOf({ findings, accepted, addOns = [], services, trials }: CheckRe
   // The first entry that reaches a cell fills it: the most severe, and a Service's own finding before a dependency's.
   const rank = ({ finding, isOwn }: (typeof entries)[number]): number =>
     2 * SEVERITIES.indexOf(finding.severity) + (isOwn ? 0 : 1);
-  const rowOf = (service: string): (MatrixCell | null)[] => {
-    const cells = rows.get(service) ?? kinds.map(() => null);
-    rows.set(service, cells);
-    return cells;
-  };
+  const rowOf = (service: string): (MatrixCell | null)[] =>
+    rows.getOrInsertComputed(service, () => kinds.map(() => null));
   for (const { service, finding, isOwn } of entries.sort((a, b) => rank(a) - rank(b))) {
     const cells = rowOf(service);
     for (const outcome of [finding, ...finding.otherTrials]) {

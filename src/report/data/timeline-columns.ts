@@ -104,11 +104,9 @@ interface ColumnStatistics {
 function statisticsOf(tables: readonly SeriesTable[], warmUpUs: number): Map<string, ColumnStatistics> {
   const byColumn = new Map<string, ColumnStatistics>();
   for (const { columns, rows, intervalUs } of tables) {
-    const statistics = columns.map((column) => {
-      const found = byColumn.get(column) ?? { min: Infinity, max: -Infinity, belowOneSum: 0 };
-      byColumn.set(column, found);
-      return found;
-    });
+    const statistics = columns.map((column) =>
+      byColumn.getOrInsertComputed(column, () => ({ min: Infinity, max: -Infinity, belowOneSum: 0 })),
+    );
     for (const row of rows.slice(Math.ceil(warmUpUs / intervalUs))) {
       statistics.forEach((one, column) => {
         const value = row[column] ?? 0;

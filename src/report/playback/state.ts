@@ -227,8 +227,5 @@ export function oncePerPlayback<Value>(
   compute: (playback: Playback) => Value,
 ): (playback: Playback) => Value {
   const values = new WeakMap<Playback, Value>();
-  return (playback) => {
-    if (!values.has(playback)) values.set(playback, compute(playback));
-    return values.get(playback) as Value;
-  };
+  return (playback) => values.getOrInsertComputed(playback, compute);
 }

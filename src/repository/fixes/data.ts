@@ -18,8 +18,7 @@ const recent = new Map<string, unknown>();
 /** Returns the data of the first document in a string. */
 export function dataIn(text: string): unknown {
   if (recent.size >= RECENT_TEXTS_MAX) recent.clear();
-  if (!recent.has(text)) recent.set(text, parsed(text)[0]?.data);
-  return recent.get(text);
+  return recent.getOrInsertComputed(text, () => parsed(text)[0]?.data);
 }
 
 /** Returns the number of steps after which the path enters a string, or -1. */

@@ -35,9 +35,7 @@ const OPENED = new WeakMap<EditedFiles["opened"], EditableSources>();
 
 /** All candidates of a search share one instance, so that they reuse what it has rendered and read. */
 export function editableSources({ opened, original }: EditedFiles): EditableSources {
-  const sources = OPENED.get(opened) ?? new EditableSources(original);
-  OPENED.set(opened, sources);
-  return sources;
+  return OPENED.getOrInsertComputed(opened, () => new EditableSources(original));
 }
 
 export class EditableSources {

@@ -15,9 +15,7 @@ export function downloader(programs: Programs, options: DownloadOptions): Downlo
   const started = new Map<string, ReturnType<Download>>();
   return (chart) => {
     const key = JSON.stringify([chart.repository, chart.name, chart.version]);
-    const download = started.get(key) ?? pull(chart, programs, options);
-    started.set(key, download);
-    return download;
+    return started.getOrInsertComputed(key, () => pull(chart, programs, options));
   };
 }
 

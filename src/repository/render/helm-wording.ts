@@ -166,11 +166,6 @@ function messagesIn(code: readonly (readonly [string, string])[]): Phrase[] {
   );
   return [...fixed]
     .filter((part) => /[A-Za-z]{2}/.test(part))
-    .map((part) =>
-      part
-        .replace(/[^\w\s]/g, "\\$&")
-        .replace(/^\w/, "\\b$&")
-        .replace(/\w$/, "$&\\b"),
-    )
+    .map((part) => `${/^\w/.test(part) ? "\\b" : ""}${RegExp.escape(part)}${/\w$/.test(part) ? "\\b" : ""}`)
     .map((source) => new RegExp(source, "g"));
 }

@@ -55,8 +55,7 @@ export function createRenderer(options: RendererOptions): Renderer {
   const render: Render = async (source, edited = new Map()) => {
     const from = new RepositoryFiles(disk, edited);
     const key = keyOf(source);
-    const entries = cache.get(key) ?? [];
-    cache.set(key, entries);
+    const entries = cache.getOrInsert(key, []);
     for (const entry of entries) {
       // A render that is under way may read more files, so it is compared again when it is done.
       if (!entry.from.agreesWith(from)) continue;

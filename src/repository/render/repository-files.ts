@@ -120,10 +120,6 @@ export function isInside(path: string, folder: string): boolean {
 }
 
 export function remembered<Key, Value>(compute: (key: Key) => Value): (key: Key) => Value {
-  const known = new Map<Key, { readonly value: Value }>();
-  return (key) => {
-    const entry = known.get(key) ?? { value: compute(key) };
-    known.set(key, entry);
-    return entry.value;
-  };
+  const known = new Map<Key, Value>();
+  return (key) => known.getOrInsertComputed(key, compute);
 }

@@ -43,7 +43,7 @@ export function detectApplications(
       const role = taken.has(workload) || workload.replicas === 0 ? undefined : roleIn(profile, workload);
       if (role === undefined) continue;
       const key = groupKey(profile, workload);
-      groups.set(key, [...(groups.get(key) ?? []), { workload, role }]);
+      groups.getOrInsert(key, []).push({ workload, role });
     }
     const found = [...groups.values()]
       .map((members) => ({ profile, members, own: {} }))

@@ -104,11 +104,7 @@ const COMPILED_PATTERNS = new Map<string, RegExp>();
 
 /** Patterns ignore case, and `^` and `$` match at every line. */
 export function search(pattern: string, text: string): RegExpExecArray | null {
-  let compiled = COMPILED_PATTERNS.get(pattern);
-  if (compiled === undefined) {
-    compiled = new RegExp(pattern, "im");
-    COMPILED_PATTERNS.set(pattern, compiled);
-  }
+  const compiled = COMPILED_PATTERNS.getOrInsertComputed(pattern, () => new RegExp(pattern, "im"));
   return compiled.exec(text);
 }
 

@@ -151,10 +151,9 @@ function compileCalibrated(parsed: ScenarioFile, from: FileSource, overrides: Co
   const { written = parsed.scenario } = parsed;
   const { editManifests, nodePoolCount, nodePoolCounts, warmUpUs, horizonUs, ...sources } = overrides;
   const measured = ({ model }: Compilation): Calibration => (model ? calibrationOf(model) : new Map());
-  const known =
-    CALIBRATIONS.get(written) ??
-    measured(compileInAnyNamespace({ ...parsed, scenario: written }, from, sources, new Map()));
-  CALIBRATIONS.set(written, known);
+  const known = CALIBRATIONS.getOrInsertComputed(written, () =>
+    measured(compileInAnyNamespace({ ...parsed, scenario: written }, from, sources, new Map())),
+  );
   const result = compileInAnyNamespace(parsed, from, overrides, known);
   // A variant can add a workload, or send the first requests to one.
   const all = new Map([...measured(result), ...known]);

@@ -296,7 +296,7 @@ function assigned(groups: readonly Group[], pools: readonly NodePool[], warn: Wa
           : named === pool.metadata.name),
     );
     const pool = possible.find(({ taints }) => taints.length === group.taints.length) ?? possible[0];
-    if (pool !== undefined) members.set(pool, [...(members.get(pool) ?? []), group]);
+    if (pool !== undefined) members.getOrInsert(pool, []).push(group);
     else {
       const wanted = named === undefined ? "allows its labels" : `is named ${named}`;
       warn(

@@ -182,7 +182,7 @@ function sitesOfNodes(nodes: readonly Node[]): SiteSpec[] {
   const centres = new Map<string, CentreSpec[]>();
   for (const [zone, site] of siteOf) {
     const centre: CentreSpec = { name: zone, racks: racksOf.get(zone)?.size ?? 0, nodePools: [] };
-    centres.set(site, [...(centres.get(site) ?? []), centre]);
+    centres.getOrInsert(site, []).push(centre);
   }
   return [...centres].map(([name, list]) => ({ name, centres: list }));
 }
@@ -262,8 +262,7 @@ function rackOrdinal(
   const prefix = `${centre.name}-r`;
   const named = label.startsWith(prefix) ? Number(label.slice(prefix.length)) : Number.NaN;
   if (Number.isInteger(named) && named >= 1 && named <= centre.racks) return named - 1;
-  const seen = racks.get(centre.name) ?? new Map<string, number>();
-  racks.set(centre.name, seen);
+  const seen = racks.getOrInsertComputed(centre.name, () => new Map<string, number>());
   const ordinal = seen.get(label) ?? seen.size;
   if (ordinal >= centre.racks) return -1;
   seen.set(label, ordinal);

@@ -113,7 +113,7 @@ function workloadsByHost({ objects, configuration }: WrittenObjects, { backends 
   for (const object of objects)
     for (const rule of object.kind === "Ingress" || object.kind === "HTTPRoute" ? object.rules : []) {
       const workloads = rule.backends.flatMap(({ service }) => byService.get(service) ?? []);
-      byHost.set(rule.host, [...(byHost.get(rule.host) ?? []), workloads]);
+      byHost.getOrInsert(rule.host, []).push(workloads);
     }
   return byHost;
 }

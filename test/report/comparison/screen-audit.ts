@@ -114,9 +114,7 @@ export class ScreenAudit {
 
 /** The alternatives of a regular expression that matches any of the texts. The longest comes first. */
 export function anyOf(texts: readonly string[]): string {
-  const escaped = texts
-    .toSorted((a, b) => b.length - a.length)
-    .map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&"));
+  const escaped = texts.toSorted((a, b) => b.length - a.length).map(RegExp.escape);
   return escaped.join("|") || "(?!)";
 }
 

@@ -76,8 +76,9 @@ export class SimulatedCluster {
       typeof value === "bigint" ? `${value}n` : value,
     );
     const id = this.#facts.size;
-    const shape = this.#shapes.get(key) ?? compileShape({ namespace, labels, spec }, this.#resources, id);
-    this.#shapes.set(key, shape);
+    const shape = this.#shapes.getOrInsertComputed(key, () =>
+      compileShape({ namespace, labels, spec }, this.#resources, id),
+    );
     const info: PodInfo = {
       id,
       name,

@@ -160,9 +160,7 @@ function crashedTogether(stages: Stages): number[][] {
   const groups = new Map<string, number[]>();
   stages.crashes.forEach((crash, index) => {
     const key = `${crash.crash.ms}/${zoneOf(crash)}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [index]);
-    else group.push(index);
+    groups.getOrInsert(key, []).push(index);
   });
   return [...groups.values()];
 }

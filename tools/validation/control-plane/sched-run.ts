@@ -217,9 +217,7 @@ export function simulateSched(
 function byPod(attempts: readonly { ms: number; name: string }[]): Map<string, number[]> {
   const times = new Map<string, number[]>();
   for (const { ms, name } of attempts) {
-    const list = times.get(name);
-    if (list === undefined) times.set(name, [ms]);
-    else list.push(ms);
+    times.getOrInsert(name, []).push(ms);
   }
   return times;
 }

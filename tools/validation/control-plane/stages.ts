@@ -47,9 +47,7 @@ const NO_EXECUTE = "unreachable:NoExecute";
 export function stagesOf(recording: Recording, rows: readonly TimelineRow[]): Stages {
   const byName = new Map<string, TimelineRow[]>();
   for (const row of rows) {
-    const list = byName.get(row.name);
-    if (list === undefined) byName.set(row.name, [row]);
-    else list.push(row);
+    byName.getOrInsert(row.name, []).push(row);
   }
   const find = (name: string, kind: string, test: (what: string) => boolean, from: number, to: number) =>
     byName.get(name)?.find((row) => row.kind === kind && row.ms >= from && row.ms < to && test(row.what))?.ms;

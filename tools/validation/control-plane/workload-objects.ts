@@ -59,9 +59,7 @@ export function ownedWorkloads(pods: readonly InitialPod[], options: WorkloadOpt
   const owners = new Map<string, InitialPod[]>();
   for (const pod of pods) {
     if (pod.owner === undefined || pod.owner.startsWith("web-")) continue;
-    const own = owners.get(pod.owner);
-    if (own === undefined) owners.set(pod.owner, [pod]);
-    else own.push(pod);
+    owners.getOrInsert(pod.owner, []).push(pod);
   }
   const scaled = others.map((name) => ({
     apiVersion: "apps/v1",

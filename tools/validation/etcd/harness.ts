@@ -93,12 +93,9 @@ export class Harness {
 
   /** Returns the client process of a centre. */
   client(centre: string): ClientHost {
-    let client = this.#clients.get(centre);
-    if (client === undefined) {
-      client = this.world.clientHost(clientHostOf(this.setup, centre));
-      this.#clients.set(centre, client);
-    }
-    return client;
+    return this.#clients.getOrInsertComputed(centre, () =>
+      this.world.clientHost(clientHostOf(this.setup, centre)),
+    );
   }
 
   target(member: MemberNumber): Target {

@@ -158,9 +158,8 @@ function roundTripsOf(fields: Fields): Map<string, number[]> {
   for (const key of fields.keys()) {
     const [, from, to] = /^(.+)->.+\((.+)\)$/.exec(key) ?? [];
     if (from === undefined || to === undefined) continue;
-    const medians = trips.get(`${from}>${to}`) ?? [];
+    const medians = trips.getOrInsert(`${from}>${to}`, []);
     medians.push(fields.fields(key).positive("median"));
-    trips.set(`${from}>${to}`, medians);
   }
   return trips;
 }

@@ -88,8 +88,11 @@ function servingSeries(
   for (const { atUs, kind, subject } of [...initial, ...events]) {
     const points = kind.startsWith("Pod/") ? series.get(workloadOf.get(subject) ?? "") : undefined;
     if (points === undefined) continue;
-    const state = states.get(subject) ?? { ready: false, running: false, deleted: false };
-    states.set(subject, state);
+    const state = states.getOrInsertComputed(subject, () => ({
+      ready: false,
+      running: false,
+      deleted: false,
+    }));
     const isServing = (): number => Number(state.ready && state.running && !state.deleted);
     const before = isServing();
     if (kind === "Pod/created" && atUs > 0)

@@ -53,10 +53,9 @@ export class FinishedJobs {
   }
 
   #digestOf(simulation: object): string {
-    const digest =
-      this.#digests.get(simulation) ?? createHash("sha256").update(exactText(simulation)).digest("hex");
-    this.#digests.set(simulation, digest);
-    return digest;
+    return this.#digests.getOrInsertComputed(simulation, () =>
+      createHash("sha256").update(exactText(simulation)).digest("hex"),
+    );
   }
 
   #keep(key: string, kept: KeptResult): void {

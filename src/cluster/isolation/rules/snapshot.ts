@@ -81,8 +81,13 @@ export function auditSnapshot(
     const daemon = metadata.ownerReferences.some(
       ({ kind, controller }) => controller && kind === "DaemonSet",
     );
-    const kind = kinds.get(name) ?? { namespace: metadata.namespace, workload, labels, spec, daemon };
-    kinds.set(name, kind);
+    const kind = kinds.getOrInsertComputed(name, () => ({
+      namespace: metadata.namespace,
+      workload,
+      labels,
+      spec,
+      daemon,
+    }));
     return { id, kind, node: ids.get(spec.nodeName ?? "") ?? -1, name: metadata.name, pod };
   });
   const bound = pods.filter(({ node }) => node >= 0);
@@ -168,9 +173,7 @@ export function snapshotWorkloads(objects: readonly KubernetesObject[]): Workloa
   const found = new Map<string, WorkloadPod[]>();
   for (const one of pods) {
     if (known.has(one.workload)) continue;
-    const others = found.get(one.workload);
-    if (others === undefined) found.set(one.workload, [one]);
-    else others.push(one);
+    found.getOrInsert(one.workload, []).push(one);
   }
   const inferred = [...found].flatMap(([key, ownPods]): Workload[] => {
     const [first] = ownPods;

@@ -57,11 +57,13 @@ export class ViolationLog {
       return;
     }
     if (this.#current === undefined) {
-      let summary = this.byCause.get(this.#cause);
-      if (summary === undefined) {
-        summary = { violations: 0, lastedUs: 0, worst: 0, fromUs: from, untilUs: -1 };
-        this.byCause.set(this.#cause, summary);
-      }
+      const summary = this.byCause.getOrInsertComputed(this.#cause, () => ({
+        violations: 0,
+        lastedUs: 0,
+        worst: 0,
+        fromUs: from,
+        untilUs: -1,
+      }));
       summary.violations++;
       summary.untilUs = -1;
       this.#current = summary;

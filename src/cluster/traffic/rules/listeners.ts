@@ -32,8 +32,7 @@ export function routeTables(
   );
   const tables = new Map<string, { routes: RouteObject[]; isHttps: boolean }>();
   const add = (route: RouteObject, key: string, isHttps: boolean): void => {
-    const table = tables.get(key) ?? { routes: [...everywhere], isHttps };
-    tables.set(key, table);
+    const table = tables.getOrInsertComputed(key, () => ({ routes: [...everywhere], isHttps }));
     table.routes.push(route);
   };
   for (const route of routes) {

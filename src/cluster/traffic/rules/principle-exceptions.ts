@@ -20,8 +20,7 @@ export interface NetworkChoices {
  */
 export function principleExceptions({ objects, hasPolicies, unrouted }: NetworkChoices): string[] {
   const found = new Map<Principle, string[]>();
-  const add = (principle: Principle, cause: string): unknown =>
-    found.set(principle, [...(found.get(principle) ?? []), cause]);
+  const add = (principle: Principle, cause: string): unknown => found.getOrInsert(principle, []).push(cause);
   for (const object of objects) {
     const name = subjectOf(object);
     if (object.kind === "NetworkPolicy" && hasPolicies) add("flat", name);

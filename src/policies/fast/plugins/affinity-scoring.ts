@@ -89,11 +89,7 @@ function addWeights(
       continue;
     }
     const domains = nodes.domains(topologyKey);
-    let weights = byKey.get(topologyKey);
-    if (weights === undefined) {
-      weights = new Array<number>(domains.count).fill(0);
-      byKey.set(topologyKey, weights);
-    }
+    const weights = byKey.getOrInsertComputed(topologyKey, () => new Array<number>(domains.count).fill(0));
     // Pods with a given namespace and labels often run on only one or two nodes. Visiting those nodes is then
     // cheaper than visiting all groups of equivalent nodes.
     if (on.size < podClass.groupsEnd) {

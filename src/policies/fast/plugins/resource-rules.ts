@@ -32,8 +32,7 @@ class ResultsByState<S> {
 
   add({ shape }: PodInfo, state: S): StateResults<S> {
     const key = JSON.stringify(state);
-    const results = this.#byKey.get(key) ?? { state, table: new ResultTable() };
-    this.#byKey.set(key, results);
+    const results = this.#byKey.getOrInsertComputed(key, () => ({ state, table: new ResultTable() }));
     this.#byShape.set(shape, results);
     return results;
   }

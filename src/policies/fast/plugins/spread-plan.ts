@@ -118,8 +118,7 @@ export class SpreadPlans {
     const task = this.#tasks.of(shape);
     const constraints = [task.hard.map(ruleOf), task.soft.map(ruleOf), task.scoreNeedsAllKeys];
     const key = JSON.stringify([constraints, shape.nodeAffinityKey, shape.tolerations]);
-    const rules = this.#rulesByKey.get(key) ?? rulesFor(shape, task);
-    this.#rulesByKey.set(key, rules);
+    const rules = this.#rulesByKey.getOrInsertComputed(key, () => rulesFor(shape, task));
     const plan = new SpreadPlan(rules, selectionsFor(shape, task));
     this.#byShape.set(shape, plan);
     return plan;
@@ -138,14 +137,14 @@ function selectionsFor({ namespace }: PodShape, { hard, soft }: ShapeConstraints
   const bySelector = new Map<CountedConstraint["matches"], ClassSelection>();
   return [...hard, ...soft].map(({ matches, countsNothing }) => {
     if (countsNothing) return new ClassSelection(neededLabels(matches), () => false);
-    const selection =
-      bySelector.get(matches) ??
-      new ClassSelection(
-        neededLabels(matches),
-        ({ shape, terminating }) => !terminating && shape.namespace === namespace && matches(shape.labels),
-      );
-    bySelector.set(matches, selection);
-    return selection;
+    return bySelector.getOrInsertComputed(
+      matches,
+      () =>
+        new ClassSelection(
+          neededLabels(matches),
+          ({ shape, terminating }) => !terminating && shape.namespace === namespace && matches(shape.labels),
+        ),
+    );
   });
 }
 

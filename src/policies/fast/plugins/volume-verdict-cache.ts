@@ -50,8 +50,7 @@ export class VolumeVerdictCache {
     if (delayed.some(({ metadata }) => metadata.annotations[SELECTED_NODE] !== undefined)) return runFilter;
     this.#invalidateChanged(nodes, volumes, delayed.map(classOf));
     const specsKey = JSON.stringify(delayed.map(({ spec }) => ({ ...spec, storage: String(spec.storage) })));
-    const cached = this.#bySpecs.get(specsKey) ?? { verdicts: [], versions: [] };
-    this.#bySpecs.set(specsKey, cached);
+    const cached = this.#bySpecs.getOrInsertComputed(specsKey, () => ({ verdicts: [], versions: [] }));
     const { verdicts, versions } = cached;
     while (versions.length < nodes.versions.length) {
       versions.push(0);

@@ -177,13 +177,8 @@ export class Fragmentation {
   }
 
   #allowedOn(model: string): Uint8Array {
-    let allowed = this.#allowed.get(model);
-    if (allowed === undefined) {
-      allowed = Uint8Array.from(this.#typical, ({ models }) =>
-        models.length === 0 || models.includes(model) ? 1 : 0,
-      );
-      this.#allowed.set(model, allowed);
-    }
-    return allowed;
+    return this.#allowed.getOrInsertComputed(model, () =>
+      Uint8Array.from(this.#typical, ({ models }) => (models.length === 0 || models.includes(model) ? 1 : 0)),
+    );
   }
 }

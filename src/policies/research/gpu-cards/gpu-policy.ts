@@ -123,8 +123,7 @@ class ScoreCache {
   #add(shape: PodShape): Scores {
     const demand = demandOf(shape);
     const key = JSON.stringify(demand);
-    const scores = this.#byDemand.get(key) ?? { demand, nodes: [], scores: [] };
-    this.#byDemand.set(key, scores);
+    const scores = this.#byDemand.getOrInsertComputed(key, () => ({ demand, nodes: [], scores: [] }));
     this.#byShape.set(shape, scores);
     return scores;
   }

@@ -16,8 +16,9 @@ export function explainerFor({
 }: FactSources): (group: Pick<ConditionGroup, "run" | "row">) => ExplainedState | undefined {
   const known = new Map<ConditionGroup["run"], ReturnType<typeof explainStates>>();
   return ({ run, row }) => {
-    const states = known.get(run) ?? explainStates(run, run.endUs ?? input.horizonUs, input.settingLines);
-    known.set(run, states);
+    const states = known.getOrInsertComputed(run, () =>
+      explainStates(run, run.endUs ?? input.horizonUs, input.settingLines),
+    );
     const state = states.get(row);
     // Placeholder pods are meant to wait.
     return state && input.placeholders?.includes(state.of) ? undefined : state;

@@ -92,9 +92,7 @@ export class SettingsReader {
   }
 
   textOf(object: KubernetesObject): SettingsText {
-    const text = this.#texts.get(object) ?? new SettingsText(this.#linesOf(object));
-    this.#texts.set(object, text);
-    return text;
+    return this.#texts.getOrInsertComputed(object, () => new SettingsText(this.#linesOf(object)));
   }
 
   connectionsTo(isWanted: (service: Service) => boolean): Connection[] {

@@ -56,9 +56,7 @@ export function findExternal(graph: ServiceGraph, configuration: PodConfiguratio
       (service === undefined && services.some((one) => nameOf(one) === `default/${name}`));
     let name = base;
     for (let count = 2; isTaken(name); count++) name = `${base}-${count}`;
-    const entry = found.get(key) ?? { name, service, preset, calls: [] };
-    found.set(key, entry);
-    return entry;
+    return found.getOrInsertComputed(key, () => ({ name, service, preset, calls: [] }));
   };
   const aliases = aliasesOf(services, configuration);
   for (const [service, endpoint] of aliases) entryFor(endpoint, nameOf(service));

@@ -28,8 +28,7 @@ export function groupPods(pods: readonly PodInfo[], factsOf: FactsOf): PodGroup[
       groups.push(newGroup);
       continue;
     }
-    const known = byController.get(owner.uid) ?? new Map<PodInfo["shape"], PodInfo[]>();
-    byController.set(owner.uid, known);
+    const known = byController.getOrInsertComputed(owner.uid, () => new Map<PodInfo["shape"], PodInfo[]>());
     const same = known.get(pod.shape);
     if (same !== undefined) {
       same.push(pod);

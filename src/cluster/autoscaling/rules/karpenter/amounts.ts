@@ -14,12 +14,10 @@ const requestsBySpec = new WeakMap<PodSpec, Amounts>();
 
 /** Returns the pod's effective requests, and one unit of `pods`. */
 export function requestsOf(spec: PodSpec): Amounts {
-  let requests = requestsBySpec.get(spec);
-  if (requests === undefined) {
-    requests = { ...fromQuantities([...podRequestsOf(spec).effective]), pods: 1 };
-    requestsBySpec.set(spec, requests);
-  }
-  return requests;
+  return requestsBySpec.getOrInsertComputed(spec, () => ({
+    ...fromQuantities([...podRequestsOf(spec).effective]),
+    pods: 1,
+  }));
 }
 
 export function sumOf(all: readonly Amounts[]): Amounts {

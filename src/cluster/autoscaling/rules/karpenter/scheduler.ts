@@ -113,7 +113,7 @@ class Pass {
       if (added === undefined) return false;
       const { node, requirements } = added;
       this.#existing[index] = added;
-      this.placed.set(node, [...(this.placed.get(node) ?? []), attempt.pod]);
+      this.placed.getOrInsert(node, []).push(attempt.pod);
       this.#topology.record(attempt.pod, node.taints, requirements);
       return true;
     });

@@ -51,14 +51,11 @@ export class TopologyIndex {
   }
 
   selectedBy({ selection, namespaces, selects }: Constraint): readonly BoundPod[] {
-    let pods = this.#selected.get(selection);
-    if (pods === undefined) {
-      pods = namespaces
+    return this.#selected.getOrInsertComputed(selection, () =>
+      namespaces
         .flatMap((namespace) => this.#byNamespace.get(namespace) ?? [])
-        .filter(({ pod }) => isActive(pod) && selects(pod));
-      this.#selected.set(selection, pods);
-    }
-    return pods;
+        .filter(({ pod }) => isActive(pod) && selects(pod)),
+    );
   }
 
   /**
@@ -66,13 +63,11 @@ export class TopologyIndex {
    * so win ties. Karpenter's random choice reaches them too, after some retries.
    */
   domainsOf({ key, acceptsTaints }: Constraint): string[] {
-    let domains = this.#domains.get(key);
-    if (domains === undefined) {
-      domains = this.#pools
+    const domains = this.#domains.getOrInsertComputed(key, () =>
+      this.#pools
         .flatMap((pool) => poolDomains(pool, key))
-        .sort((a, b) => Number(b.isOffered) - Number(a.isOffered) || (a.value < b.value ? -1 : 1));
-      this.#domains.set(key, domains);
-    }
+        .sort((a, b) => Number(b.isOffered) - Number(a.isOffered) || (a.value < b.value ? -1 : 1)),
+    );
     return domains.filter(({ taints }) => acceptsTaints(taints)).map(({ value }) => value);
   }
 }

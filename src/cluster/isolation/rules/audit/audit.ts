@@ -108,11 +108,8 @@ export class Audit {
       sandboxes,
       coreManager,
       namespaceLabels,
-      distributionOf: ({ key, replicas = 0 }) => {
-        const one = distributions.get(key) ?? new PodDistribution(key, replicas, columns);
-        distributions.set(key, one);
-        return one;
-      },
+      distributionOf: ({ key, replicas = 0 }) =>
+        distributions.getOrInsertComputed(key, () => new PodDistribution(key, replicas, columns)),
     };
     const running = new Map(setup.workloads.map((workload) => [workload.key, workload]));
     this.checks = [
@@ -127,7 +124,7 @@ export class Audit {
       if (check instanceof WriterCheck) this.#writers.set(index, check);
       if (!(check instanceof SurvivorsCheck)) return;
       const { distribution: of } = check;
-      this.#survivors.set(of, [...(this.#survivors.get(of) ?? []), index]);
+      this.#survivors.getOrInsert(of, []).push(index);
     });
   }
 
@@ -140,11 +137,7 @@ export class Audit {
   place(pod: number, kind: PodKind, node: number): void {
     const placed = { roles: this.#rolesOf(kind), node };
     this.#pods.set(pod, placed);
-    let nodePods = this.#onNode.get(node);
-    if (nodePods === undefined) {
-      nodePods = new Set();
-      this.#onNode.set(node, nodePods);
-    }
+    const nodePods = this.#onNode.getOrInsertComputed(node, () => new Set());
     nodePods.add(placed);
     this.#move(placed, 1);
   }

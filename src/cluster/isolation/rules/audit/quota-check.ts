@@ -22,14 +22,11 @@ export class Capacity {
   }
 
   of(resource: string): number {
-    let total = this.#totals.get(resource);
-    if (total === undefined) {
-      total = this.#nodes.reduce((sum, allocatable, node) => {
+    return this.#totals.getOrInsertComputed(resource, () =>
+      this.#nodes.reduce((sum, allocatable, node) => {
         return this.#counts[node] === true ? sum + amountOf(resource, allocatable[resource] ?? 0n) : sum;
-      }, 0);
-      this.#totals.set(resource, total);
-    }
-    return total;
+      }, 0),
+    );
   }
 
   /** Includes a node in the capacity totals or excludes it, and returns whether that was a change. */

@@ -20,10 +20,6 @@ export class Revisions {
   of(labels: Labels): number {
     if (this.#keys.length === 0) return 0;
     const name = JSON.stringify(this.#keys.map((key) => labelOf(labels, key) ?? null));
-    const known = this.#ids.get(name);
-    if (known !== undefined) return known;
-    const id = this.#ids.size;
-    this.#ids.set(name, id);
-    return id;
+    return this.#ids.getOrInsert(name, this.#ids.size);
   }
 }

@@ -38,12 +38,7 @@ export class AuditTopology {
   }
 
   column(key: string): DomainColumn {
-    let column = this.#columns.get(key);
-    if (column === undefined) {
-      column = columnOf(key, this.nodes);
-      this.#columns.set(key, column);
-    }
-    return column;
+    return this.#columns.getOrInsertComputed(key, () => columnOf(key, this.nodes));
   }
 
   /**
@@ -59,12 +54,10 @@ export class AuditTopology {
       nodeConstraints,
       honours.taints ? tolerations : null,
     ]);
-    let eligibleNodes = this.#eligibleNodes.get(name);
-    if (eligibleNodes === undefined) {
-      eligibleNodes = new EligibleNodes(this, this.column(key), spec, honours);
-      this.#eligibleNodes.set(name, eligibleNodes);
-    }
-    return eligibleNodes;
+    return this.#eligibleNodes.getOrInsertComputed(
+      name,
+      () => new EligibleNodes(this, this.column(key), spec, honours),
+    );
   }
 
   /** All {@link EligibleNodes} instances created so far. The caller must update them when a node changes. */

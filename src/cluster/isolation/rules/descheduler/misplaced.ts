@@ -45,8 +45,9 @@ export function* removeAffinityViolations(
   const bestWeights = new Map<PodSpec, number>();
   const prefersAnother = ({ spec }: BoundPod, node: ReadyNode): boolean => {
     if ((spec.affinity?.nodeAffinity?.preferred.length ?? 0) === 0) return false;
-    const best = bestWeights.get(spec) ?? nodes.reduce((max, one) => Math.max(max, weightOf(spec, one)), 0);
-    bestWeights.set(spec, best);
+    const best = bestWeights.getOrInsertComputed(spec, () =>
+      nodes.reduce((max, one) => Math.max(max, weightOf(spec, one)), 0),
+    );
     return best > weightOf(spec, node);
   };
   const requiresAnother = ({ spec }: BoundPod, node: ReadyNode): boolean =>

@@ -77,8 +77,7 @@ function domainsOf(constraint: Constraint, nodes: readonly ReadyNode[], pods: re
   for (const node of nodes) {
     const name = labelOf(node.labels, topologyKey);
     if (name === undefined) continue;
-    const domain = byName.get(name) ?? { nodes: [], pods: [] };
-    byName.set(name, domain);
+    const domain = byName.getOrInsertComputed(name, () => ({ nodes: [], pods: [] }));
     byNode.set(node.id, domain);
     const isAdmitted =
       (nodeAffinityPolicy === "Ignore" || matchesNode(spec, node)) &&
