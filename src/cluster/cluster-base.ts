@@ -32,6 +32,10 @@ import type { ClusterStore } from "./store/store.js";
 
 /** This is a base class so that the field initialisers of its subclasses can use the constructor's arguments. */
 export abstract class ClusterBase<Store extends ClusterStore> {
+  protected readonly policy: PolicyModel;
+  protected readonly registry: ReadonlyMap<string, PluginFactory>;
+  protected readonly options: RunOptions;
+  protected readonly membership: Membership | undefined;
   /** Several clusters share one. */
   readonly sim: Simulation<EventName>;
   readonly store: Store;
@@ -63,12 +67,16 @@ export abstract class ClusterBase<Store extends ClusterStore> {
 
   constructor(
     given: Model,
-    protected readonly policy: PolicyModel,
-    protected readonly registry: ReadonlyMap<string, PluginFactory>,
+    policy: PolicyModel,
+    registry: ReadonlyMap<string, PluginFactory>,
     streams: RandomStreams,
-    protected readonly options: RunOptions,
-    protected readonly membership?: Membership,
+    options: RunOptions,
+    membership?: Membership,
   ) {
+    this.policy = policy;
+    this.registry = registry;
+    this.options = options;
+    this.membership = membership;
     const { stepsMax } = options;
     // A run that ends early changes the horizon of its model.
     const model = given.earlyEnd || options.endsAtRest || membership ? { ...given } : withTimeToFinish(given);
@@ -189,16 +197,18 @@ type ServiceName =
 type Services = { [Name in ServiceName]: ClusterCore[Name] | null };
 
 class Core implements ClusterCore {
+  readonly model: Model;
+  readonly sim: Clock;
+  readonly streams: RandomStreams;
+  readonly store: ClusterStore;
   readonly noise: Noise;
   readonly #services: Services;
 
-  constructor(
-    readonly model: Model,
-    readonly sim: Clock,
-    readonly streams: RandomStreams,
-    readonly store: ClusterStore,
-    services: Services,
-  ) {
+  constructor(model: Model, sim: Clock, streams: RandomStreams, store: ClusterStore, services: Services) {
+    this.model = model;
+    this.sim = sim;
+    this.streams = streams;
+    this.store = store;
     this.noise = new Noise(streams, () => sim.now, model.reseededUs);
     this.#services = services;
   }

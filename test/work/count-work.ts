@@ -58,7 +58,11 @@ export async function countWork<Result>(
 }
 
 class StrongRef<Target> {
-  constructor(readonly target: Target) {}
+  readonly target: Target;
+
+  constructor(target: Target) {
+    this.target = target;
+  }
 
   deref(): Target {
     return this.target;

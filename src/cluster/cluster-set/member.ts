@@ -22,6 +22,8 @@ export interface RunSettings {
 }
 
 export class Member {
+  readonly model: ClusterModel;
+  readonly index: number;
   readonly name: string;
   readonly cluster: Cluster;
   /** Its components are built after the clusters, so they may be used only once the run has begun. */
@@ -32,10 +34,12 @@ export class Member {
 
   constructor(
     set: ClusterSet,
-    readonly model: ClusterModel,
-    readonly index: number,
+    model: ClusterModel,
+    index: number,
     { policy, registry, options }: RunSettings,
   ) {
+    this.model = model;
+    this.index = index;
     const shared = set.core.model;
     this.#set = set;
     this.name = model.name;

@@ -5,14 +5,17 @@ import type { Micros } from "../../base/units/time.js";
 import type { StepOutcome } from "./step-outcomes.js";
 
 export class RunbookLog implements RunbookRun {
+  readonly actor: string;
+  readonly sinceUs: Micros;
+  readonly triggeredUs: Micros;
   readonly steps: RunbookStep[] = [];
   endUs: Micros | null = null;
 
-  constructor(
-    readonly actor: string,
-    readonly sinceUs: Micros,
-    readonly triggeredUs: Micros,
-  ) {}
+  constructor(actor: string, sinceUs: Micros, triggeredUs: Micros) {
+    this.actor = actor;
+    this.sinceUs = sinceUs;
+    this.triggeredUs = triggeredUs;
+  }
 
   beginStep(kind: StepKind, text: string, startUs: Micros, cluster?: string): void {
     this.steps.push({ kind, text, ...(cluster !== undefined && { cluster }), startUs, endUs: null });

@@ -14,9 +14,12 @@ interface Tally {
 
 /** The bound of an objective, for one of the subjects that it matches. */
 export class WatchedBound {
+  readonly bound: LatencyBound;
   readonly #tallies = new Map<string, Tally>();
 
-  constructor(readonly bound: LatencyBound) {}
+  constructor(bound: LatencyBound) {
+    this.bound = bound;
+  }
 
   /** Returns those of the bounds on `metrics` that apply to a subject. */
   static all(bounds: readonly LatencyBound[] = [], metrics: readonly string[], of: string): WatchedBound[] {

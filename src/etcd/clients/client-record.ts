@@ -123,6 +123,14 @@ export class History implements RecordSink {
 
 /** The mutable record that a client keeps for its operation. */
 export class OperationRecord implements ClientRecord {
+  readonly client: string;
+  readonly member: MemberNumber;
+  readonly op: ClientOperation;
+  readonly number: number;
+  readonly key: string;
+  readonly value: string;
+  readonly request: Request;
+  readonly startUs: Micros;
   endUs: Micros | undefined = undefined;
   ok = false;
   error: string | undefined = undefined;
@@ -130,15 +138,24 @@ export class OperationRecord implements ClientRecord {
   response: Response | undefined = undefined;
 
   constructor(
-    readonly client: string,
-    readonly member: MemberNumber,
-    readonly op: ClientOperation,
-    readonly number: number,
-    readonly key: string,
-    readonly value: string,
-    readonly request: Request,
-    readonly startUs: Micros,
-  ) {}
+    client: string,
+    member: MemberNumber,
+    op: ClientOperation,
+    number: number,
+    key: string,
+    value: string,
+    request: Request,
+    startUs: Micros,
+  ) {
+    this.client = client;
+    this.member = member;
+    this.op = op;
+    this.number = number;
+    this.key = key;
+    this.value = value;
+    this.request = request;
+    this.startUs = startUs;
+  }
 
   end(atUs: Micros, result: CallResult): void {
     this.endUs = atUs;

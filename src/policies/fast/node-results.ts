@@ -12,11 +12,8 @@ const CHANGES_KEPT = 2 ** 12;
 /** The memory limit for all tables. When it is exceeded, all results are dropped. */
 const MAX_BYTES = 16 * 2 ** 20;
 
-/** A `const enum` becomes a literal in the build, whereas V8 loads and checks an imported `const` at every use. */
-export const enum Result {
-  /** Marks a result that must be computed. Scores are never negative. */
-  Unknown = -1,
-}
+/** Marks a result that must be computed. No other result is negative, so the loops over nodes test only the sign. */
+const UNKNOWN_RESULT = -1;
 
 const NO_RESULTS = new Int8Array(0);
 
@@ -42,7 +39,7 @@ export class NodeResults implements CacheObserver {
   }
 
   /**
-   * Returns the table's results by node id, with {@link Result.Unknown} for each node that has changed. The
+   * Returns the table's results by node id, with {@link UNKNOWN_RESULT} for each node that has changed. The
    * caller fills in the results that it needs.
    */
   current(table: ResultTable): Int8Array {
@@ -50,9 +47,9 @@ export class NodeResults implements CacheObserver {
     const { nodeIdsEnd } = this.#cache;
     table.seen = this.#changes;
     if (values.length < nodeIdsEnd) return this.#allocate(table, nodeIdsEnd + (nodeIdsEnd >> 2));
-    if (this.#changes - seen > Math.min(CHANGES_KEPT, nodeIdsEnd)) return values.fill(Result.Unknown);
+    if (this.#changes - seen > Math.min(CHANGES_KEPT, nodeIdsEnd)) return values.fill(UNKNOWN_RESULT);
     for (let nth = seen; nth < this.#changes; nth++)
-      values[this.#changed[nth & (CHANGES_KEPT - 1)] as number] = Result.Unknown;
+      values[this.#changed[nth & (CHANGES_KEPT - 1)] as number] = UNKNOWN_RESULT;
     return values;
   }
 
@@ -88,7 +85,7 @@ export class NodeResults implements CacheObserver {
     }
     this.#allocated.push(table);
     this.#bytes += nodes;
-    table.values = new Int8Array(nodes).fill(Result.Unknown);
+    table.values = new Int8Array(nodes).fill(UNKNOWN_RESULT);
     return table.values;
   }
 }

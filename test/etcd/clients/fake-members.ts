@@ -31,6 +31,10 @@ export interface Behaviour {
 }
 
 class FakeSocket implements Socket {
+  readonly world: FakeNetwork;
+  readonly local: HostId;
+  readonly remote: HostId;
+  readonly owner: SocketOwner;
   isOpen = false;
   isClosed = false;
   readonly isStalled = false;
@@ -40,12 +44,12 @@ class FakeSocket implements Socket {
   readonly unacknowledgedBytes = 0;
   readonly bytes: number[] = [];
 
-  constructor(
-    readonly world: FakeNetwork,
-    readonly local: HostId,
-    readonly remote: HostId,
-    readonly owner: SocketOwner,
-  ) {}
+  constructor(world: FakeNetwork, local: HostId, remote: HostId, owner: SocketOwner) {
+    this.world = world;
+    this.local = local;
+    this.remote = remote;
+    this.owner = owner;
+  }
 
   canSkip(): boolean {
     return false;

@@ -2,10 +2,12 @@
 
 /** The file cannot be compared. Each line is one validation error. */
 export class UnusableFile extends Error {
+  readonly lines: readonly string[];
   override readonly name = "UnusableFile";
 
-  constructor(readonly lines: readonly string[]) {
+  constructor(lines: readonly string[]) {
     super(lines.join("\n"));
+    this.lines = lines;
   }
 }
 

@@ -12,7 +12,7 @@ import { type FitState, MAX_CACHEABLE_RESOURCES } from "../../kubernetes/fit-sta
 import type { ClusterGroups } from "../cluster-groups.js";
 import type { FeasibleNodes } from "../feasible-nodes.js";
 import type { GroupedRule } from "../grouped-rule.js";
-import { Result, ResultTable } from "../node-results.js";
+import { ResultTable } from "../node-results.js";
 import { ShapeMap } from "../shape-map.js";
 
 /** A PreFilter or PreScore state, with the results for all pods that have an equal state. */
@@ -72,7 +72,7 @@ export class ResourceScoreRule implements GroupedRule {
       // every node.
       for (; i < end; i++) {
         const score = scores[nodes[i] as number] as number;
-        if (score === Result.Unknown) break;
+        if (score < 0) break;
         totals[i] = (totals[i] as number) + weight * score;
       }
       if (i === end) break;
@@ -127,7 +127,7 @@ export class GroupedFitRule extends ResourceScoreRule {
       for (; i < end; i++) {
         const node = nodes[i] as number;
         const fit = fits[node] as number;
-        if (fit === Result.Unknown) break;
+        if (fit < 0) break;
         nodes[kept] = node;
         kept += fit;
       }
