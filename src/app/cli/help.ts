@@ -1,6 +1,6 @@
 /** Arranges the help: the headings of commands and options, and the program that its examples start. */
 
-import { Command, type Option } from "commander";
+import { Command, Help, type Option } from "commander";
 import { PROGRAM } from "../../base/command-line.js";
 
 type Groups = readonly (readonly [heading: string, names: readonly string[]])[];
@@ -29,6 +29,9 @@ const UNGROUPED_OPTIONS_MAX = 10;
 export function groupHelp(program: Command): void {
   program.commandsGroup("Other commands:").helpCommand(true);
   program.configureHelp({
+    // The arguments of a command are known only once it is loaded.
+    subcommandTerm: (command) =>
+      command.parent === program ? command.name() : new Help().subcommandTerm(command),
     groupItems: (all, visible, headingOf) => {
       const order = [...COMMAND_GROUPS, ...OPTION_GROUPS].map(([heading]) => heading);
       const rank = (heading: string): number =>

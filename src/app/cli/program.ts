@@ -6,6 +6,7 @@ import { PolicyRunError } from "../../base/policy-run-error.js";
 import { VERSION } from "../../base/version.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { addFlagAliases } from "./aliases.js";
+import { COMMANDS } from "./command-table.js";
 import { COMPLETE_COMMAND, completions } from "./completion.js";
 import { EXIT } from "./exit.js";
 import { groupHelp, withExamplesFor } from "./help.js";
@@ -17,37 +18,6 @@ import { REPEAT_LABEL } from "./terminal-text.js";
 export type Work = (terminal: Terminal) => Promise<number>;
 /** The function that each command calls to run its {@link Work}. */
 export type Run = (work: Work) => Promise<void>;
-
-type AddCommand = (program: Command, run: Run) => void;
-
-/**
- * The commands in the order of the help. They are imported on demand, because loading all of them would load
- * most of Seatrial and slow down every start.
- */
-const COMMANDS = new Map<string, () => Promise<AddCommand>>([
-  ["check", async () => (await import("./commands/check.js")).addCheckCommand],
-  ["init", async () => (await import("./commands/init.js")).addInitCommand],
-  ["snapshot", async () => (await import("./commands/snapshot.js")).addSnapshotCommand],
-  ["ui", async () => (await import("./commands/ui.js")).addUiCommand],
-  ["run", async () => (await import("./commands/run.js")).addRunCommand],
-  ["compare", async () => (await import("./commands/compare.js")).addCompareCommand],
-  ["job", async () => (await import("./commands/job.js")).addJobCommand],
-  ["merge", async () => (await import("./commands/merge.js")).addMergeCommand],
-  ["plan", async () => (await import("./commands/plan.js")).addPlanCommand],
-  ["drill", async () => (await import("./commands/drill.js")).addDrillCommand],
-  ["worst", async () => (await import("./commands/worst.js")).addWorstCommand],
-  ["views", async () => (await import("./commands/views.js")).addViewsCommand],
-  ["etcd", async () => (await import("./commands/etcd.js")).addEtcdCommand],
-  ["explain", async () => (await import("./commands/explain.js")).addExplainCommand],
-  ["schedule", async () => (await import("./commands/schedule.js")).addScheduleCommand],
-  ["validate", async () => (await import("./commands/validate.js")).addValidateCommand],
-  ["import", async () => (await import("./commands/import.js")).addImportCommand],
-  ["addresses", async () => (await import("./commands/addresses.js")).addAddressesCommand],
-  ["isolation", async () => (await import("./commands/isolation.js")).addIsolationCommand],
-  ["policies", async () => (await import("./commands/policies.js")).addPoliciesCommand],
-  ["schema", async () => (await import("./commands/schema.js")).addSchemaCommand],
-  ["completion", async () => (await import("./commands/completion.js")).addCompletionCommand],
-]);
 
 const HELP_FOOTER = `
 Examples:
@@ -89,13 +59,11 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
     .showHelpAfterError("(add --help for usage)")
     .addHelpText("after", HELP_FOOTER);
   try {
+    await addCommands(program, run, args);
     if (args[0] === COMPLETE_COMMAND) {
-      await addCommands(program, run, args.length > 2 ? args[1] : undefined);
       for (const line of completions(program, args.slice(1))) terminal.out(line);
       return code;
     }
-    // Loading the commands takes most of the start-up time, and printing the version needs none of them.
-    if (args[0] !== "--version" && args[0] !== "-V") await addCommands(program, run, args[0]);
     await program.parseAsync(args, { from: "user" });
     return code;
   } catch (error) {
@@ -103,12 +71,18 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
   }
 }
 
-/** Adds the command called `name`, or all commands if there is none of that name. */
-export async function addCommands(program: Command, run: Run, name = ""): Promise<void> {
-  const named = COMMANDS.get(name);
-  // Without a known command, the help or a spelling suggestion is printed, and both need all commands.
-  const wanted = named === undefined ? [...COMMANDS.values()] : [named];
-  for (const add of await Promise.all(wanted.map((load) => load()))) add(program, run);
+/** Adds every command, and defines those that are among `words`. The others have only a name and a summary. */
+export async function addCommands(
+  program: Command,
+  run: Run,
+  words: readonly string[] = Object.keys(COMMANDS),
+): Promise<void> {
+  for (const [name, { summary, load }] of Object.entries(COMMANDS)) {
+    const command = program.command(name).summary(summary);
+    if (!words.includes(name)) continue;
+    const define = await load();
+    define(command, run);
+  }
   addFlagAliases(program);
   groupHelp(program);
 }

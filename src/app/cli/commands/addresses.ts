@@ -21,10 +21,8 @@ interface Options {
   readonly json?: boolean;
 }
 
-export function addAddressesCommand(program: Command, run: Run): void {
-  program
-    .command("addresses")
-    .summary("show the capacity of a scenario's IP ranges")
+export function defineAddressesCommand(command: Command, run: Run): void {
+  command
     .description(
       "Checks a scenario's IP address ranges. Shows how many nodes, pods and Services they can hold, how many are in use, and which range runs out first.",
     )

@@ -51,10 +51,8 @@ export interface Options
   readonly format: (typeof FORMATS)[number];
 }
 
-export function addCheckCommand(program: Command, run: Run): void {
-  const command = program
-    .command("check")
-    .summary("find what would take a Service down, and fix it")
+export function defineCheckCommand(command: Command, run: Run): void {
+  command
     .description(
       "Simulates zone outages, zone partitions, node failures, drains and rollouts. Reports which Services go down, for how long and why, with a simulated fix for each cause. By default, exits with code 1 if a finding in production is critical, or if no Service could be checked.",
     )

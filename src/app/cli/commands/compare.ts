@@ -42,10 +42,8 @@ interface Options extends RunOptions {
   readonly firstDifference?: number;
 }
 
-export function addCompareCommand(program: Command, run: Run): void {
-  const command = program
-    .command("compare")
-    .summary("compare scheduling policies or cluster layouts")
+export function defineCompareCommand(command: Command, run: Run): void {
+  command
     .description(
       "Simulates a scenario under all its policies (or those named) with the same arrivals and failures. Prints them side by side with paired differences from the first, and writes CSV files.",
     )

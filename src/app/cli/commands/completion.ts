@@ -39,10 +39,8 @@ Examples:
   # fish
   seatrial completion fish > ~/.config/fish/completions/seatrial.fish`;
 
-export function addCompletionCommand(program: Command, run: Run): void {
-  program
-    .command("completion")
-    .summary("print a completion script for a shell")
+export function defineCompletionCommand(command: Command, run: Run): void {
+  command
     .description(
       "Prints a script that completes commands, options and their values. The script asks the installed Seatrial, so it stays current after an upgrade.",
     )

@@ -54,10 +54,8 @@ Examples:
   seatrial drill scenario.yaml --cluster-events events.json \\
     --after after.yaml --began 2027-03-01T22:15:00Z`;
 
-export function addDrillCommand(program: Command, run: Run): void {
-  const command = program
-    .command("drill")
-    .summary("plan a drill, and compare it with the model")
+export function defineDrillCommand(command: Command, run: Run): void {
+  command
     .description(
       "Writes a sheet for rehearsing one failure or drain. Given the measured times or a cluster's events, it compares them with the model stage by stage, and writes record.html, stages.csv and calibrated.yaml. It never contacts a cluster.",
     )

@@ -27,10 +27,8 @@ Examples:
   # Repeat one run of one variant
   seatrial etcd study.yaml --variant "preVote=false" --replication 3`;
 
-export function addEtcdCommand(program: Command, run: Run): void {
-  const command = program
-    .command("etcd")
-    .summary("simulate an etcd cluster without Kubernetes")
+export function defineEtcdCommand(command: Command, run: Run): void {
+  command
     .description(
       "Simulates an etcd cluster with its clients and failures for every variant of the study. Prints the variants side by side and writes CSV files.",
     )

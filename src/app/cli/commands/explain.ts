@@ -40,10 +40,8 @@ interface Options extends ExplainQuery {
   readonly quiet?: boolean;
 }
 
-export function addExplainCommand(program: Command, run: Run): void {
-  const command = program
-    .command("explain")
-    .summary("explain why a pod is Pending and how to fix it")
+export function defineExplainCommand(command: Command, run: Run): void {
+  command
     .description(
       "Runs the scheduler on the pods of a snapshot. For each node, shows which plugin rejects it and why, or how it was scored. Suggests changes that would let a Pending pod be scheduled.",
     )

@@ -37,10 +37,8 @@ Examples:
   seatrial import openb --nodes nodes.csv --pods pods.csv --lifetimes \\
     --out gpu`;
 
-export function addImportCommand(program: Command, run: Run): void {
-  const command = program
-    .command("import")
-    .summary("create a scenario from a snapshot or a trace")
+export function defineImportCommand(command: Command, run: Run): void {
+  command
     .description("Creates a scenario folder from a cluster snapshot or a published workload trace.")
     .addHelpText("after", EXAMPLES);
   command

@@ -53,10 +53,8 @@ interface Options extends Pick<InitOptions, "values" | "set" | "environment" | "
   readonly strict?: boolean;
 }
 
-export function addInitCommand(program: Command, run: Run): void {
-  const command = program
-    .command("init")
-    .summary("create a scenario from a chart, manifests or a spreadsheet")
+export function defineInitCommand(command: Command, run: Run): void {
+  command
     .description(
       "Creates a scenario that is ready to run. It refers to your chart, overlay or manifests, and has enough nodes for them, traffic for every Service, failures of zones, nodes and links, and an objective to edit. A snapshot keeps its nodes and the placement of its pods. The assumptions are listed. Existing files are never overwritten.",
     )

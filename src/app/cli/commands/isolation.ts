@@ -39,10 +39,8 @@ Examples:
   # Also check the rules of a scenario
   seatrial isolation check --snapshot cluster.yaml --rules scenario.yaml`;
 
-export function addIsolationCommand(program: Command, run: Run): void {
-  const command = program
-    .command("isolation")
-    .summary("audit or export isolation rules")
+export function defineIsolationCommand(command: Command, run: Run): void {
+  command
     .description(
       "Audits how the pods of a snapshot are spread and separated, or exports a scenario's isolation rules as Kubernetes fields.",
     )

@@ -18,10 +18,8 @@ Examples:
   seatrial job study.yaml --parts 20 --on slurm > study.sh
   sbatch study.sh`;
 
-export function addJobCommand(program: Command, run: Run): void {
-  program
-    .command("job")
-    .summary("print a Kubernetes or Slurm job that runs shards")
+export function defineJobCommand(command: Command, run: Run): void {
+  command
     .description(
       "Prints a Kubernetes Indexed Job, with the input files in ConfigMaps, or a Slurm array script. Each task runs one shard and resumes it after a restart. The task that finishes last merges the shards.",
     )

@@ -13,10 +13,8 @@ Examples:
   # Combine shards from different places
   seatrial merge a/shard-1-of-2 b/shard-2-of-2 --out results/which-timer`;
 
-export function addMergeCommand(program: Command, run: Run): void {
-  program
-    .command("merge")
-    .summary("combine the shards of an experiment")
+export function defineMergeCommand(command: Command, run: Run): void {
+  command
     .description(
       "Combines the shards of run, compare or etcd (--shard i/n). The result files are identical to those of a run without shards.",
     )

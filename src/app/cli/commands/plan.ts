@@ -81,10 +81,8 @@ interface Flags extends Omit<PlanOptions & StudyOptions, "policy"> {
   readonly failOnRisk?: boolean;
 }
 
-export function addPlanCommand(program: Command, run: Run): void {
-  const command = program
-    .command("plan")
-    .summary("find the fewest nodes that meet the objectives")
+export function definePlanCommand(command: Command, run: Run): void {
+  command
     .description(
       "Finds the smallest node count of one pool that meets every objective of the scenario, or the cheapest node counts of all pools that survive a failure. With --layouts, it finds the cheapest design.",
     )

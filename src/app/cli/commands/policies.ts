@@ -16,10 +16,8 @@ Examples:
   seatrial policies --json
   seatrial compare scenario.yaml --policy default --policy BestFit`;
 
-export function addPoliciesCommand(program: Command, run: Run): void {
-  program
-    .command("policies")
-    .summary("list the built-in scheduling policies")
+export function definePoliciesCommand(command: Command, run: Run): void {
+  command
     .description("Lists the built-in scheduling policies and plugins, each with its name, origin and rule.")
     .option("--json", "print the list as JSON")
     .addHelpText("after", EXAMPLES)

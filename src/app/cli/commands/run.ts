@@ -45,10 +45,8 @@ Examples:
 
 type Options = Omit<RunOptions, "policy"> & { readonly policy?: string };
 
-export function addRunCommand(program: Command, run: Run): void {
-  const command = program
-    .command("run")
-    .summary("simulate a scenario or a study")
+export function defineRunCommand(command: Command, run: Run): void {
+  command
     .description(
       "Simulates a scenario under its first policy (or the one named), or every variant of a study. Prints a summary and writes CSV files.",
     )

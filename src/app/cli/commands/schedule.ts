@@ -46,10 +46,8 @@ interface Options extends ScheduleQuery {
   readonly quiet?: boolean;
 }
 
-export function addScheduleCommand(program: Command, run: Run): void {
-  const command = program
-    .command("schedule")
-    .summary("show where a snapshot's pods go after a change")
+export function defineScheduleCommand(command: Command, run: Run): void {
+  command
     .description(
       "Applies the given changes to a snapshot, and then schedules its Pending pods one by one, as kube-scheduler would. Time is not simulated: pods start and stop instantly.",
     )

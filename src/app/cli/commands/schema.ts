@@ -21,10 +21,8 @@ const SCHEMAS = {
   Check: checkJsonSchema,
 };
 
-export function addSchemaCommand(program: Command, run: Run): void {
-  program
-    .command("schema")
-    .summary("print a file format as a JSON Schema")
+export function defineSchemaCommand(command: Command, run: Run): void {
+  command
     .description("Prints a file format as a JSON Schema (draft 2020-12), for editors and other tools.")
     .addArgument(new Argument("[kind]", "the file format").choices(Object.keys(SCHEMAS)).default("Scenario"))
     .addHelpText("after", EXAMPLES)

@@ -29,10 +29,8 @@ interface Options {
   readonly force?: boolean;
 }
 
-export function addSnapshotCommand(program: Command, run: Run): void {
-  program
-    .command("snapshot")
-    .summary("save a running cluster's objects in a file")
+export function defineSnapshotCommand(command: Command, run: Run): void {
+  command
     .description(
       "Runs your kubectl to read every kind that Seatrial models, and writes one JSON file. It changes nothing in the cluster, never reads Secrets, and removes credentials from operators' custom resources. Kinds that you may not list are skipped and named.",
     )

@@ -23,10 +23,8 @@ interface Options {
   readonly force?: boolean;
 }
 
-export function addUiCommand(program: Command, run: Run): void {
-  program
-    .command("ui")
-    .summary("open the simulator in your browser")
+export function defineUiCommand(command: Command, run: Run): void {
+  command
     .description(
       "Opens the simulator as a web page, where you can drop in manifests, replay a run and inject failures. No data leaves your machine.",
     )

@@ -30,10 +30,8 @@ interface Options extends ValidateOptions {
   readonly strict?: boolean;
 }
 
-export function addValidateCommand(program: Command, run: Run): void {
-  program
-    .command("validate")
-    .summary("check scenarios and manifests for errors")
+export function defineValidateCommand(command: Command, run: Run): void {
+  command
     .description(
       "Reads the given files and the files they refer to, and reports every error with its location. Tries each policy file on the first few pods.",
     )

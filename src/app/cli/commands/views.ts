@@ -27,10 +27,8 @@ interface Options {
   readonly quiet?: boolean;
 }
 
-export function addViewsCommand(program: Command, run: Run): void {
-  program
-    .command("views")
-    .summary("show how each component sees a node over time")
+export function defineViewsCommand(command: Command, run: Run): void {
+  command
     .description(
       "Simulates one replication and prints the state of a node as observed by the kubelet, the node controller, the scheduler, the proxies and the users, with one line for each change.",
     )

@@ -28,10 +28,8 @@ Examples:
   # Simulate the failures that were found
   seatrial run results/worst.yaml --variant 0`;
 
-export function addWorstCommand(program: Command, run: Run): void {
-  const command = program
-    .command("worst")
-    .summary("find the fewest failures that break an objective")
+export function defineWorstCommand(command: Command, run: Run): void {
+  command
     .description(
       "Replaces the scenario's failures with random failure schedules: first single failures, then pairs, and so on. Simplifies the first schedule that breaks an objective, and saves it as a study that you can run.",
     )
