@@ -1,5 +1,5 @@
 /** Locates files that ship with the package. The caller may run from a bundle, from compiled modules or from source. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { assert } from "./assert.js";
 
 const PACKAGE_ROOT = findPackageRoot();
@@ -14,16 +14,9 @@ export function commandFile(): URL {
   return packageFile("dist/cli/main.js");
 }
 
-/** A file of the build that is running, even if a later build has replaced it in `dist` (tools/build/publish.mjs). */
+/** A file in `dist` that must exist. */
 export function builtFile(path: string): URL {
-  const builds = packageFile("dist/builds/").href;
-  const id = import.meta.url.startsWith(builds)
-    ? import.meta.url.slice(builds.length).split("/")[0]
-    : readFileSync(existing(packageFile("dist/current-build")), "utf8").trim();
-  return existing(new URL(`${id}/${path}`, builds));
-}
-
-function existing(file: URL): URL {
+  const file = packageFile(`dist/${path}`);
   assert(existsSync(file), `${file.pathname} is missing: the package is not built (npm run build)`);
   return file;
 }

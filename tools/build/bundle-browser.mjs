@@ -4,7 +4,7 @@
  * shipped scenarios as text.
  */
 
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -99,9 +99,8 @@ const scenarios = filesBelow("")
 // This Content-Security-Policy forbids the page to make network requests, whatever the loaded files contain.
 const rules =
   "default-src 'none'; script-src 'unsafe-inline' blob:; worker-src blob:; style-src 'unsafe-inline'; img-src data:";
-mkdirSync(STAGING.files, { recursive: true });
 writeFileSync(
-  join(STAGING.files, "seatrial.html"),
+  join(STAGING, "seatrial.html"),
   `<!doctype html>
 <html lang="en">
 <head>

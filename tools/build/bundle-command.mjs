@@ -16,7 +16,7 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 
 const NODE_OPTIONS = {
   absWorkingDir: root,
-  outdir: STAGING.code,
+  outdir: STAGING,
   bundle: true,
   platform: "node",
   target: "node26",
@@ -37,7 +37,7 @@ const files = (await Promise.all([bundleModules(), bundleScripts()])).flat();
 // The cache of trial results uses this hash to tell builds apart.
 const hash = createHash("sha256");
 for (const path of files.sort()) hash.update(readFileSync(path));
-writeFileSync(join(STAGING.code, "code.sha256"), `${hash.digest("hex")}\n`);
+writeFileSync(join(STAGING, "code.sha256"), `${hash.digest("hex")}\n`);
 
 /** Returns the files that it has written. */
 async function bundleModules() {

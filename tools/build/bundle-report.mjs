@@ -6,6 +6,6 @@ import { pageScript } from "./page-script.mjs";
 import { STAGING } from "./staging.mjs";
 
 const script = await pageScript("src/report/ui/main.tsx");
-const folder = join(STAGING.code, "report");
+const folder = join(STAGING, "report");
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, "page.js"), script);

@@ -12,7 +12,7 @@ const modules = new Set(["index"]);
 for (const module of modules) {
   const text = readFileSync(join(root, "build/src", `${module}.d.ts`), "utf8");
   for (const [, path] of text.matchAll(RELATIVE_IMPORT)) modules.add(join(dirname(module), path));
-  const target = join(STAGING.files, `${module}.d.ts`);
+  const target = join(STAGING, `${module}.d.ts`);
   mkdirSync(dirname(target), { recursive: true });
   writeFileSync(target, text);
 }

@@ -5,14 +5,14 @@
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { BROWSER_OPTIONS, dataElement } from "./page-script.mjs";
 import { STAGING } from "./staging.mjs";
 
-const pageFile = join(STAGING.files, "seatrial.html");
+const pageFile = join(STAGING, "seatrial.html");
 const cacheFile = fileURLToPath(new URL("../../build/opening-result.json", import.meta.url));
 
 const html = readFileSync(pageFile, "utf8").replace(elementPattern("opening"), "");
@@ -41,10 +41,7 @@ async function cachedReply(engine, request) {
   if (cached?.hash === hash) return cached.reply;
   const reply = await replyOf(engine, request);
   assert.equal(reply.kind, "ran", reply.error ?? reply.lines?.join("\n"));
-  // Another build may read the cache at any time.
-  const staged = join(STAGING.files, "opening-result.json");
-  writeFileSync(staged, JSON.stringify({ hash, reply }, rejectLossy));
-  renameSync(staged, cacheFile);
+  writeFileSync(cacheFile, JSON.stringify({ hash, reply }, rejectLossy));
   return reply;
 }
 

@@ -1,10 +1,10 @@
 /**
- * `run-example.mjs CODE SCRATCH` runs the README's example with the scripts of a build, and writes their code caches. V8
+ * `run-example.mjs DIST SCRATCH` runs the README's example with the scripts of a build, and writes their code caches. V8
  * compiles a function when it is first called, so a cache that is made without a run would hold almost nothing.
  */
 import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import threads from "node:worker_threads";
@@ -12,8 +12,8 @@ import threads from "node:worker_threads";
 const EXAMPLE = fileURLToPath(new URL("../../docs/examples/zone-outage.yaml", import.meta.url));
 const EXIT_OBJECTIVE_MISSED = 1;
 
-const [code, scratch] = process.argv.slice(2);
-const inBuild = (path) => pathToFileURL(join(code, path));
+const [dist, scratch] = process.argv.slice(2);
+const inBuild = (path) => pathToFileURL(join(dist, path));
 const { cacheFileOf, loadScript } = await import(inBuild("cli/load-script.js"));
 const { tuneV8 } = await import(inBuild("cli/v8-flags.js"));
 
@@ -41,22 +41,16 @@ class WorkerInThisThread extends EventEmitter {
   }
 }
 
-if (!command.usesCache || !worker.usesCache) {
-  threads.Worker = new Proxy(threads.Worker, {
-    construct: (Worker, [file, options]) =>
-      file.href === inBuild("workers/worker.js").href
-        ? new WorkerInThisThread(options)
-        : new Worker(file, options),
-  });
-  mkdirSync(scratch, { recursive: true });
-  // Small jobs run in the main thread, so both scripts need the simulator's bytecode.
-  for (const workers of ["1", "0"]) await runExample(workers);
-  for (const [index, script] of [command, worker].entries()) {
-    const staged = join(scratch, "cache");
-    writeFileSync(staged, script.createCache());
-    renameSync(staged, cacheFileOf(files[index]));
-  }
-}
+threads.Worker = new Proxy(threads.Worker, {
+  construct: (Worker, [file, options]) =>
+    file.href === inBuild("workers/worker.js").href
+      ? new WorkerInThisThread(options)
+      : new Worker(file, options),
+});
+// Small jobs run in the main thread, so both scripts need the simulator's bytecode.
+for (const workers of ["1", "0"]) await runExample(workers);
+for (const [index, script] of [command, worker].entries())
+  writeFileSync(cacheFileOf(files[index]), script.createCache());
 
 async function runExample(workers) {
   const args = ["run", EXAMPLE, "--workers", workers, "--out", join(scratch, `results-${workers}`)];

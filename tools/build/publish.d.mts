@@ -1,1 +1,0 @@
-export function publish(staging: { readonly code: string; readonly files: string }, dist: string): string;
