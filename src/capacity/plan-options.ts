@@ -56,7 +56,7 @@ export interface PlanOptions extends ScenarioOptions {
   readonly types?: readonly string[];
   /** The path of a table of prices. It replaces `spec.topology.prices`. */
   readonly prices?: string;
-  /** The encoding of `forecast` and `prices`, if they are neither UTF-8 nor UTF-16. */
+  /** The encoding of `forecast` and `prices`, if they have no byte order mark. */
   readonly encoding?: string;
   /** The currency of the prices, such as `EUR` or `$`. It replaces `spec.topology.currency`. */
   readonly currency?: string;

@@ -5,7 +5,7 @@ import { DAY, type Micros } from "../base/units/time.js";
 import { type CsvRow, HEAD_LENGTH, missingColumns, readCsv } from "../kube/read/csv.js";
 import type { FileSource } from "../kube/read/files.js";
 import type { Problems } from "../kube/read/problems.js";
-import { type EncodingOption, type TableKind, tableText } from "../kube/read/table-file.js";
+import { type EncodingOption, readTableContent, type TableKind, tableText } from "../kube/read/table-file.js";
 import { splitHeader } from "../kube/read/time-formats.js";
 import { type Expectation, estimateOf } from "./expected.js";
 import { type ClockTime, elapsedUs, parseSheetTime, type SheetTime, TIME_EXPECTED } from "./sheet-times.js";
@@ -55,7 +55,7 @@ export function readSheet(
   problems: Problems,
   option: EncodingOption = {},
 ): FilledSheet {
-  const content = from.readFile(file);
+  const content = readTableContent(file, from, option);
   if (content === undefined)
     problems.addFileError(file, "expected a filled-in drill.csv, but the file cannot be read");
   const text = content === undefined ? undefined : tableText(content, file, DRILL_SHEET, problems, option);

@@ -7,7 +7,7 @@ import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { FILE_BYTES_MAX, FILE_LIMIT } from "../base/file-limit.js";
-import { decodeText, encodingOf } from "../base/units/text.js";
+import { decodeText, isUtf16, REPLACEMENT_CHARACTER, undecodedMessage } from "../base/units/text.js";
 import * as authoring from "./authoring.js";
 import type { PluginFactory } from "./framework/plugin.js";
 import { linesOnStack, withLocatedErrors } from "./located-errors.js";
@@ -65,7 +65,7 @@ export async function loadPolicy(file: string, command?: readonly string[]): Pro
 async function loadProgram(file: string, command: readonly string[] | undefined): Promise<PluginFactory> {
   const { programPolicy } = await import("./programs/program-policy.js");
   try {
-    const policy = withUnseededWarning(programPolicy(file, command), readFileSync(file, "utf8"));
+    const policy = withUnseededWarning(programPolicy(file, command), decodeText(readFileSync(file)));
     return withLocatedErrors(policy, { file, stackNames: [], text: "" });
   } catch (cause) {
     throw new PolicyFileError(file, `cannot be loaded: ${messageOf(cause)}`);
@@ -100,9 +100,12 @@ async function importFile(path: string): Promise<unknown> {
     transform: (source) => ({ code: withAuthoring(plain.transform(source)) }),
   });
   const bytes = readFileSync(path);
-  if (encodingOf(bytes) === "utf-8") return jiti.import(path);
+  const text = decodeText(bytes);
+  const undecodedIndex = text.split("\n").findIndex((line) => line.includes(REPLACEMENT_CHARACTER));
+  if (undecodedIndex >= 0) throw new Error(`line ${undecodedIndex + 1}: ${undecodedMessage()}`);
+  if (!isUtf16(bytes)) return jiti.import(path);
   // Windows PowerShell saves text as UTF-16, but Node.js and jiti read only UTF-8.
-  return jiti.evalModule(decodeText(bytes), { filename: path, async: true, forceTranspile: true });
+  return jiti.evalModule(text, { filename: path, async: true, forceTranspile: true });
 }
 
 /**

@@ -287,6 +287,9 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "kube/read/lazy-dependencies.ts",
     "app/web/shims/lazy-dependencies.ts",
   ],
+  "@exodus/bytes": [],
+  "@exodus/bytes/encoding-browser.js": ["base/units/text.ts"],
+  "@exodus/bytes/utf16.js": ["base/units/text.ts"],
   "get-east-asian-width": ["base/text-width.ts"],
   highs: ["capacity/search/solver.ts"],
   commander: ["app/cli"],
@@ -299,7 +302,6 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "csv-parse/sync": ["kube/read/lazy-dependencies.ts"],
   "csv-parse/browser/esm/sync": ["app/web/shims/lazy-dependencies.ts"],
   picomatch: ["kube/read/lazy-dependencies.ts", "app/web/shims/lazy-dependencies.ts"],
-  chardet: ["kube/read/lazy-dependencies.ts", "app/web/shims/lazy-dependencies.ts"],
   fflate: ["kube/read/lazy-dependencies.ts", "app/web"],
   // The readers import only its types, and a worker thread loads it.
   hucre: [],

@@ -43,10 +43,10 @@ describe("the start-up of a command", () => {
   });
 
   it.each(["app/experiments/open", "app/cli/commands/init", "app/cli/commands/plan"])(
-    "%s does not load the libraries for workbooks and encodings",
+    "%s does not load the libraries for workbooks",
     (name) => {
       expect(loadedWith(name)).toContain("src/kube/read/table-file.ts");
-      expect(loadedWith(name).filter((path) => /^(hucre|fflate|chardet)/.test(path))).toEqual([]);
+      expect(loadedWith(name).filter((path) => /^(hucre|fflate)/.test(path))).toEqual([]);
     },
   );
 

@@ -88,6 +88,6 @@ describe("Invalid or ambiguous CSV input", () => {
   });
 
   it("is reported for a byte that is not UTF-8", () => {
-    expectProblems(read("name,cpu\nK\uDCF6ln,1\n").problems, ["t.csv:2 error"]);
+    expectProblems(read("name,cpu\nK\uFFFDln,1\n").problems, ["t.csv:2 error"]);
   });
 });

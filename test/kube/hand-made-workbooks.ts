@@ -1,7 +1,6 @@
 /** Writes small workbooks by hand, in the form in which a `FileSource` gives them. */
 import { readFileSync } from "node:fs";
 import { strToU8, zipSync } from "fflate";
-import { decodeText } from "../../src/base/units/text.js";
 
 const MAIN = 'xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"';
 const TYPES = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
@@ -60,8 +59,8 @@ export function zipped(parts: Readonly<Record<string, string>>, level: 0 | 6 = 6
   });
 }
 
-export function workbookOf(...sheets: HandMadeSheet[]): string {
-  return decodeText(zipped(workbookParts(sheets)));
+export function workbookOf(...sheets: HandMadeSheet[]): Uint8Array {
+  return zipped(workbookParts(sheets));
 }
 
 /**
@@ -70,8 +69,8 @@ export function workbookOf(...sheets: HandMadeSheet[]): string {
  */
 export const SAVED_WORKBOOKS = ["libreoffice.xlsx", "gnumeric.xlsx"];
 
-export function savedWorkbook(name: string): string {
-  return decodeText(readFileSync(`test/kube/workbooks/${name}`));
+export function savedWorkbook(name: string): Uint8Array {
+  return readFileSync(`test/kube/workbooks/${name}`);
 }
 
 /** "服务名称,副本数,CPU(核),内存(GB)" and one row, in GBK. */

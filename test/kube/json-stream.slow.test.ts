@@ -295,9 +295,9 @@ describe("Errors in streamed JSON", () => {
         const cut = at % lists.length;
         const written = lists.slice(0, cut) + inserted + (inserted === "" ? "" : lists.slice(cut + 1));
         // Ignore errors about the kind. Corrupting a letter of "List" causes one although the JSON is still
-        // well-formed.
+        // well-formed. So does cutting a surrogate pair, which is encoded as U+FFFD.
         const messages = stream(written, { seed }).messages.filter(
-          (line) => !line.includes("expected a kind"),
+          (line) => !line.includes("expected a kind") && !line.includes("U+FFFD"),
         );
         expect(messages.length > 0, written).toBe(!isJson(written) && written.trim() !== "");
       }),

@@ -1,11 +1,16 @@
 import { unzipSync } from "fflate";
 import { readXlsx } from "hucre/xlsx";
 import { describe, expect, it } from "vitest";
-import { decodeText, originalBytes } from "../../src/base/units/text.js";
+import { decodeText } from "../../src/base/units/text.js";
 import { readForecast } from "../../src/kube/read/forecast.js";
 import { readPrices } from "../../src/kube/read/prices.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { type EncodingOption, tableText } from "../../src/kube/read/table-file.js";
+import {
+  type EncodingOption,
+  readTableContent,
+  type TableContent,
+  tableText,
+} from "../../src/kube/read/table-file.js";
 import { excerptWithinLimit, XLSX_OPTIONS } from "../../src/kube/read/xlsx.js";
 import { sheetTables } from "../../src/kube/read/xlsx-sheets.js";
 import { type HandMadeSheet, workbookOf, workbookParts, zipped } from "./hand-made-workbooks.js";
@@ -16,7 +21,7 @@ const KIND = {
   headerOf: () => ({ line: 1, names: ["id"], meaningOf: (name: string) => name }),
 };
 
-function read(content: string, option?: EncodingOption) {
+function read(content: TableContent, option?: EncodingOption) {
   const problems = new Problems();
   const text = tableText(content, "t", KIND, problems, option);
   return { text, messages: problems.list().map(formatProblem) };
@@ -115,14 +120,14 @@ describe("a workbook", () => {
         { name: "B", rows: [[shared(0)], [shared(121)]] },
       );
       const damaged = { ...parts, "xl/sheet0.xml": `${parts["xl/sheet0.xml"]?.slice(0, -5000)}<<` };
-      expect(read(decodeText(zipped(damaged))).text).toBe("id\ntext 119\n");
+      expect(read(zipped(damaged)).text).toBe("id\ntext 119\n");
       const excerpt = excerptWithinLimit(unzipSync(zipped(parts)));
       expect("archive" in excerpt && Buffer.from(excerpt.archive).includes("text 100")).toBe(false);
     });
 
     it("reads all of it if it has the columns", () => {
       const parts = partsWith(sheet("A", "notes"), { name: "B", rows: rowsBelow(0, 2000) });
-      expect(read(decodeText(zipped(parts))).text).toBe(`id\n${texts.slice(2).join("\n")}\n`);
+      expect(read(zipped(parts)).text).toBe(`id\n${texts.slice(2).join("\n")}\n`);
     });
 
     it("has a limit only for the sheet that is read", () => {
@@ -138,30 +143,31 @@ describe("a workbook", () => {
   });
 
   /** Overwrites the unpacked size that the archive's directory states for its last part. */
-  function withStatedSize(size: number, level?: 0): string {
+  function withStatedSize(size: number, level?: 0): Uint8Array {
     const archive = Buffer.from(zipped(workbookParts([sheet("A", "id")]), level));
     archive.writeUInt32LE(size, archive.lastIndexOf("PK\x01\x02") + 24);
-    return decodeText(archive);
+    return archive;
   }
-  const compoundFile = (stream: string): string =>
-    decodeText(Buffer.concat([Buffer.from("d0cf11e0a1b11ae1", "hex"), Buffer.from(stream, "utf16le")]));
+  const compoundFile = (stream: string): Uint8Array =>
+    Buffer.concat([Buffer.from("d0cf11e0a1b11ae1", "hex"), Buffer.from(stream, "utf16le")]);
 
   it.each([
     ["unpacks to too much", withStatedSize(600e6, 0), /200 MB, got 601 MB/],
     ["unpacks to more than it states", withStatedSize(10), /cannot be read/],
     ["is cut off", workbookOf(sheet("A", "id")).slice(0, 300), /cannot be read/],
-    ["is .ods", decodeText(zipped({ "content.xml": "" })), /\.ods: save/],
+    ["is .ods", zipped({ "content.xml": "" }), /\.ods: save/],
     ["is .xls", compoundFile("Workbook"), /\.xls: save/],
     ["has a password", compoundFile("EncryptedPackage"), /password/],
-    ["is another archive", decodeText(zipped({ "t.csv": "" })), /unpack it/],
+    ["is another archive", zipped({ "t.csv": "" }), /unpack it/],
+    ["comes from a source of texts", decodeText(workbookOf(sheet("A", "id"))), /readBytes/],
   ])("is refused if it %s", (_, content, message) => {
     expect(read(content)).toEqual({ text: undefined, messages: [expect.stringMatching(message)] });
   });
 });
 
 describe("a table in a code page", () => {
-  const tableWith = (hex: string): string =>
-    decodeText(Buffer.concat([Buffer.from("id,remark\nweb,"), Buffer.from(hex, "hex")]));
+  const tableWith = (hex: string): Uint8Array =>
+    Buffer.concat([Buffer.from("id,remark\nweb,"), Buffer.from(hex, "hex")]);
 
   it.each([
     ["gbk", "bacbd0c4cfb5cdb3", "核心系统"],
@@ -169,16 +175,18 @@ describe("a table in a code page", () => {
     ["windows-1251", "c7e0eae0e7fb", "Заказы"],
     ["windows-1252", "5afc72696368", "Zürich"],
     ["shift_jis", "928d95b68354815b83728358", "注文サービス"],
-  ])("is refused with the name %s, and is read with it", (encoding, hex, remark) => {
+  ])("in %s is refused at its line, and is read with that name", (encoding, hex, remark) => {
     expect(read(tableWith(hex), {})).toEqual({
       text: undefined,
-      messages: [expect.stringMatching(`^t:2: .*"${remark}".*--encoding ${encoding},`)],
+      messages: [expect.stringMatching(/^t:2:\d+: expected UTF-8.*--encoding/)],
     });
     expect(read(tableWith(hex), { encoding })).toEqual({ text: `id,remark\nweb,${remark}`, messages: [] });
   });
 
   it("is refused if it is invalid in the given encoding, or that is unknown", () => {
-    expect(read(tableWith("636166e9"), { encoding: "cp936" }).messages.join()).toMatch(/gbk.*windows-1252/);
+    expect(read(tableWith("636166e9"), { encoding: "cp936" }).messages.join()).toMatch(
+      /^t:2:8: expected cp936/,
+    );
     expect(read(tableWith("636166e9"), { encoding: "ansi" }).messages.join()).toMatch(/^--encoding: /);
   });
 
@@ -186,17 +194,22 @@ describe("a table in a code page", () => {
     expect(read(tableWith("b1b8d7a2")).messages).toEqual([expect.not.stringContaining("--encoding")]);
   });
 
-  it("leaves UTF-8 as it is", () => {
-    expect(read("id\n备注", { encoding: "gbk" }).text).toBe("id\n备注");
+  it("is decoded as the option says even if it is valid UTF-8, unless it has a byte order mark", () => {
+    const option = { encoding: "windows-1252" };
+    expect(read(Buffer.from("id\nü"), option).text).toBe("id\nÃ¼");
+    expect(read(Buffer.from("\uFEFFid\nü"), option).text).toBe("id\nü");
+  });
+});
+
+describe("a FileSource of a program", () => {
+  const texts = { readFile: () => "id\nweb", list: () => undefined };
+
+  it("needs no readBytes for a table in CSV", () => {
+    expect(readTableContent("t", texts, { encoding: "gbk" })).toBe("id\nweb");
   });
 
-  it("has all its bytes restored from its text", () => {
-    const bytes = Uint8Array.from({ length: 3000 }, (_, index) => 1 + ((index * index + (index >> 3)) % 255));
-    expect(originalBytes(decodeText(bytes))).toEqual(bytes);
-    const valid = "aé\u07FF\u0800核\uFFFF𠮷\u{10FFFF}".repeat(1100);
-    const marked = Buffer.concat([Buffer.from(valid), Buffer.of(0xff)]);
-    expect(decodeText(marked)).toBe(`${valid}\uDCFF`);
-    expect(marked.equals(originalBytes(`${valid}\uDCFF`))).toBe(true);
+  it("can replace readFile alone in the source that it wraps", () => {
+    expect(readTableContent("t", { ...texts, readBytes: () => Buffer.from("id\nother") })).toBe("id\nweb");
   });
 });
 

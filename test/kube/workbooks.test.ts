@@ -15,9 +15,16 @@ describe("a workbook", () => {
   ])(
     "named %s gets the same advice from the readers of workbooks, and from those of CSV alone",
     (file, bytes) => {
-      const messages = [readForecast, readPrices, readUsage, readTasks].map((read) => {
+      const content = Buffer.from(bytes, "latin1");
+      const readers: ((problems: Problems) => unknown)[] = [
+        (problems) => readForecast(content, file, problems),
+        (problems) => readPrices(content, file, problems),
+        (problems) => readUsage(decodeText(content), file, problems),
+        (problems) => readTasks(decodeText(content), file, problems),
+      ];
+      const messages = readers.map((read) => {
         const problems = new Problems();
-        read(decodeText(Buffer.from(bytes, "latin1")), file, problems);
+        read(problems);
         expect(problems.list().map(outlineOf)).toEqual([`${file} error`]);
         return problems.list()[0]?.message;
       });

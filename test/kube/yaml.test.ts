@@ -396,8 +396,7 @@ describe("Pasted or hand-edited YAML", () => {
     expectProblems(errorsIn("a: {{ .Values.a }}\n"), ["f.yaml:1:4 error"]);
   });
 
-  it("is rejected for invalid UTF-8 in data, but not in a comment", () => {
-    expectProblems(errorsIn("# K\uDCF6ln\na: [b, K\uDCF6ln]\n"), ["f.yaml:2:8 error a[1]"]);
-    expect(read("# K\uDCF6ln\na: b\n")).toEqual([[{ a: "b" }], []]);
+  it("is rejected at the first character that was not decoded, also in a comment", () => {
+    expectProblems(errorsIn("a: b\n# K\uFFFDln\nc: K\uFFFDln\n"), ["f.yaml:2:4 error"]);
   });
 });

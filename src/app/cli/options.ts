@@ -233,7 +233,7 @@ export function addEncodingOption(command: Command, ...tables: string[]): Comman
   return command
     .option(
       "--encoding <name>",
-      "the encoding of a CSV table that is not UTF-8 or UTF-16, such as gbk or windows-1252",
+      "the encoding of a CSV table without a byte order mark, if it is not UTF-8, such as gbk or windows-1252",
       (label: string) => {
         if (encodingNamed(label) === undefined) throw new InvalidArgumentError(ENCODING_EXPECTED);
         return label;

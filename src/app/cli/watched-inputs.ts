@@ -44,6 +44,7 @@ export class WatchedInputs {
       onRead,
       list: (folder) => from.list(watched("folder", folder)),
       readFile: (path) => from.readFile(watched("file", path)),
+      readBytes: (path) => from.readBytes?.(watched("file", path)),
       readChunks: (path, range) => from.readChunks?.(watched("file", path), range),
     };
   }

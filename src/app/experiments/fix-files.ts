@@ -1,6 +1,5 @@
 /** Writes the fixes of `--try-fixes`, or the patch of a plan, into a results folder. */
 
-import { encodeLike } from "../../base/units/text.js";
 import { FIX_FILES, FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "../../experiments/results/fix-file-names.js";
 import { portableText } from "../../experiments/results/portable-scenario.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
@@ -37,7 +36,5 @@ export function patchFiles(
   if (patch === "") return [];
   const howToApply = `# Apply it with "git apply${lacksContext ? " --unidiff-zero" : ""}" in ${directory ? `${JSON.stringify(directory)}, as seen from ` : ""}the directory where that command ran.`;
   const comment = [notice, ...patchComment(notes), ...(notes.isUnconfirmed ? [] : ["#", howToApply])];
-  // A comment in the user's file can have bytes that are not UTF-8, and Git compares them.
-  const bytes = encodeLike(new Uint8Array(0), patch) ?? patch;
-  return [{ file: PATCH_FILE, chunks: [`${comment.join("\n")}\n`, bytes] }];
+  return [{ file: PATCH_FILE, chunks: [`${comment.join("\n")}\n`, patch] }];
 }

@@ -32,7 +32,8 @@ export async function readTextsOf({ entryFiles, files, entryText }: ExperimentSo
   const masked = files.flatMap((file) => {
     const text = from.readFile(file) ?? "";
     // The prices are the only workbook that a scenario can name.
-    const table = isWorkbook(text) ? tableText(text, file, PRICES, new Problems(), undefined) : undefined;
+    const workbook = isWorkbook(text) ? from.readBytes?.(file) : undefined;
+    const table = workbook && tableText(workbook, file, PRICES, new Problems(), undefined);
     if (table !== undefined || TABLE_NAME.test(file))
       return [[resolve(file), maskedTable(table ?? text)] as const];
     return YAML_NAME.test(file) || KIND_FIELD.test(text) ? [[resolve(file), maskedYaml(text)] as const] : [];

@@ -19,7 +19,12 @@ export type ScenarioChange = Exclude<Change, { readonly kind: "edit" | "patch" }
 /** Applies the changes in order. Each one sees the files as the earlier ones left them. */
 export function changedFolder(folder: Folder, changes: readonly Change[]): Folder {
   const texts = new Map(folder.files.map(({ path, text }) => [path, text]));
-  const files = () => [...texts].map(([path, text]) => ({ path, text }));
+  const originals = new Map(folder.files.map((file) => [file.path, file]));
+  const files = () =>
+    [...texts].map(([path, text]) => {
+      const original = originals.get(path);
+      return original?.text === text ? original : { path, text };
+    });
   for (const change of changes) {
     if (change.kind === "patch") {
       const patched = patchedFiles(change.diff, texts);

@@ -116,7 +116,7 @@ export interface TableReadings {
   readonly path: string;
   /** What the readings differ in. */
   readonly subject: "Sheet" | "Encoding";
-  /** There is at least one, and the likeliest is first. */
+  /** There is at least one. The first is shown until the user chooses another. */
   readonly readings: readonly TableReading[];
   readonly needsChoice: boolean;
 }

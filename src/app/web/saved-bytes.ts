@@ -6,9 +6,7 @@ import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import { writeXlsx } from "hucre/xlsx";
 import { present } from "../../base/assert.js";
 import { BREAK_IN_CELL, unquoted, writtenCells } from "../../base/csv-text.js";
-import { originalBytes } from "../../base/units/text.js";
 import type { TextFile } from "../../kube/read/texts.js";
-import { isWorkbook } from "../../kube/read/workbooks.js";
 
 /** ZIP stores local times. A date without an offset is parsed as local time, so it gives the same bytes in every time zone. */
 export const MODIFIED_AT = "1980-01-01T00:00:00";
@@ -16,8 +14,9 @@ export const MODIFIED_AT = "1980-01-01T00:00:00";
 /** A quoted cell can have line breaks. */
 const RECORD = /((?:"[^"]*"|[^\r\n])*)(?:\r\n|\n|\r|$)/g;
 
-export async function savedBytes({ path, text }: TextFile): Promise<Uint8Array<ArrayBuffer>> {
-  if (!/\.xls[xm]$/i.test(path) || isWorkbook(text)) return new Uint8Array(originalBytes(text));
+export async function savedBytes({ path, text, bytes }: TextFile): Promise<Uint8Array<ArrayBuffer>> {
+  if (bytes !== undefined) return new Uint8Array(bytes);
+  if (!/\.xls[xm]$/i.test(path)) return new TextEncoder().encode(text);
   // Each cell stays text, so that it is read again exactly as the page has read it.
   const rows = Array.from(text.matchAll(RECORD), ([, record = ""]) =>
     writtenCells(record).map((cell) => unquoted(cell).replaceAll(BREAK_IN_CELL, "\n")),

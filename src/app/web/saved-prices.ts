@@ -19,8 +19,8 @@ export function savedPrices(files: readonly TextFile[]): TextFile[] {
   return files.filter(({ path }) => named.includes(path)).flatMap(withReadColumns);
 }
 
-function withReadColumns({ path, text }: TextFile): TextFile[] {
-  const table = tableText(text, path, PRICES, new Problems(), undefined);
+function withReadColumns({ path, text, bytes }: TextFile): TextFile[] {
+  const table = tableText(bytes ?? text, path, PRICES, new Problems(), undefined);
   if (table === undefined) return [];
   const textIn = (texts: Texts): string => present(texts.get(path), "a masked file keeps its path");
   const readingOf =

@@ -1,11 +1,10 @@
 /** Finds the ways in which an opened workbook, or a table in a code page, can be read. The page lets the user choose. */
 import { readXlsx } from "hucre/xlsx";
-import { findInvalidByte } from "../../base/units/text.js";
-import { CODE_PAGES } from "../../kube/read/encodings.js";
+import { decodeText } from "../../base/units/text.js";
 import { FORECAST } from "../../kube/read/forecast.js";
 import { PRICES } from "../../kube/read/prices.js";
-import { likelyDecodings } from "../../kube/read/table-file.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
+import { undecodedError } from "../../kube/read/undecoded.js";
 import { isWorkbook } from "../../kube/read/workbooks.js";
 import {
   damagedWorkbook,
@@ -19,13 +18,31 @@ import { type HeaderOf, type SheetTable, sheetTables } from "../../kube/read/xls
 import { hasServiceColumns, isTable, SERVICES } from "../../scenario/init/table/table-files.js";
 import type { TableReading, TableReadings } from "./messages.js";
 
+/** The encodings in which spreadsheets save CSV. UTF-8 comes first, with its error, so that the user has to choose. */
+const ENCODINGS: ReadonlyMap<string, string> = new Map([
+  ["utf-8", "Unicode"],
+  ["windows-1256", "Arabic"],
+  ["windows-1257", "Baltic"],
+  ["windows-1250", "Central European"],
+  ["gbk", "Chinese, Simplified"],
+  ["big5", "Chinese, Traditional"],
+  ["windows-1251", "Cyrillic"],
+  ["windows-1253", "Greek"],
+  ["windows-1255", "Hebrew"],
+  ["shift_jis", "Japanese"],
+  ["euc-kr", "Korean"],
+  ["windows-1254", "Turkish"],
+  ["windows-1252", "Western European"],
+]);
+
 export async function tableReadings(files: readonly TextFile[]): Promise<TableReadings[]> {
   const from = withTexts(NO_FILES, "", files);
   const found: TableReadings[] = [];
-  for (const { path, text } of files.filter((file) => isTable(file.path, from))) {
+  for (const { path, text, bytes } of files) {
+    if (bytes === undefined || !ENCODINGS.keys().some((encoding) => isTable(path, from, { encoding })))
+      continue;
     const isSheet = isWorkbook(text);
-    if (!isSheet && findInvalidByte(text) === undefined) continue;
-    const readings = isSheet ? await sheetReadings(text) : encodingReadings(text);
+    const readings = isSheet ? await sheetReadings(bytes) : encodingReadings(path, bytes);
     const [first] = readings;
     if (first === undefined) continue;
     const isClear = isSheet && readings.length === 1 && first.errors.length === 0;
@@ -38,20 +55,21 @@ export async function tableReadings(files: readonly TextFile[]): Promise<TableRe
   return found;
 }
 
-function encodingReadings(text: string): TableReading[] {
-  return likelyDecodings(text, SERVICES).map(({ encoding, text: decoded }) => ({
-    label: `${CODE_PAGES.get(encoding)} (${encoding})`,
-    text: decoded,
-    errors: [],
-    warnings: [],
-  }));
+function encodingReadings(path: string, bytes: Uint8Array): TableReading[] {
+  return Array.from(ENCODINGS, ([encoding, script]) => {
+    const text = decodeText(bytes, encoding);
+    const line = undecodedError(text, path)?.line;
+    const errors =
+      line === undefined ? [] : [`line ${line} has a character that is not valid in this encoding`];
+    return { label: `${script} (${encoding})`, text, errors, warnings: [] };
+  });
 }
 
-async function sheetReadings(text: string): Promise<TableReading[]> {
+async function sheetReadings(bytes: Uint8Array): Promise<TableReading[]> {
   const refusal = (error: string, label = ""): TableReading[] => [
     { label, text: "", errors: [error], warnings: [] },
   ];
-  const workbook = unpackedWorkbook(text);
+  const workbook = unpackedWorkbook(bytes);
   if ("error" in workbook) return refusal(workbook.error);
   const starts = await parsedSheets(workbook.parts);
   if ("error" in starts) return refusal(starts.error);

@@ -19,7 +19,7 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import { type Forecast, readForecast } from "../../kube/read/forecast.js";
 import { Problems } from "../../kube/read/problems.js";
-import type { EncodingOption } from "../../kube/read/table-file.js";
+import { type EncodingOption, readTableContent } from "../../kube/read/table-file.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { fractionOf } from "../../scenario/scalars.js";
 import type { PlanOptions } from "../plan-options.js";
@@ -161,11 +161,11 @@ function loadForecast(
   names: DisplayNames | undefined,
   warn: Warn,
 ): Forecast | undefined {
-  const text = userFiles().readFile(path);
-  if (text === undefined)
+  const content = readTableContent(path, userFiles(), option);
+  if (content === undefined)
     throw new BadInput([`${path}: expected a forecast as CSV or .xlsx, but it cannot be read`]);
   const problems = new Problems();
-  const forecast = readForecast(text, path, problems, option);
+  const forecast = readForecast(content, path, problems, option);
   stopOrWarn(problems, warn);
   if (forecast === undefined) return undefined;
   const [at, columns] = [`${path}:${forecast.headerLine}`, [...forecast.factors.keys()]];

@@ -15,7 +15,7 @@ import {
   withSlashes,
 } from "../../kube/read/files.js";
 import { isStreamed } from "../../kube/read/json-documents.js";
-import type { TextFile } from "../../kube/read/texts.js";
+import { chunksOfText, type TextFile } from "../../kube/read/texts.js";
 import { decompressedText } from "../import/streams.js";
 import { isSystemError, unlessSystemError } from "../results/system-errors.js";
 import { writeTogether } from "../results/write-together.js";
@@ -32,8 +32,12 @@ const STDIN = "-";
  */
 export function userFiles(base = "."): FileSource {
   const from = withPipes(withCompressedManifests(base));
-  let text: string | undefined;
+  let stdin: Uint8Array | undefined;
   let isConsumed = false;
+  const bytesOfStdin = (): Uint8Array | undefined => {
+    if (!isConsumed) stdin ??= readStdin();
+    return stdin;
+  };
   function* chunksOfStdin(): Generator<Uint8Array, void, undefined> {
     isConsumed = true;
     yield* asUtf8(chunksOf(0));
@@ -43,14 +47,11 @@ export function userFiles(base = "."): FileSource {
     renderings: { kubernetesVersion: DEFAULT_KUBERNETES_VERSION, byKey: new Map() },
     shippedFolder: withSlashes(SHIPPED_FOLDER),
     list: (folder) => (folder === STDIN ? undefined : from.list(folder)),
-    readFile: (path) => {
-      if (path !== STDIN) return from.readFile(path);
-      if (!isConsumed) text ??= readStdin();
-      return text;
-    },
+    readFile: (path) => (path === STDIN ? decoded(bytesOfStdin()) : from.readFile(path)),
+    readBytes: (path) => (path === STDIN ? bytesOfStdin() : from.readBytes?.(path)),
     readChunks: (path, range) => {
       if (path !== STDIN) return from.readChunks?.(path, range);
-      if (text !== undefined) return [new TextEncoder().encode(text)];
+      if (stdin !== undefined) return chunksOfText(decodeText(stdin), range);
       return isConsumed || range !== undefined ? undefined : chunksOfStdin();
     },
   };
@@ -93,17 +94,18 @@ export function fileOnDisk(
 }
 
 function withPipes(from: FileSource): FileSource {
-  const texts = new Map<string, string | undefined>();
+  const contents = new Map<string, Uint8Array | undefined>();
+  const readBytes = (path: string): Uint8Array | undefined =>
+    PIPE.test(path)
+      ? contents.getOrInsertComputed(path, () => from.readBytes?.(path))
+      : from.readBytes?.(path);
   return {
     list: (folder) => from.list(folder),
-    readFile: (path) => {
-      if (PIPE.test(path) && !texts.has(path)) texts.set(path, from.readFile(path));
-      return texts.get(path) ?? from.readFile(path);
-    },
+    readBytes,
+    readFile: (path) => (PIPE.test(path) ? decoded(readBytes(path)) : from.readFile(path)),
     readChunks: (path, range) => {
-      const text = texts.get(path);
-      if (text === undefined) return from.readChunks?.(path, range);
-      return range === undefined ? [new TextEncoder().encode(text)] : undefined;
+      const bytes = contents.get(path);
+      return bytes === undefined ? from.readChunks?.(path, range) : chunksOfText(decodeText(bytes), range);
     },
   };
 }
@@ -126,18 +128,22 @@ function withTextOf(from: FileSource, textOf: (path: string) => string | undefin
   return {
     list: (folder) => from.list(folder),
     readFile: (path) => textOf(path) ?? from.readFile(path),
+    readBytes: (path) => (textOf(path) === undefined ? from.readBytes?.(path) : undefined),
     readChunks: (path, range) => {
       const text = textOf(path);
-      if (text === undefined) return from.readChunks?.(path, range);
-      return [new TextEncoder().encode(text).subarray(range?.offset, range && range.offset + range.length)];
+      return text === undefined ? from.readChunks?.(path, range) : chunksOfText(text, range);
     },
   };
 }
 
 /** Returns undefined if there is no standard input. */
-function readStdin(): string | undefined {
+function readStdin(): Uint8Array | undefined {
   const bytes = attempt(() => bytesWithinLimit(0));
   if (bytes === "too large") throw tooLarge(STDIN);
+  return bytes;
+}
+
+function decoded(bytes: Uint8Array | undefined): string | undefined {
   return bytes && decodeText(bytes);
 }
 

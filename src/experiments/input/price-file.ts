@@ -3,7 +3,7 @@ import type { Problem } from "../../base/problem.js";
 import type { PriceList } from "../../kube/machines/prices.js";
 import { readPrices } from "../../kube/read/prices.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
-import type { EncodingOption } from "../../kube/read/table-file.js";
+import { type EncodingOption, readTableContent } from "../../kube/read/table-file.js";
 import { BadInput, stopOnErrors, type Warn } from "./bad-input.js";
 import { userFiles } from "./files.js";
 
@@ -25,10 +25,11 @@ export function pricesAndWarnings(
   option: EncodingOption,
   committedColumn?: string,
 ): { readonly prices: PriceList; readonly warnings: readonly Problem[] } {
-  const text = userFiles().readFile(path);
-  if (text === undefined) throw new BadInput([`${path}: expected a table of prices, but it cannot be read`]);
+  const content = readTableContent(path, userFiles(), option);
+  if (content === undefined)
+    throw new BadInput([`${path}: expected a table of prices, but it cannot be read`]);
   const problems = new Problems();
-  const prices = readPrices(text, path, problems, committedColumn, option);
+  const prices = readPrices(content, path, problems, committedColumn, option);
   stopOnErrors(problems);
   return { prices, warnings: problems.list() };
 }

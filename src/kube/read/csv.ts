@@ -6,7 +6,7 @@
 import { assert } from "../../base/assert.js";
 import { BREAK_IN_CELL, fromTextCell } from "../../base/csv-text.js";
 import { closestOf } from "../../base/spelling.js";
-import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
+import { REPLACEMENT_CHARACTER, undecodedMessage, withoutFence } from "../../base/units/text.js";
 import { halfWidth } from "./chinese-cells.js";
 import { CsvLines, parseCsvRecord } from "./csv-lines.js";
 import { decimalMarkOf, type NumberFormat, parseAmount, parseCount } from "./csv-numbers.js";
@@ -217,9 +217,8 @@ export function* csvRows(
   for (const part of typeof text === "string" ? [text] : text) {
     if (match === undefined && refuseWorkbook(part, file, problems)) return;
     const clean = withoutFence(part.replace(/^\uFEFF/, ""));
-    const stray = findInvalidByte(clean);
-    if (stray !== undefined)
-      return add(lineAndColumn(clean, stray.offset).line, invalidByteMessage(stray.byte));
+    const undecodedOffset = clean.indexOf(REPLACEMENT_CHARACTER);
+    if (undecodedOffset >= 0) return add(lineAndColumn(clean, undecodedOffset).line, undecodedMessage());
     const lines = clean.split(/\r\n|\n|\r/);
     match ??= findHeader(lines, required, options);
     if (match.missing.length > 0) return reportMissing(match, add);

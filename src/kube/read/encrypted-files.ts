@@ -1,11 +1,10 @@
 /** Recognises the files that are encrypted as a whole, so that not even their keys can be read. */
 import { decodeText } from "../../base/units/text.js";
 
-/** The header of git-crypt starts with a zero byte, so it is decoded as UTF-16, like the file that has it. */
 const TOOLS = [
   { header: "\0GITCRYPT\0", name: "git-crypt", command: "git-crypt unlock" },
   { header: "$ANSIBLE_VAULT;", name: "Ansible Vault", command: "ansible-vault decrypt" },
-].map((tool) => ({ ...tool, header: decodeText(new TextEncoder().encode(tool.header)) }));
+];
 
 const HEADER_BYTES_MAX = 16;
 

@@ -6,13 +6,15 @@ import type { YamlDocument, YamlPath } from "./yaml-document.js";
  * Reads files by their "/"-separated path. A missing file or folder gives undefined instead of an exception.
  */
 export interface FileSource {
-  /** Returns the decoded text of the file. The encoding is detected. */
+  /** Returns the text of the file, which is in UTF-8 unless it has the byte order mark of UTF-16. */
   readFile(path: string): string | undefined;
+  /** Returns the bytes of the file, or undefined if the source has only its text. A workbook needs them, and so does `encoding`. */
+  readBytes?(path: string): Uint8Array | undefined;
   /** Returns the names in a folder, or undefined if it does not exist. The names of subfolders end in "/". */
   list(folder: string): readonly string[] | undefined;
   /**
    * Reads a file of any size, or a byte range of it, as chunks of UTF-8. Returns undefined if the file is
-   * missing, or if a range is requested from a file in another encoding. Reading starts when the first chunk
+   * missing, or if a range is requested from a file in UTF-16. Reading starts when the first chunk
    * is requested, and each chunk is valid only until the next one. The iterator throws if reading fails
    * part-way.
    */

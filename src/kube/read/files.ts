@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import nodePath from "node:path";
 import { FILE_BYTES_MAX } from "../../base/file-limit.js";
-import { asUtf8, decodeText, encodingOf } from "../../base/units/text.js";
+import { asUtf8, decodeText, isUtf16, UTF16_MARK_BYTES } from "../../base/units/text.js";
 import type { ByteRange, FileSource } from "./file-source.js";
 import { loadPicomatch } from "./lazy-dependencies.js";
 import type { Problems } from "./problems.js";
@@ -39,13 +39,18 @@ export function fileSource(base = ".", onTooLarge?: (path: string) => void): Fil
     }
     return undefined;
   };
+  const readBytes = (path: string): Uint8Array | undefined => {
+    const bytes = open(path, bytesWithinLimit);
+    if (bytes !== "too large") return bytes;
+    onTooLarge?.(path);
+    return undefined;
+  };
   return {
     folder: base,
+    readBytes,
     readFile: (path) => {
-      const bytes = open(path, bytesWithinLimit);
-      if (bytes !== "too large") return bytes && decodeText(bytes);
-      onTooLarge?.(path);
-      return undefined;
+      const bytes = readBytes(path);
+      return bytes && decodeText(bytes);
     },
     list: (folder) =>
       open(folder === "" ? "." : folder, (name) =>
@@ -60,8 +65,8 @@ export function fileSource(base = ".", onTooLarge?: (path: string) => void): Fil
       open(path, (name) => {
         if (!isReadable(name, range !== undefined)) return undefined;
         if (range === undefined) return asUtf8(chunksOf(name));
-        const [start = new Uint8Array(0)] = chunksOf(name, { length: 4 });
-        return encodingOf(start) === "utf-8" ? chunksOf(name, range) : undefined;
+        const [start = new Uint8Array(0)] = chunksOf(name, { length: UTF16_MARK_BYTES });
+        return isUtf16(start) ? undefined : chunksOf(name, range);
       }),
   };
 }

@@ -2,7 +2,7 @@
 import { type CalendarMonth, hasYear, monthReadings, monthText } from "../../base/units/calendar.js";
 import { type CsvRow, firstColumnOf, HEAD_LENGTH, missingColumns, readCsv, TYPED_CELLS } from "./csv.js";
 import type { Problems } from "./problems.js";
-import { type EncodingOption, type TableKind, tableText } from "./table-file.js";
+import { type EncodingOption, type TableContent, type TableKind, tableText } from "./table-file.js";
 
 export interface Forecast {
   /** The month of the second row, which is month 1 of a plan. It is undefined if the rows are numbered. */
@@ -61,7 +61,7 @@ const STEP_MAX = 100;
 
 /** Returns undefined if the file has errors. */
 export function readForecast(
-  content: string,
+  content: TableContent,
   file: string,
   problems: Problems,
   option: EncodingOption = {},

@@ -3,12 +3,13 @@
  */
 
 import { FILE_BYTES_MAX, FILE_LIMIT } from "../../base/file-limit.js";
-import { decodeChunks } from "../../base/units/text.js";
+import { decodeChunks, decodeText } from "../../base/units/text.js";
 import { completedCopy, isReducedCopy } from "../../migration/reduced-copy.js";
 import type { FileSource } from "./files.js";
 import { readJsonStream } from "./json-stream.js";
 import { Problems } from "./problems.js";
 import { withReleaseNamespaces } from "./release-namespace.js";
+import { isUndecodedError } from "./undecoded.js";
 import type { YamlDocument } from "./yaml-document.js";
 import { readManifestYaml } from "./yaml-reader.js";
 
@@ -84,7 +85,7 @@ export function isStreamed(chunk: Uint8Array | undefined): boolean {
 }
 
 function startOf(chunk: Uint8Array | undefined): string {
-  return new TextDecoder().decode(chunk?.subarray(0, 1000));
+  return chunk === undefined ? "" : decodeText(chunk.subarray(0, 1000));
 }
 
 /** Parses YAML or JSON. It also accepts concatenated JSON objects, which are not valid YAML. */
@@ -95,7 +96,10 @@ function readText(text: string, file: string, from: FileSource, problems: Proble
     const reread = (offset: number, length: number): string | undefined =>
       decodeChunks([bytes.subarray(offset, offset + length)]);
     const documents = [...readJsonStream([bytes], file, jsonProblems, { reread })];
-    if (jsonProblems.count === 0) return documents;
+    if (jsonProblems.list().every(isUndecodedError)) {
+      for (const problem of jsonProblems.list()) problems.add(problem);
+      return documents;
+    }
   }
   const before = problems.count;
   const documents = readManifestYaml(text, file, problems);

@@ -4,6 +4,7 @@
  * concatenated documents such as JSON Lines. The reader keeps only the current object in memory.
  */
 
+import { REPLACEMENT_CHARACTER, undecodedMessage } from "../../base/units/text.js";
 import { formatPath } from "./field.js";
 import { findJsonError, JsonLocator } from "./json-locator.js";
 import {
@@ -72,6 +73,7 @@ class JsonStream {
   readonly #wholeLengthMax: number;
   readonly #reread: JsonStreamOptions["reread"];
   #errorCount = 0;
+  #hasUndecoded = false;
   /** The most recently read object, whose text is still in memory. */
   #last: { readonly offset: number; readonly text: string; locator: JsonLocator | undefined } | undefined;
 
@@ -226,6 +228,7 @@ class JsonStream {
       throw STOP;
     }
     if (scanned.kind === "whole") {
+      this.#reportFirstUndecoded(scanned);
       try {
         return { data: JSON.parse(scanned.text) as unknown };
       } catch {
@@ -242,6 +245,13 @@ class JsonStream {
     if (scanned.kind !== "whole" || !hasMatchingEnds(scanned.text) || this.#errorCount >= ERRORS_MAX)
       throw STOP;
     return undefined;
+  }
+
+  #reportFirstUndecoded(scanned: ScannedValue): void {
+    const offset = this.#hasUndecoded ? -1 : scanned.text.indexOf(REPLACEMENT_CHARACTER);
+    if (offset < 0) return;
+    this.#hasUndecoded = true;
+    this.#report(positionIn(scanned, scanned.text, offset), [], undecodedMessage());
   }
 
   #stop(path: YamlPath, expected: string): never {

@@ -4,7 +4,6 @@
  */
 import { createRequire } from "node:module";
 import type * as Cel from "@marcbachmann/cel-js";
-import type * as Chardet from "chardet";
 import type * as CsvParse from "csv-parse/sync";
 import type * as Fflate from "fflate";
 import type Picomatch from "picomatch";
@@ -21,10 +20,6 @@ const require = createRequire(import.meta.url);
 
 export function loadCel(): typeof Cel {
   return require("@marcbachmann/cel-js") as typeof Cel;
-}
-
-export function loadChardet(): Pick<typeof Chardet, "analyse"> {
-  return require("chardet") as typeof Chardet;
 }
 
 export function loadFflate(): Pick<typeof Fflate, "unzipSync" | "zipSync"> {

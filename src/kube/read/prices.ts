@@ -8,7 +8,7 @@ import { hourlyPrices } from "./price-amounts.js";
 import { committedColumn, type PriceColumn, priceColumns } from "./price-columns.js";
 import { CURRENCIES, PERIOD_EXPECTED, periodHours, withEnglishPriceWords, wordsOf } from "./price-periods.js";
 import { Problems } from "./problems.js";
-import { type EncodingOption, type TableKind, tableText } from "./table-file.js";
+import { type EncodingOption, type TableContent, type TableKind, tableText } from "./table-file.js";
 
 /** The accepted names of the type's column. The first is the documented one. */
 const TYPE_COLUMNS = [
@@ -57,7 +57,7 @@ function headerOf(text: string) {
  * `region`. The result has hourly prices. With `committed`, it has only those of that column. `option` is as for `tableText`.
  */
 export function readPrices(
-  content: string,
+  content: TableContent,
   file: string,
   problems: Problems,
   committed?: string,

@@ -1,17 +1,14 @@
-/**
- * Gives the CSV text of a table that people keep in a spreadsheet, whether its file is a workbook or is in a code page.
- * The input is the text of `decodeText`, from which the file's bytes can be restored, so any `FileSource` will do.
- */
+/** Gives the CSV text of a table that people keep in a spreadsheet, whether its file is a workbook or is in a code page. */
 import { ENCODING_EXPECTED, encodingNamed } from "../../base/units/encoding-names.js";
-import { findInvalidByte, invalidByteMessage } from "../../base/units/text.js";
+import { decodeText, markedEncoding, undecodedMessage } from "../../base/units/text.js";
 import { listText } from "../../base/words.js";
-import { CODE_PAGES, type Decoding, decodedAs, decodingsOf } from "./encodings.js";
+import type { FileSource } from "./file-source.js";
 import type { Problems } from "./problems.js";
-import { isWorkbook } from "./workbooks.js";
+import { undecodedError } from "./undecoded.js";
+import { isWorkbook, otherFormatError } from "./workbooks.js";
 import { excerptWithinLimit, unpackedWorkbook, type WorkbookError } from "./xlsx.js";
 import { type HeaderOf, type SheetTable, sheetTables } from "./xlsx-sheets.js";
 import { parseXlsx } from "./xlsx-thread.js";
-import { lineAndColumn } from "./yaml-parts.js";
 
 export interface TableKind {
   /** What a sheet of this kind holds, as in "one sheet with prices". */
@@ -22,57 +19,72 @@ export interface TableKind {
 }
 
 export interface EncodingOption {
-  /** The encoding of the tables that are neither UTF-8 nor UTF-16, such as `gbk` or `windows-1252`. */
+  /** The encoding of the tables that have no byte order mark, such as `gbk` or `windows-1252`. */
   readonly encoding?: string | undefined;
+}
+
+/** A table's file, as text or as bytes. */
+export type TableContent = string | Uint8Array;
+
+/** Returns the bytes only if they are needed, because a `FileSource` may lack them. A missing file gives undefined. */
+export function readTableContent(
+  path: string,
+  from: FileSource,
+  { encoding }: EncodingOption = {},
+): TableContent | undefined {
+  const text = from.readFile(path);
+  const needsBytes = text !== undefined && (encoding !== undefined || isWorkbook(text));
+  return needsBytes ? (from.readBytes?.(path) ?? text) : text;
 }
 
 /** `option` is undefined for a file that a scenario names, which every command must read alike. Errors give undefined. */
 export function tableText(
-  text: string,
+  content: TableContent,
   file: string,
   kind: TableKind,
   problems: Problems,
   option: EncodingOption | undefined,
 ): string | undefined {
-  if (isWorkbook(text)) return sheetText(text, file, kind, problems);
-  const stray = findInvalidByte(text);
-  if (stray === undefined) return text;
-  const encoding = option?.encoding === undefined ? undefined : encodingNamed(option.encoding);
-  if (option?.encoding !== undefined && encoding === undefined) {
+  if (isWorkbook(decodedTable(content))) return sheetText(content, file, kind, problems);
+  if (option?.encoding !== undefined && encodingNamed(option.encoding) === undefined) {
     problems.addFileError("--encoding", `${ENCODING_EXPECTED}, got "${option.encoding}"`);
     return undefined;
   }
-  const decoded = encoding === undefined ? undefined : decodedAs(text, encoding);
-  if (decoded !== undefined) return decoded;
-  const { line } = lineAndColumn(text, stray.offset);
-  const [likely] = likelyDecodings(text, kind);
-  const remedy = `${option === undefined ? "" : `add --encoding ${likely?.encoding}, or `}save it as .xlsx or "CSV UTF-8"`;
-  const message = likely
-    ? `expected ${encoding ?? "UTF-8"}, but the file seems to be in ${likely.encoding} (${CODE_PAGES.get(likely.encoding)}), in which this line has "${excerptOf(likely.text, line)}": ${remedy}`
-    : invalidByteMessage(stray.byte);
-  problems.add({ file, line, path: "", message, severity: "error" });
+  const text = decodedTable(content, option);
+  const error = undecodedError(text, file, undecodedTableMessage(content, option));
+  if (error === undefined) return text;
+  problems.add(error);
   return undefined;
 }
 
-/** A header that is recognised says more than the frequencies of the characters. */
-export function likelyDecodings(text: string, { missingCount }: TableKind): Decoding[] {
-  return decodingsOf(text)
-    .map((decoding) => ({ decoding, missing: missingCount(decoding.text) }))
-    .sort((a, b) => a.missing - b.missing)
-    .map(({ decoding }) => decoding);
+/** An unknown encoding counts as none here. {@link tableText} reports it. */
+export function decodedTable(content: TableContent, { encoding }: EncodingOption = {}): string {
+  return typeof content === "string" ? content : decodeText(content, encodingNamed(encoding ?? "utf-8"));
 }
 
-const EXCERPT_LENGTH = 40;
-
-/** Returns the cells of a line that depend on the encoding. */
-function excerptOf(text: string, line: number): string {
-  const cells = text.split(/\r\n|\n|\r/, line)[line - 1]?.split(/[,;\t]/) ?? [];
-  const excerpt = cells.filter((cell) => /\P{ASCII}/u.test(cell)).join(", ");
-  return [...excerpt.replaceAll(/[\p{C}"]/gu, "")].slice(0, EXCERPT_LENGTH).join("");
+function undecodedTableMessage(content: TableContent, option: EncodingOption | undefined): string {
+  const save = 'save the table as .xlsx or "CSV UTF-8"';
+  if (option === undefined) return undecodedMessage(save);
+  const marked = typeof content === "string" ? null : markedEncoding(content);
+  if (marked !== null) return undecodedMessage(save, marked);
+  const flag = "name its encoding, as in --encoding gbk or --encoding windows-1252";
+  return undecodedMessage(`${save}, or ${flag}`, option.encoding);
 }
 
-function sheetText(text: string, file: string, kind: TableKind, problems: Problems): string | undefined {
-  if (last?.text !== text || last.kind !== kind) last = { text, kind, found: wantedSheet(text, kind) };
+const NO_BYTES = "expected the bytes of a workbook, but its FileSource has only text: implement readBytes";
+
+function sheetText(
+  content: TableContent,
+  file: string,
+  kind: TableKind,
+  problems: Problems,
+): string | undefined {
+  if (typeof content === "string") {
+    problems.addFileError(file, otherFormatError(content) ?? NO_BYTES);
+    return undefined;
+  }
+  if (last?.kind !== kind || !areSameBytes(last.bytes, content))
+    last = { bytes: content, kind, found: wantedSheet(content, kind) };
   if ("error" in last.found) {
     problems.addFileError(file, last.found.error);
     return undefined;
@@ -88,16 +100,20 @@ function sheetText(text: string, file: string, kind: TableKind, problems: Proble
 
 /** A search compiles a scenario many times, and each compilation reads its prices. */
 let last:
-  | { readonly text: string; readonly kind: TableKind; readonly found: WantedSheet | WorkbookError }
+  | { readonly bytes: Uint8Array; readonly kind: TableKind; readonly found: WantedSheet | WorkbookError }
   | undefined;
+
+function areSameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  return a.length === b.length && a.every((byte, index) => byte === b[index]);
+}
 
 interface WantedSheet {
   readonly choice: SheetTable;
   readonly others: readonly SheetTable[];
 }
 
-function wantedSheet(text: string, kind: TableKind): WantedSheet | WorkbookError {
-  const workbook = unpackedWorkbook(text);
+function wantedSheet(bytes: Uint8Array, kind: TableKind): WantedSheet | WorkbookError {
+  const workbook = unpackedWorkbook(bytes);
   if ("error" in workbook) return workbook;
   const chosenIn = (wholeSheet?: number): WantedSheet | WorkbookError => {
     const excerpt = excerptWithinLimit(workbook.parts, wholeSheet);

@@ -1,11 +1,13 @@
 /** In-memory files, such as those that a command is about to write or that the user gave to the web page. */
 import { posix } from "node:path";
-import type { FileSource } from "./files.js";
+import type { ByteRange, FileSource } from "./files.js";
 
 export interface TextFile {
   /** The "/"-separated path relative to the folder. */
   readonly path: string;
   readonly text: string;
+  /** The web page keeps them for a file that `text` does not reproduce: a workbook, or a table in a code page. */
+  readonly bytes?: Uint8Array;
 }
 
 /** An empty FileSource. */
@@ -13,28 +15,31 @@ export const NO_FILES: FileSource = { readFile: () => undefined, list: () => und
 
 /** Overlays `from` with `files`, as if they had been written to `folder`. */
 export function withTexts(from: FileSource, folder: string, files: readonly TextFile[]): FileSource {
-  const texts = new Map(files.map(({ path, text }) => [posix.join(folder, path), text]));
-  const textOf = (path: string): string | undefined => texts.get(posix.normalize(path));
+  const byPath = new Map(files.map((file) => [posix.join(folder, file.path), file]));
+  const fileAt = (path: string): TextFile | undefined => byPath.get(posix.normalize(path));
   return {
     shippedFolder: from.shippedFolder,
     renderings: from.renderings,
-    readFile: (path) => textOf(path) ?? from.readFile(path),
+    readFile: (path) => fileAt(path)?.text ?? from.readFile(path),
+    readBytes: (path) => (fileAt(path) === undefined ? from.readBytes?.(path) : fileAt(path)?.bytes),
     readChunks: (path, range) => {
-      const text = textOf(path) ?? (from.readChunks === undefined ? from.readFile(path) : undefined);
-      if (text === undefined) return from.readChunks?.(path, range);
-      const { offset = 0, length } = range ?? {};
-      const bytes = new TextEncoder().encode(text);
-      return [bytes.subarray(offset, length === undefined ? undefined : offset + length)];
+      const text = fileAt(path)?.text ?? (from.readChunks === undefined ? from.readFile(path) : undefined);
+      return text === undefined ? from.readChunks?.(path, range) : chunksOfText(text, range);
     },
     list: (path) => {
       const prefix = path === "" || path === "." ? "" : `${posix.normalize(path).replace(/\/$/, "")}/`;
-      const inside = [...texts.keys()].filter((each) => each.startsWith(prefix));
+      const inside = [...byPath.keys()].filter((each) => each.startsWith(prefix));
       const existing = from.list(path);
       if (inside.length === 0) return existing;
       const names = inside.map((each) => each.slice(prefix.length).replace(/\/.*$/, "/"));
       return [...new Set([...(existing ?? []), ...names])];
     },
   };
+}
+
+/** Returns what `readChunks` gives for a file with this text. */
+export function chunksOfText(text: string, range: ByteRange | undefined): Uint8Array[] {
+  return [new TextEncoder().encode(text).subarray(range?.offset, range && range.offset + range.length)];
 }
 
 /** Wraps a FileSource and records the path of every file that is read successfully. */
@@ -57,6 +62,7 @@ export function recorded(from: FileSource): {
     shippedFolder: from.shippedFolder,
     list: (folder) => from.list(folder),
     readFile: (path) => record(path, from.readFile(path)),
+    readBytes: (path) => record(path, from.readBytes?.(path)),
     ...(readChunks === undefined
       ? {}
       : { readChunks: (path, range) => record(path, readChunks(path, range)) }),

@@ -3,11 +3,13 @@
  * `kubectl top pods`, PodMetrics objects, a response of the Prometheus query API, or a Grafana panel's CSV export
  * with one column per pod.
  */
+
 import { parseQuantity } from "../../base/units/quantity.js";
 import { withoutFence } from "../../base/units/text.js";
 import { Field } from "./field.js";
 import type { Problems } from "./problems.js";
 import { isTimeTable, readTimeTable } from "./time-table.js";
+import { undecodedError } from "./undecoded.js";
 import { refuseWorkbook } from "./workbooks.js";
 import { readYaml } from "./yaml-reader.js";
 
@@ -37,6 +39,11 @@ interface Measurements extends Pick<PodUsage, "namespace" | "pod" | "resource"> 
 
 export function readUsage(content: string, file: string, problems: Problems): PodUsage[] {
   if (refuseWorkbook(content, file, problems)) return [];
+  const undecoded = undecodedError(content, file);
+  if (undecoded !== undefined) {
+    problems.add(undecoded);
+    return [];
+  }
   const text = withoutFence(content.replace(/^\uFEFF/, ""));
   const before = problems.errorCount;
   const all = /^\s*(?:\{|---|apiVersion:|kind:|items:)/.test(text)

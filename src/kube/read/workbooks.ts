@@ -3,8 +3,8 @@ import type { Problems } from "./problems.js";
 
 /** The start of .xlsx, .ods and .numbers. */
 const ZIP_ARCHIVE = "PK\x03\x04";
-/** The start of .xls, and of .xlsx with a password, as `decodeText` gives it. */
-const COMPOUND_FILE = "\uDCD0\uDCCF\x11";
+/** The start of .xls, and of .xlsx with a password, as `decodeText` gives it: D0 CF 11 E0 A1 B1 1A. */
+const COMPOUND_FILE = "\uFFFD\uFFFD\x11\u0871\x1A";
 /** The XML formats of Excel and LibreOffice. */
 const XML = /^\s*<.{0,2000}urn:(?:schemas-microsoft-com:office|oasis:names:tc:opendocument)/s;
 /** The name of the stream that holds an encrypted workbook ([MS-OFFCRYPTO] 2.3.4.4), in UTF-16. */

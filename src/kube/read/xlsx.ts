@@ -4,7 +4,7 @@
  */
 import type { ReadOptions, Workbook } from "hucre/xlsx";
 import { sumOf } from "../../base/units/lists.js";
-import { originalBytes } from "../../base/units/text.js";
+import { decodeText } from "../../base/units/text.js";
 import { loadFflate } from "./lazy-dependencies.js";
 import { WORKBOOK_LIMITS } from "./size-limits.js";
 import { ARCHIVE_ERROR, formatError, otherFormatError } from "./workbooks.js";
@@ -25,10 +25,9 @@ export const XLSX_OPTIONS = {
 export const SMALLER_WORKBOOK = "copy the table into a new workbook, or save it as CSV";
 
 /** It checks the size before it unpacks anything. */
-export function unpackedWorkbook(text: string): { readonly parts: Parts } | WorkbookError {
-  const error = otherFormatError(text);
+export function unpackedWorkbook(bytes: Uint8Array): { readonly parts: Parts } | WorkbookError {
+  const error = otherFormatError(decodeText(bytes));
   if (error !== undefined) return { error };
-  const bytes = originalBytes(text);
   const parts = partsOf(bytes);
   if (parts === undefined) return damagedWorkbook("it is no complete ZIP archive");
   if (parts.has("content.xml")) return { error: formatError("the format .ods") };

@@ -5,16 +5,16 @@
  */
 
 import type { Problem } from "../../base/problem.js";
-import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/units/text.js";
+import { withoutFence } from "../../base/units/text.js";
 import type { WarningKind } from "../../base/warnings.js";
 import { completedCopy, isReducedCopy } from "../../migration/reduced-copy.js";
 import { encryptionOf } from "./encrypted-files.js";
-import { formatPath } from "./field.js";
 import { generatedMarkOf, helmTemplateOf } from "./generated-text.js";
 import { JsonLocator, jsonErrorOffset } from "./json-locator.js";
 import { omittedPath } from "./omissions.js";
 import { Problems, showValue } from "./problems.js";
 import { isEncryptedDocument, SOPS_ADVICE } from "./sops.js";
+import { undecodedError } from "./undecoded.js";
 import { readFullYaml, YamlLocator, type YamlSyntaxError } from "./yaml.js";
 import { causeOf } from "./yaml-causes.js";
 import type { YamlDocument, YamlPath } from "./yaml-document.js";
@@ -64,6 +64,8 @@ function readParts(
     problems.add({ file, line, column, path: "", message, severity: "error" });
     return documents;
   }
+  const undecoded = undecodedError(clean, file);
+  if (undecoded !== undefined) problems.add(undecoded);
   const syntaxProblems = new Problems();
   const mark = generatedMarkOf(file, clean);
   for (const part of splitDocuments(clean)) {
@@ -81,9 +83,6 @@ function readParts(
     return [];
   }
   for (const problem of syntaxProblems.list()) problems.add(problem);
-  // Invalid UTF-8 is an error only in keys and values. It is harmless in a comment.
-  if (findInvalidByte(clean) !== undefined)
-    for (const document of documents) reportInvalidBytes(document, problems);
   return isReducedCopy(clean) && clean.includes("hostNetwork") ? documents.map(completedCopy) : documents;
 }
 
@@ -93,34 +92,6 @@ function readParts(
  */
 function normaliseLineEndings(text: string): string {
   return text.includes("\r") && !text.includes("\n") ? text.replaceAll("\r", "\n") : text;
-}
-
-function reportInvalidBytes(document: YamlDocument, problems: Problems): void {
-  const found = findInvalidBytes(document.data, []);
-  if (found === undefined) return;
-  const { path, text } = found;
-  const message = invalidByteMessage(findInvalidByte(text)?.byte ?? 0);
-  problems.add({
-    file: document.file,
-    ...document.positionOf(path),
-    path: formatPath(path),
-    message,
-    severity: "error",
-  });
-}
-
-function findInvalidBytes(
-  data: unknown,
-  path: YamlPath,
-): { readonly path: YamlPath; readonly text: string } | undefined {
-  if (typeof data === "string") return findInvalidByte(data) === undefined ? undefined : { path, text: data };
-  if (typeof data !== "object" || data === null) return undefined;
-  for (const [key, value] of Object.entries(data)) {
-    if (findInvalidByte(key) !== undefined) return { path, text: key };
-    const found = findInvalidBytes(value, [...path, Array.isArray(data) ? Number(key) : key]);
-    if (found !== undefined) return found;
-  }
-  return undefined;
 }
 
 /**

@@ -108,8 +108,16 @@ export class RowProblems {
     return this.#refusal;
   }
 
-  refuse(column: string, message: string, value: unknown): void {
-    this.#refusal ??= { file: this.#file, line: this.#line, path: column, message, value, severity: "error" };
+  refuse(column: string, message: string, value?: unknown): void {
+    const got = value === undefined ? {} : { value };
+    this.#refusal ??= {
+      file: this.#file,
+      line: this.#line,
+      path: column,
+      message,
+      ...got,
+      severity: "error",
+    };
   }
 
   /** Records a remark about a row that is imported all the same. */

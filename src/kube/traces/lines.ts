@@ -1,5 +1,10 @@
 /** Feeds a trace file to its reader line by line. Only one chunk of the file is in memory at a time. */
-import { encodingOf } from "../../base/units/text.js";
+import {
+  REPLACEMENT_CHARACTER,
+  type StreamDecoder,
+  streamDecoder,
+  undecodedMessage,
+} from "../../base/units/text.js";
 import { CsvLines } from "../read/csv-lines.js";
 import type { RowProblems, TableReader } from "./format.js";
 
@@ -7,7 +12,7 @@ import type { RowProblems, TableReader } from "./format.js";
 export class LineFeeder {
   readonly #onLine: TableReader["line"];
   readonly #rows: RowProblems;
-  #decoder: InstanceType<typeof TextDecoder> | undefined;
+  #decoder: StreamDecoder | undefined;
   #incompleteLine = "";
 
   constructor(file: string, rows: RowProblems, onLine: TableReader["line"]) {
@@ -17,7 +22,7 @@ export class LineFeeder {
   }
 
   write(chunk: Uint8Array): void {
-    this.#decoder ??= decoderFor(chunk);
+    this.#decoder ??= streamDecoder(chunk);
     const text = this.#incompleteLine + this.#decoder.decode(chunk, { stream: true });
     // A carriage return at the end of the chunk is held back, because a line feed may follow it.
     const lines = text.includes("\r") ? text.split(/\r\n|\n|\r(?!$)/) : text.split("\n");
@@ -36,16 +41,8 @@ export class LineFeeder {
     const cellsOf = (line: string): string[] => csv.cellsOf(line) ?? line.split(",");
     for (const line of lines) {
       this.#rows.nextLine();
-      if (line !== "") this.#onLine(line, cellsOf);
+      if (line.includes(REPLACEMENT_CHARACTER)) this.#rows.refuse("", undecodedMessage());
+      else if (line !== "") this.#onLine(line, cellsOf);
     }
   }
-}
-
-/**
- * Returns a UTF-8 or UTF-16 decoder, depending on the file's first bytes. The decoder drops a byte-order
- * mark.
- */
-function decoderFor(firstChunk: Uint8Array): InstanceType<typeof TextDecoder> {
-  const encoding = encodingOf(firstChunk);
-  return new TextDecoder(encoding.startsWith("utf-16") ? encoding : "utf-8");
 }

@@ -1,9 +1,11 @@
 /** Applies edits to the user's own YAML and JSON files. The caller reads and writes the files. */
+
 import { isDeepEqual, textAt, valueAt, withValue } from "../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../base/units/text.js";
 import { spliceJson } from "../../kube/read/json-splice.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { isEncryptedDocument } from "../../kube/read/sops.js";
+import { undecodedError } from "../../kube/read/undecoded.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { blockLines } from "../../kube/read/yaml-layout.js";
 import { lineAndColumn, splitDocuments } from "../../kube/read/yaml-parts.js";
@@ -74,6 +76,9 @@ export function editFile(
   if (bytes === undefined) return [`${file}: expected a file that can be read again`];
   if (file.endsWith(".gz")) return [`${file}: a compressed file cannot be edited`];
   const text = decodeText(bytes);
+  // Writing the text would replace the bytes that were not decoded.
+  const undecoded = undecodedError(text, file);
+  if (undecoded !== undefined) return [formatProblem(undecoded)];
   const isJson = /\.json$/i.test(file) || /^\s*\{\s*"/.test(text);
   if (isJson && !options.editsJson) return [`${file}: only YAML can be edited, not JSON`];
   // The checksum of SOPS covers the whole file, including the values that are not encrypted.
@@ -81,10 +86,7 @@ export function editFile(
     return [`${file}: a file that is encrypted with SOPS cannot be edited`];
   const edited = isJson ? editJson(file, text, changed) : editText(file, text, changed, options);
   if (Array.isArray(edited)) return edited;
-  const encoded = encodeLike(bytes, edited);
-  return encoded === undefined
-    ? [`${file}: a file in UTF-32 cannot be edited: save it as UTF-8`]
-    : { path: file, original: bytes, bytes: encoded };
+  return { path: file, original: bytes, bytes: encodeLike(bytes, edited) };
 }
 
 /** A file holds one JSON value, so an object that gets a neighbour becomes the first item of a List. */

@@ -1,6 +1,6 @@
 /** Writes changes into the texts of the user's files, and reads the texts again to check that they hold exactly those. */
 import { isDeepEqual, mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { decodeText, encodingOf } from "../../base/units/text.js";
+import { decodeText, isUtf16 } from "../../base/units/text.js";
 import { fileOnDisk, isPiped, pathOnDisk, withTexts } from "../../experiments/input/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.js";
@@ -154,7 +154,7 @@ function whyNotEditable(
   if (shippedFolder !== undefined && file.startsWith(`${shippedFolder}/`))
     return "the file ships with Seatrial, so work on a copy";
   if (/(^|[\\/])node_modules[\\/]/.test(file)) return "the file belongs to an installed package";
-  if (encodingOf(bytes) !== "utf-8") return "Git cannot patch a file that is not in UTF-8";
+  if (isUtf16(bytes)) return "Git cannot patch a file that is not in UTF-8";
   return decodeText(bytes).includes(REDUCED_NOTICE)
     ? "the file is a reduced copy of other manifests"
     : undefined;

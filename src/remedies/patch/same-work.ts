@@ -66,7 +66,7 @@ export function withLoadComments(file: EditedFile): EditedFile {
   }, text);
   // A line of a flow collection can begin inside a quoted text.
   if (!isDeepEqual(readFullYaml(commented).data, data)) return file;
-  return { ...file, bytes: encodeLike(file.original, commented) ?? file.bytes };
+  return { ...file, bytes: encodeLike(file.original, commented) };
 }
 
 /** Removes those comments if no entry has its CPU time any more. */

@@ -4,7 +4,7 @@
  */
 import { applyPatch, createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY, parsePatch } from "diff";
 import { present } from "../../base/assert.js";
-import { decodeText } from "../../base/units/text.js";
+import { decodeText, markedEncoding } from "../../base/units/text.js";
 import { COMMENT } from "../../kube/read/reduce/unread-text.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { PrivateLines } from "../manifests/credentials.js";
@@ -83,7 +83,7 @@ function isMisplacedByGit(hunk: readonly Line[], lines: readonly Line[]): boolea
 function linesOf(bytes: Uint8Array, privateIn: (text: string) => PrivateLines): FileLine[] {
   if (bytes.length === 0) return [];
   // For Git, a byte order mark is part of the first line.
-  const hasMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
+  const hasMark = markedEncoding(bytes) === "utf-8";
   const whole = (hasMark ? "\uFEFF" : "") + decodeText(bytes);
   const { asContext, ifChanged } = privateIn(whole);
   return whole.split(/(?<=\n)/).map((text, index) => ({

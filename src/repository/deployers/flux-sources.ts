@@ -2,6 +2,7 @@
 
 import { posix } from "node:path";
 import { listAt, mappingAt } from "../../base/units/plain-data.js";
+import { decodeText } from "../../base/units/text.js";
 import { isEncryptedDocument } from "../../kube/read/sops.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { foldersAbove, isInside } from "../discovery/walk.js";
@@ -74,7 +75,7 @@ export function entriesOf({ data }: YamlDocument): ReadonlyMap<string, string> |
 
 function fromBase64(text: string): string {
   try {
-    return new TextDecoder().decode(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
+    return decodeText(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
   } catch {
     return ""; // The API server would reject this Secret.
   }

@@ -1,11 +1,14 @@
 /** The files of a repository as things to edit: where a field is written, and what the files hold after some writes. */
+
 import { posix } from "node:path";
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../base/units/text.js";
 import { formatPath } from "../../kube/read/field.js";
 import { generatedMarkOf } from "../../kube/read/generated-text.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
+import { formatProblem } from "../../kube/read/problems.js";
 import { isEncryptedDocument } from "../../kube/read/sops.js";
+import { undecodedError } from "../../kube/read/undecoded.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { WrittenObjects } from "../../remedies/manifests/edits.js";
@@ -191,9 +194,11 @@ export class SourceFiles {
     if (bytes === undefined || existing.length > 0) return editFile(file, bytes, existing, this.#options);
     // A values file may have only comments.
     const comments = decodeText(bytes);
+    const undecoded = undecodedError(comments, file);
+    if (undecoded !== undefined) return [formatProblem(undecoded)];
     const added = `${/[^\n]$/.test(comments) ? "\n" : ""}${writeYaml(changed[0]?.data)}`;
     const text = comments + (comments.includes("\r\n") ? added.replaceAll("\n", "\r\n") : added);
-    return { path: file, original: bytes, bytes: encodeLike(bytes, text) ?? Buffer.from(text) };
+    return { path: file, original: bytes, bytes: encodeLike(bytes, text) };
   }
 
   #shownBy(write: Write): unknown {

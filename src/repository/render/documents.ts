@@ -1,5 +1,5 @@
 /** Reads the files of a source, and gives rendered objects their positions in those files. */
-import type { Omission } from "../../base/problem.js";
+import type { Omission, Problem } from "../../base/problem.js";
 import { isMapping, textAt, valueAt } from "../../base/units/plain-data.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
@@ -25,10 +25,14 @@ export function readPlainFile(file: string, from: FileSource, gaps: Omission[]):
 }
 
 /** Parses a file without which the source cannot be rendered. */
-export function parseRequired(text: string, file: string): YamlDocument[] {
+export function parseRequired(
+  text: string,
+  file: string,
+  isHarmless: (error: Problem) => boolean = () => false,
+): YamlDocument[] {
   const problems = new Problems();
   const documents = readManifestYaml(text, file, problems);
-  const error = problems.list().find(({ severity }) => severity === "error");
+  const error = problems.list().find((problem) => problem.severity === "error" && !isHarmless(problem));
   if (error === undefined) return documents;
   throw new RenderFailure(`${file}:${error.line ?? 1}: ${error.message}`);
 }

@@ -8,6 +8,7 @@ import { listText } from "../../base/words.js";
 import { encryptionOf } from "../../kube/read/encrypted-files.js";
 import { omittedPath } from "../../kube/read/omissions.js";
 import { Problems } from "../../kube/read/problems.js";
+import { isUndecodedError } from "../../kube/read/undecoded.js";
 import { writeYaml } from "../../kube/read/yaml.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import { readManifestYaml } from "../../kube/read/yaml-reader.js";
@@ -112,8 +113,10 @@ function readOutput(output: string, chart: ChartStage): Output {
     const { origin: file = name, bytes = new Uint8Array() } = chart.templates.get(name) ?? {};
     const problems = new Problems();
     const parsed = readManifestYaml(`#${part}`, file, problems);
+    // Helm refuses invalid bytes itself, so a U+FFFD is part of the content, such as a dashboard in a ConfigMap.
+    const syntaxProblems = problems.list().filter((problem) => !isUndecodedError(problem));
     // Helm's parser accepts a few things that are not YAML, such as a block scalar that is not indented.
-    const error = problems.list().find(({ severity }) => severity === "error");
+    const error = syntaxProblems.find(({ severity }) => severity === "error");
     if (error !== undefined) {
       const gap = omittedPath(file, `its output cannot be read: ${error.message}`);
       gaps.add({ ...gap, affectsVerdict: !/^kind: *(?:ConfigMap|Secret) *$/m.test(part) });
@@ -124,7 +127,7 @@ function readOutput(output: string, chart: ChartStage): Output {
       kind: textAt(parsed[0]?.data, "kind"),
       name: textAt(parsed[0]?.data, "metadata", "name"),
     };
-    duplicateKeys.push(...problems.list().map(({ path }) => ({ ...object, field: path })));
+    duplicateKeys.push(...syntaxProblems.map(({ path }) => ({ ...object, field: path })));
     for (const { data } of parsed.flatMap(objectsOf)) {
       const kind = textAt(data, "kind");
       documents.push({ file, data, positionOf: (path) => positionInTemplate(decodeText(bytes), kind, path) });

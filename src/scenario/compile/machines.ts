@@ -4,6 +4,7 @@ import { machineType, machineTypes } from "../../kube/machines/catalogue.js";
 import { defaultPodLimit } from "../../kube/machines/pod-limit.js";
 import { capacityTypeOf, type PriceList, priceOf } from "../../kube/machines/prices.js";
 import { readPrices } from "../../kube/read/prices.js";
+import { readTableContent } from "../../kube/read/table-file.js";
 import { pathBeside } from "../paths.js";
 import { ownPriceOf } from "../procurement.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
@@ -78,8 +79,8 @@ export function loadPrices(
 ): PriceList | undefined {
   if (topology?.prices === undefined) return undefined;
   const path = pathBeside(file, topology.prices);
-  const text = from.readFile(path);
-  if (text !== undefined) return readPrices(text, path, problems);
+  const content = readTableContent(path, from);
+  if (content !== undefined) return readPrices(content, path, problems);
   const problem = { message: "expected a file that can be read", value: topology.prices };
   addProblem(place, ["topology", "prices"], problem, problems);
   return undefined;

@@ -14,6 +14,7 @@ import { failsStrict, Problems, strictErrors } from "../../kube/read/problems.js
 import type { ReadOptions } from "../../kube/read/read-options.js";
 import { SIMULATION_LIMITS } from "../../kube/read/size-limits.js";
 import { readWithRaw, type Snapshot } from "../../kube/read/snapshot.js";
+import { isUndecodedError } from "../../kube/read/undecoded.js";
 import { deployedFiles } from "../../kube/read/unlisted-files.js";
 import type { AdviseOnSource } from "../../kube/read/unrendered-sources.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
@@ -94,8 +95,11 @@ export function findManifests(
     const read = [...readDocuments(file, from, problems)].filter(isManifest);
     if (read.length > 0) syntaxWarnings.push(...problems.list().filter(failsStrict));
     const snapshot = readWithGroups(read, problems, { ...options, listsOmissions: isOneFile });
-    const reason =
-      problems.hasErrors && !inputs.includes(file) && whyNoManifest(from.readFile(file), problems);
+    const isFound = !inputs.includes(file);
+    // The encoding of another tool's file does not matter.
+    if (isFound && read.length === 0 && problems.hasErrors && problems.errors().every(isUndecodedError))
+      continue;
+    const reason = problems.hasErrors && isFound && whyNoManifest(from.readFile(file), problems);
     if (reason) notes.add(skippedFileWarning(omittedPath(file, reason)));
     else if (problems.hasErrors) rejected.set(file, problems.errors());
     else if (read.length > 0) documents.set(file, read);

@@ -75,7 +75,7 @@ export interface InitRequest {
   readonly sites?: readonly Site[] | undefined;
   /** Chooses among the rows of a table that has several environments. */
   readonly environment?: string | undefined;
-  /** The encoding of the tables that are neither UTF-8 nor UTF-16. */
+  /** The encoding of the tables that have no byte order mark. */
   readonly encoding?: string | undefined;
 }
 
@@ -88,7 +88,7 @@ export function readSource(
   from: FileSource,
   warn: (line: string) => void,
 ): Source | InputErrors {
-  const tables = [...new Set(request.paths)].filter((path) => isTable(path, from));
+  const tables = [...new Set(request.paths)].filter((path) => isTable(path, from, request));
   if (tables.length === 0 && request.encoding !== undefined)
     warn("warning: --encoding is not used, because it applies only to a table of services");
   if (tables.length === 0) return readManifests(request, from, warn);

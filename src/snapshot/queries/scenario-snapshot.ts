@@ -4,6 +4,7 @@
  */
 
 import { assumptionPhrases } from "../../base/released-assumptions.js";
+import { decodeText } from "../../base/units/text.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
 import { objectsAt } from "../../cluster/store/objects-at.js";
 import { BadInput, stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
@@ -29,7 +30,7 @@ import type { RawObject, ReadObjects } from "../read.js";
 export function isScenario(path: string, from: FileSource): boolean {
   if (path === "-" || from.list(path) !== undefined) return false;
   for (const chunk of from.readChunks?.(path, { offset: 0, length: HEAD_BYTES }) ?? []) {
-    return declaredKind(new TextDecoder().decode(chunk)) === "Scenario";
+    return declaredKind(decodeText(chunk)) === "Scenario";
   }
   return false;
 }

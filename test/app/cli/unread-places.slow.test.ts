@@ -2,10 +2,12 @@
  * Plants markers in the comments, values and cells that nothing reads, and searches every output for them. The seed chooses
  * their places and forms. secrets.slow.test.ts does the same for the fields of manifests.
  */
+
 import { gunzipSync } from "node:zlib";
 import { unzipSync } from "fflate";
 import { writeXlsx } from "hucre/xlsx";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { openedFile } from "../../../src/app/web/page/accepted-files.js";
 import { tableReadings } from "../../../src/app/web/table-readings.js";
 import { savedSources } from "../../../src/app/web/tables.js";
 import { zipOf } from "../../../src/app/web/zip.js";
@@ -203,10 +205,10 @@ stringData: { pin: "${NUMERIC_MARKER}" }
     printed.push(stdout, stderr);
     expect(space.has("out/results/report.html")).toBe(true);
 
-    const [found] = await tableReadings([{ path: "services.xlsx", text: decodeText(workbook) }]);
+    const [found] = await tableReadings([openedFile("services.xlsx", workbook)]);
     const saved = savedSources([{ path: "services.xlsx", text: found?.readings[0]?.text ?? "" }], sites);
     const { "services.xlsx": inArchive = new Uint8Array() } = unzipSync(await zipOf(saved));
-    printed.push(...Object.values(unzipSync(inArchive)).map(decodeText));
+    printed.push(...Object.values(unzipSync(inArchive)).map((part) => decodeText(part)));
     space.write("out/saved/services.xlsx", inArchive);
     await run(
       `init out/saved/services.xlsx --sites ${sites.join(" --sites ")} --workers 0 --out out/saved`,

@@ -1,7 +1,7 @@
 import { writeXlsx } from "hucre/xlsx";
 import { expect, it } from "vitest";
+import { openedFile } from "../../../src/app/web/page/accepted-files.js";
 import { savedPrices } from "../../../src/app/web/saved-prices.js";
-import { decodeText } from "../../../src/base/units/text.js";
 
 const scenario = (prices: string) => ({
   path: "shop/scenario.yaml",
@@ -27,6 +27,6 @@ it("saves no other sheet of a workbook", async () => {
     { name: "Logins", rows: [["s3cret"]] },
     { name: "Prices", rows },
   ];
-  const workbook = { path: "shop/prices.xlsx", text: decodeText(await writeXlsx({ sheets })) };
+  const workbook = openedFile("shop/prices.xlsx", await writeXlsx({ sheets }));
   expect(savedPrices([scenario("prices.xlsx"), workbook])[0]?.text.trim()).toBe("type,price\nm5.large,0.1");
 });

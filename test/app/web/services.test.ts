@@ -1,5 +1,7 @@
 /** The step "Services" without a browser: its editor talks to the engine's code directly. */
+
 import { describe, expect, it } from "vitest";
+import { openedFile } from "../../../src/app/web/page/accepted-files.js";
 import { savedBytes } from "../../../src/app/web/saved-bytes.js";
 import { answerServices } from "../../../src/app/web/services/answer.js";
 import { ServicesEditor } from "../../../src/app/web/services/editor.js";
@@ -8,7 +10,6 @@ import { products } from "../../../src/app/web/services/products.js";
 import { type Sheet, withFittedRow, withoutRows, withRows } from "../../../src/app/web/services/sheet.js";
 import { tableReadings } from "../../../src/app/web/table-readings.js";
 import { present } from "../../../src/base/assert.js";
-import { decodeText } from "../../../src/base/units/text.js";
 import { NO_FILES, type TextFile, withTexts } from "../../../src/kube/read/texts.js";
 import { readSource } from "../../../src/scenario/init/source.js";
 import type { ColumnName } from "../../../src/scenario/init/table/columns.js";
@@ -221,7 +222,7 @@ describe("an edit", () => {
     await table.type(0, "name", "=a, b");
     await table.type(0, "growth", "-5% per year");
     const bytes = await savedBytes(present(table.editor.files()[0], "the table is a file"));
-    const [saved] = await tableReadings([{ path: "t.xlsx", text: decodeText(bytes) }]);
+    const [saved] = await tableReadings([openedFile("t.xlsx", bytes)]);
     const [row] = tableOf([{ path: "t.csv", text: saved?.readings[0]?.text ?? "" }]) ?? [];
     expect(row).toMatchObject({ label: "=a, b", growth: { percent: -5, months: 12 } });
   });

@@ -47,13 +47,15 @@ describe.skipIf(NO_BROWSER)("a spreadsheet on the web page", { timeout: 120_000 
     ],
   });
 
-  it("is previewed in the likely encoding, and in another that the user chooses", async () => {
+  it("is previewed in the encoding that the user chooses", async () => {
     await choose("gbk.csv", GBK_TABLE);
-    expect(await page.innerText("dialog pre")).toContain("副本数");
+    expect(await page.innerText("dialog [role=alert]")).toContain("Line 1");
+    expect(await page.isDisabled("dialog button:has-text('Read it like this')")).toBe(true);
     expect(await accessibilityProblems(page)).toEqual([]);
     await page.selectOption("dialog select", { label: "Cyrillic (windows-1251)" });
     expect(await page.innerText("dialog pre")).not.toContain("副本数");
-    await page.selectOption("dialog select", { index: 0 });
+    await page.selectOption("dialog select", { label: "Chinese, Simplified (gbk)" });
+    expect(await page.innerText("dialog pre")).toContain("副本数");
     await press(page, "Read it like this");
     expect(await openedText()).toContain("副本数");
   });

@@ -1,9 +1,9 @@
 import { strFromU8, unzipSync } from "fflate";
 import { readXlsx } from "hucre/xlsx";
 import { afterEach, expect, it, vi } from "vitest";
+import { openedFile } from "../../../src/app/web/page/accepted-files.js";
 import { savedBytes } from "../../../src/app/web/saved-bytes.js";
 import { zipOf } from "../../../src/app/web/zip.js";
-import { decodeText } from "../../../src/base/units/text.js";
 import { PRICES as PRICE_LIST } from "../../../src/kube/read/prices.js";
 import { XLSX_OPTIONS } from "../../../src/kube/read/xlsx.js";
 import { sheetTables } from "../../../src/kube/read/xlsx-sheets.js";
@@ -44,7 +44,7 @@ it.each([
 
 it("keeps the bytes of a file that the page has not converted", async () => {
   const bytes = { "old.xlsx": zipped(workbookParts([{ name: "A", rows: [["a"]] }])), "gbk.csv": GBK_TABLE };
-  const files = Object.entries(bytes).map(([path, one]) => ({ path, text: decodeText(one) }));
+  const files = Object.entries(bytes).map(([path, content]) => openedFile(path, content));
   const saved = Object.values(unzipSync(await zipOf(files)));
   expect(saved.map((one) => [...one])).toEqual(Object.values(bytes).map((one) => [...one]));
 });

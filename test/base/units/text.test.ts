@@ -1,79 +1,44 @@
 import { describe, expect, it } from "vitest";
-import {
-  asUtf8,
-  decodeChunks,
-  decodeText,
-  type Encoding,
-  findInvalidByte,
-} from "../../../src/base/units/text.js";
+import { asUtf8, decodeChunks, decodeText, encodeLike } from "../../../src/base/units/text.js";
 
 const TEXT = "# Köln €\r\nname: 😀\n";
 
-/** Encodes the text, with a byte order mark if `mark` is true. */
-function saved(text: string, encoding: Encoding, mark: boolean): Uint8Array {
-  const marked = mark ? `\uFEFF${text}` : text;
-  if (encoding === "utf-8") return new TextEncoder().encode(marked);
-  const wide = encoding.startsWith("utf-32");
-  const units = wide
-    ? [...marked].map((char) => char.codePointAt(0) ?? 0)
-    : Array.from({ length: marked.length }, (_, at) => marked.charCodeAt(at));
-  const size = wide ? 4 : 2;
-  const view = new DataView(new ArrayBuffer(units.length * size));
-  for (const [index, unit] of units.entries()) {
-    if (wide) view.setUint32(index * size, unit, encoding.endsWith("le"));
-    else view.setUint16(index * size, unit, encoding.endsWith("le"));
+const SAVED = Object.entries({
+  "UTF-8": (text: string) => Buffer.from(text),
+  "UTF-8 with a byte order mark": (text: string) => Buffer.from(`\uFEFF${text}`),
+  "UTF-16LE": (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le"),
+  "UTF-16BE": (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le").swap16(),
+});
+
+/** All chunks share one buffer, as they do when a file is read. */
+function* chunksOf(bytes: Uint8Array, size: number): Generator<Uint8Array> {
+  const buffer = new Uint8Array(size);
+  for (let at = 0; at < bytes.length; at += size) {
+    const piece = bytes.subarray(at, at + size);
+    buffer.set(piece);
+    yield buffer.subarray(0, piece.length);
   }
-  return new Uint8Array(view.buffer);
 }
 
 describe("decoding a file", () => {
-  const encodings = ["utf-8", "utf-16le", "utf-16be", "utf-32le", "utf-32be"] as const;
-  it.each(encodings)(
-    "gives the same text from %s, with or without a byte order mark, whole or in chunks",
-    (encoding) => {
-      for (const mark of [true, false]) {
-        const bytes = saved(TEXT, encoding, mark);
-        expect(decodeText(bytes)).toBe(TEXT);
-        for (const size of [1, 3, 1000]) {
-          // All chunks share one buffer, as they do when a file is read.
-          const buffer = new Uint8Array(size);
-          const pieces = function* () {
-            for (let at = 0; at < bytes.length; at += size) {
-              const piece = bytes.subarray(at, at + size);
-              buffer.set(piece);
-              yield buffer.subarray(0, piece.length);
-            }
-          };
-          const utf8: Uint8Array[] = [];
-          for (const piece of asUtf8(pieces())) utf8.push(piece.slice());
-          expect(decodeChunks(utf8)).toBe(TEXT);
-        }
-      }
-    },
-  );
-
-  it("keeps the offset and value of a byte that is invalid in UTF-8", () => {
-    // "Zürich" in Windows-1252, after valid UTF-8.
-    const bytes = new Uint8Array([
-      ...new TextEncoder().encode("€: Z"),
-      0xfc,
-      ...new TextEncoder().encode("rich"),
-    ]);
-    for (const text of [decodeText(bytes), decodeChunks([bytes.subarray(0, 2), bytes.subarray(2)])]) {
-      expect(text).toBe("€: Z\uDCFCrich");
-      expect(findInvalidByte(text)).toEqual({ offset: 4, byte: 0xfc });
-    }
-    expect(findInvalidByte(TEXT)).toBeUndefined();
-    // These are invalid: an overlong form, a surrogate, a code point beyond Unicode and a truncated sequence.
-    for (const wrong of [
-      [0xc0, 0xaf],
-      [0xed, 0xa0, 0x80],
-      [0xf4, 0x90, 0x80, 0x80],
-      [0xe2, 0x82],
-    ]) {
-      expect(decodeText(new Uint8Array([0x61, ...wrong]))).toBe(
-        `a${String.fromCharCode(...wrong.map((byte) => 0xdc00 + byte))}`,
-      );
+  it.each(SAVED)("gives the same text from %s, whole or in chunks", (_, saved) => {
+    expect(decodeText(saved(TEXT))).toBe(TEXT);
+    for (const size of [1, 3, 1000]) {
+      const utf8 = Array.from(asUtf8(chunksOf(saved(TEXT), size)), (chunk) => chunk.slice());
+      expect(decodeChunks(utf8)).toBe(TEXT);
     }
   });
+
+  it.each(SAVED.slice(1))("prefers the byte order mark of %s to the given encoding", (_, saved) => {
+    expect(decodeText(saved(TEXT), "gbk")).toBe(TEXT);
+  });
+
+  it("replaces a byte that is invalid, and guesses no other encoding", () => {
+    expect(decodeText(Buffer.from("Zürich", "latin1"))).toBe("Z\uFFFDrich");
+    expect(decodeText(Buffer.from("ab", "utf16le"))).toBe("a\0b\0");
+  });
+});
+
+it.each(SAVED)("encodes an edited file in %s again", (_, saved) => {
+  expect(Buffer.from(encodeLike(saved("a: 1\n"), TEXT))).toEqual(saved(TEXT));
 });

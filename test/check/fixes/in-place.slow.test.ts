@@ -129,10 +129,17 @@ describe("editing a file in place", () => {
       (text: string) => Buffer.from(windows(text)),
       (text: string) => Buffer.from(windows(text), "utf16le"),
       (text: string) => Buffer.from(windows(text), "utf16le").swap16(),
-      (text: string) => Buffer.from(text, "latin1"),
     ];
     for (const encode of encoders)
       expect(Buffer.from(editBytes(encode(before), [REPLICAS]).files[0]?.bytes ?? [])).toEqual(encode(after));
+  });
+
+  it("does not edit a file with bytes that are not UTF-8, which it would replace", () => {
+    const text = `# größe\n${HEAD}spec:\n  a: 1`;
+    expect(editInPlace(parse(text, "web.yaml"), [REPLICAS], () => Buffer.from(text, "latin1"))).toEqual({
+      files: [],
+      problems: [expect.stringMatching(/:1:5: expected UTF-8/)],
+    });
   });
 
   it("gives the simulated data for random edits of a document in mixed styles", async () => {

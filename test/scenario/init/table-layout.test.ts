@@ -1,21 +1,26 @@
 /** Reads tables of services as companies keep them: in workbooks, in Chinese, and with further columns. */
+
 import { describe, expect, it } from "vitest";
-import { decodeText } from "../../../src/base/units/text.js";
+import { openedFile } from "../../../src/app/web/page/accepted-files.js";
 import { readSheet } from "../../../src/drill/measured.js";
 import { readForecast } from "../../../src/kube/read/forecast.js";
 import { readPrices } from "../../../src/kube/read/prices.js";
 import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
+import type { TableContent } from "../../../src/kube/read/table-file.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { readTables } from "../../../src/scenario/init/table/table.js";
 import { isTable, openTables } from "../../../src/scenario/init/table/table-files.js";
 import { unusedDurationColumns } from "../../../src/scenario/init/table/unused-durations.js";
 import { GBK_TABLE, SAVED_WORKBOOKS, savedWorkbook, workbookOf } from "../../kube/hand-made-workbooks.js";
 
-const sourceOf = (text: string, path = "t") => withTexts(NO_FILES, "", [{ path, text }]);
+const sourceOf = (content: TableContent, path = "t") =>
+  withTexts(NO_FILES, "", [
+    typeof content === "string" ? { path, text: content } : openedFile(path, content),
+  ]);
 
-function read(text: string, choices: Parameters<typeof openTables>[2] = {}) {
+function read(content: TableContent, choices: Parameters<typeof openTables>[2] = {}) {
   const problems = new Problems();
-  const table = readTables(openTables(["t"], sourceOf(text), choices, problems), [], problems);
+  const table = readTables(openTables(["t"], sourceOf(content), choices, problems), [], problems);
   const messages = (wanted: string) =>
     problems.list().flatMap((problem) => (problem.severity === wanted ? formatProblem(problem) : []));
   const rows = table.map(({ cells: _, warnings: __, ...row }) => row);
@@ -113,11 +118,10 @@ db,１,２,1,/,,,,shop,`);
     ]);
   });
 
-  it("names GBK before it looks for columns, also on standard input", () => {
-    const text = decodeText(GBK_TABLE);
-    expect(read(text).errors).toEqual([expect.stringMatching(/^t:1: .*副本数.*--encoding gbk/)]);
-    expect(read(text, { encoding: "gbk" }).rows).toMatchObject([{ name: "web", millicores: 500 }]);
-    expect(isTable("-", sourceOf(text, "-"))).toBe(true);
+  it("asks for the encoding before it looks for columns, and applies it also to standard input", () => {
+    expect(read(GBK_TABLE).errors).toEqual([expect.stringMatching(/^t:1:\d+: .*--encoding gbk/)]);
+    expect(read(GBK_TABLE, { encoding: "gbk" }).rows).toMatchObject([{ name: "web", millicores: 500 }]);
+    expect(isTable("-", sourceOf(GBK_TABLE, "-"), { encoding: "gbk" })).toBe(true);
   });
 });
 

@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { openedFile } from "../../../src/app/web/page/accepted-files.js";
 import { decodeText } from "../../../src/base/units/text.js";
 import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { readSource } from "../../../src/scenario/init/source.js";
 
 function read(texts: Readonly<Record<string, string>>, strict = false) {
-  const files = Object.entries(texts).map(([path, text]) => ({ path, text }));
+  const files = Object.entries(texts).map(([path, text]) => openedFile(path, Buffer.from(text)));
   const warnings: string[] = [];
   const request = { paths: Object.keys(texts), name: "test", out: "", strict };
   const source = readSource(request, withTexts(NO_FILES, "", files), (line) => warnings.push(line));

@@ -1,10 +1,11 @@
 /** Reads what a person sees in a workbook. The page's reader needs no thread, and shares all else with the command's. */
+
 import { type Cell, type ConditionalRule, type WriteSheet, writeXlsx } from "hucre/xlsx";
 import { describe, expect, it } from "vitest";
+import { openedFile } from "../../../src/app/web/page/accepted-files.js";
 import { savedBytes } from "../../../src/app/web/saved-bytes.js";
 import { tableReadings } from "../../../src/app/web/table-readings.js";
 import { present } from "../../../src/base/assert.js";
-import { decodeText } from "../../../src/base/units/text.js";
 import { readForecast } from "../../../src/kube/read/forecast.js";
 import { readPrices } from "../../../src/kube/read/prices.js";
 import { formatProblem, Problems } from "../../../src/kube/read/problems.js";
@@ -21,7 +22,7 @@ const hiding = (column: number): Partial<WriteSheet> => ({
 });
 
 async function readingOf(bytes: Uint8Array) {
-  const [table] = await tableReadings([{ path: "t.xlsx", text: decodeText(bytes) }]);
+  const [table] = await tableReadings([openedFile("t.xlsx", bytes)]);
   return present(table?.readings[0], "a workbook has a reading");
 }
 

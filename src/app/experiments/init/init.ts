@@ -20,7 +20,7 @@ export interface InitOptions extends InitSourceOptions {
   readonly strict?: boolean;
   /** Writes an outage study of these sites, each as `SITE=CENTRE,CENTRE`. Production runs in the first. */
   readonly sites?: readonly string[] | undefined;
-  /** The encoding of the tables that are neither UTF-8 nor UTF-16, such as `gbk`. */
+  /** The encoding of the tables that have no byte order mark, such as `gbk`. */
   readonly encoding?: string | undefined;
   /** Called with each warning about the input. */
   readonly warn: (line: string) => void;
@@ -83,6 +83,7 @@ export async function initScenario(
     values,
     set,
     environment,
+    encoding,
     warn,
   });
   const request = { ...input, advise, name, displayName, out, strict, sites, environment, encoding };

@@ -10,6 +10,7 @@
  * For example, `deploy` has the overlays `dev` and `production`, and `db.yaml` is a manifest. The scenario gets the entry
  * `{ kustomization: deploy/overlays/production }` and the path `db.yaml`.
  */
+
 import { posix } from "node:path";
 import { present } from "../../../base/assert.js";
 import { listText } from "../../../base/words.js";
@@ -20,6 +21,7 @@ import { openEnvironments } from "../../../check/open-environments.js";
 import { BadInput, unknownValue, type Warn } from "../../../experiments/input/bad-input.js";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
 import type { FileSource, RenderingProblem } from "../../../kube/read/file-source.js";
+import type { EncodingOption } from "../../../kube/read/table-file.js";
 import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
 import { blockedInto } from "../../../repository/deployed.js";
 import type { EnvironmentPart } from "../../../repository/deployments.js";
@@ -64,7 +66,7 @@ export interface InitSourceOptions {
   readonly environment?: string | undefined;
 }
 
-interface Search extends InitSourceOptions {
+interface Search extends InitSourceOptions, EncodingOption {
   readonly name: string;
   readonly out: string;
   readonly strict: boolean;
@@ -91,7 +93,7 @@ export async function withReferencedSources(
   from: FileSource,
   search: Search,
 ): Promise<Pick<InitRequest, "paths" | "referenced">> {
-  const { values = [], set = [], environment, name, warn } = search;
+  const { values = [], set = [], environment, encoding, name, warn } = search;
   const inputs = paths.length === 0 ? ["."] : [...new Set(paths)];
   const scans = new Map(inputs.map((input) => [input, scan([input], from)]));
   const withChart = inputs.filter((input) => scans.get(input)?.charts.length !== 0);
@@ -120,7 +122,7 @@ export async function withReferencedSources(
   const known = [...new Set(contents.flatMap(({ environments = [name] }) => environments))];
   const hasRepository = contents.some(({ repository }) => repository !== undefined);
   // A table of services can have environments too, and its reader checks the name.
-  if (!hasRepository && inputs.some((input) => isTable(input, from))) return { paths };
+  if (!hasRepository && inputs.some((input) => isTable(input, from, { encoding }))) return { paths };
   if (environment !== undefined && !known.includes(environment))
     throw unknownValue("--environment", `one of ${known.join(", ")}`, environment, known);
   if (!hasRepository) return { paths };

@@ -1,7 +1,8 @@
 /** Decides which of the files that the user has opened the page accepts, and reads them. */
 import { type UnzipFileInfo, unzipSync } from "fflate";
-import { decodeText } from "../../../base/units/text.js";
+import { decodeText, REPLACEMENT_CHARACTER } from "../../../base/units/text.js";
 import type { TextFile } from "../../../kube/read/texts.js";
+import { isWorkbook } from "../../../kube/read/workbooks.js";
 
 /** The page cannot accept these files. The message is for the user. */
 export class RejectedFiles extends Error {
@@ -37,11 +38,13 @@ export async function contents(given: readonly Found[]): Promise<readonly TextFi
   // Browsers list a folder in no particular order.
   const sorted = found.toSorted((a, b) => (a.path < b.path ? -1 : 1));
   return Promise.all(
-    sorted.map(async ({ path, file }) => ({
-      path,
-      text: decodeText(new Uint8Array(await file.arrayBuffer())),
-    })),
+    sorted.map(async ({ path, file }) => openedFile(path, new Uint8Array(await file.arrayBuffer()))),
   );
+}
+
+export function openedFile(path: string, bytes: Uint8Array): TextFile {
+  const text = decodeText(bytes);
+  return isWorkbook(text) || text.includes(REPLACEMENT_CHARACTER) ? { path, text, bytes } : { path, text };
 }
 
 export function isRelevant(path: string): boolean {

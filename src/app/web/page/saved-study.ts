@@ -99,15 +99,15 @@ export function reopened(opened: readonly TextFile[]): Reopened {
   if (file === undefined) return { files: opened, typed: {}, losses: [], step: null };
   // The record's paths start at the archive, which may have been unpacked into a folder.
   const root = file.path.slice(0, -RECORD.length);
-  const all = opened.map(({ path, text }) => ({
+  const all = opened.map(({ path, ...content }) => ({
     path: path.startsWith(root) ? path.slice(root.length) : path,
-    text,
+    ...content,
   }));
   const record = dataOf(file);
   const sourceAt = (path: unknown): TextFile => {
     const source = [FOLDER + path, path].flatMap((wanted) => all.filter((other) => other.path === wanted))[0];
     if (source === undefined) throw new RejectedFiles(`${file.path} lists ${path}, which is missing.`);
-    return { path: String(path), text: source.text };
+    return { ...source, path: String(path) };
   };
   const has = (key: keyof Typed): boolean => valueAt(record, [key]) !== undefined;
   const typed: Typed = {

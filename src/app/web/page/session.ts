@@ -2,9 +2,7 @@
 
 import { present } from "../../../base/assert.js";
 import type { Finding } from "../../../base/check/result.js";
-import { findInvalidByte } from "../../../base/units/text.js";
 import type { TextFile } from "../../../kube/read/texts.js";
-import { isWorkbook } from "../../../kube/read/workbooks.js";
 import { joinedScreen } from "../../../report/data/compare-timeline.js";
 import type { Playback } from "../../../report/playback/playback.js";
 import type {
@@ -185,7 +183,7 @@ export class Session {
 
   /** Returns the readings of the workbooks, and of the tables that are not in UTF-8. */
   async readTables(opened: readonly TextFile[]): Promise<readonly TableReadings[]> {
-    const files = opened.filter(({ text }) => isWorkbook(text) || findInvalidByte(text) !== undefined);
+    const files = opened.filter(({ bytes }) => bytes !== undefined);
     if (files.length === 0) return [];
     const reply = await this.fileEngine.request({ kind: "readTables", files }, () => {});
     if (reply.kind !== "readings") throw new Error("error" in reply ? reply.error : reply.kind);

@@ -58,7 +58,7 @@ export function TableDialog({ files, tables, onChosen, onClose }: TableDialogPro
   );
 }
 
-/** The index of the chosen reading, by path. The default is the first, which is the likeliest. */
+/** The index of the chosen reading, by path. The default is the first. */
 type Choices = ReadonlyMap<string, number>;
 
 export function withReadings(

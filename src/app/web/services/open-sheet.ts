@@ -1,9 +1,8 @@
 /** Divides the text of a table into a sheet, with the reader's own parser. It also does so if the reader refuses the table. */
 import { fromTextCell } from "../../../base/csv-text.js";
-import { findInvalidByte, withoutFence } from "../../../base/units/text.js";
+import { withoutFence } from "../../../base/units/text.js";
 import { HEADER_LINE_MAX, recordsOf, SEPARATORS } from "../../../kube/read/csv.js";
 import type { TextFile } from "../../../kube/read/texts.js";
-import { isWorkbook } from "../../../kube/read/workbooks.js";
 import { COLUMNS, type ColumnName, columnNames } from "../../../scenario/init/table/columns.js";
 import { layoutOf } from "../../../scenario/init/table/layout.js";
 import { serviceHeaderOf } from "../../../scenario/init/table/table-files.js";
@@ -13,13 +12,13 @@ import { emptySheet, isBlankRow, type Sheet, type SheetRow, writtenText } from "
 const LINE_END = /\r\n|\n|\r/;
 
 /** A workbook or a table in a code page, which the page has not converted, has no columns. */
-export function openedSheet({ path, text }: TextFile): Sheet {
-  const isText = !isWorkbook(text) && findInvalidByte(text) === undefined;
-  const sheet = !isText
-    ? { ...emptySheet(path), header: { id: 0, cells: [] }, rows: [], columns: [] }
-    : text.trim() === ""
-      ? emptySheet(path)
-      : { ...dividedSheet(path, withJoinedHeader(text)), newline: LINE_END.exec(text)?.[0] ?? "\n" };
+export function openedSheet({ path, text, bytes }: TextFile): Sheet {
+  const sheet =
+    bytes !== undefined
+      ? { ...emptySheet(path), header: { id: 0, cells: [] }, rows: [], columns: [] }
+      : text.trim() === ""
+        ? emptySheet(path)
+        : { ...dividedSheet(path, withJoinedHeader(text)), newline: LINE_END.exec(text)?.[0] ?? "\n" };
   const { header, columns } = sheet;
   return { ...sheet, opened: { text, written: writtenText(sheet), headers: header.cells, columns } };
 }

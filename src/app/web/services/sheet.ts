@@ -64,7 +64,9 @@ export function withSheets(files: readonly TextFile[], sheets: readonly Sheet[])
   return [
     ...files.map((file) => {
       const sheet = sheets.find(({ path }) => path === file.path);
-      return sheet === undefined ? file : fileOf(sheet);
+      // A table that the page has not converted keeps its bytes until it is edited.
+      const written = sheet === undefined ? file : fileOf(sheet);
+      return written.text === file.text ? file : written;
     }),
     ...started.map(fileOf),
   ];

@@ -1,6 +1,5 @@
 /** Replaces `kube/read/lazy-dependencies.ts` in the web page, where every dependency is part of the bundle. */
 import * as cel from "@marcbachmann/cel-js";
-import { analyse } from "chardet";
 import { CsvError, parse } from "csv-parse/browser/esm/sync";
 import { inflateSync, strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import picomatch from "picomatch";
@@ -10,8 +9,6 @@ import type * as Original from "../../../kube/read/lazy-dependencies.js";
 declare const DEFLATED_TIME_ZONES: string;
 
 export const loadCel: typeof Original.loadCel = () => cel;
-
-export const loadChardet: typeof Original.loadChardet = () => ({ analyse });
 
 export const loadFflate: typeof Original.loadFflate = () => ({ unzipSync, zipSync });
 

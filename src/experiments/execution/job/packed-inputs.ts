@@ -7,7 +7,6 @@ import { readFileSync, statSync } from "node:fs";
 import { dirname, relative, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { quoted } from "../../../base/shell-word.js";
-import { originalBytes } from "../../../base/units/text.js";
 import { BadInput } from "../../input/bad-input.js";
 import { recordOfCopy } from "../../input/original-hashes.js";
 import type { ExperimentSource } from "../kind.js";
@@ -47,7 +46,7 @@ export function packInputs({ entryFiles, files, entryText }: ExperimentSource, t
   const fromRoot = (path: string): string => relative(root, path).replaceAll(sep, "/");
   const entriesOf = (path: string): (readonly [path: string, content: string])[] => {
     const text = texts.get(path);
-    const plain = text === undefined ? readFileSync(path) : Buffer.from(originalBytes(text));
+    const plain = text === undefined ? readFileSync(path) : Buffer.from(text);
     const bytes = text !== undefined && path.endsWith(".gz") ? gzipSync(plain) : plain;
     // Latin-1 maps each byte to one character, so binary files survive and text still compresses well.
     const entry = [path, bytes.toString("latin1")] as const;

@@ -42,7 +42,10 @@ export function withReadCells(table: TextFile, sites: readonly Site[]): TextFile
   if (isWhole && filledCount(written.map(({ cells }) => cells)) === filledCount(records)) return table;
   const quoted = (cell: string): string =>
     cell.includes(separator) || /["\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
-  return { ...table, text: records.map((cells) => `${cells.map(quoted).join(separator)}\n`).join("") };
+  return {
+    path: table.path,
+    text: records.map((cells) => `${cells.map(quoted).join(separator)}\n`).join(""),
+  };
 }
 
 function readCellsOf(

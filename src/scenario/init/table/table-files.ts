@@ -1,11 +1,11 @@
 /** Opens the tables of services among the inputs of `init`, whatever their format and encoding. */
-import { findInvalidByte } from "../../../base/units/text.js";
 import { HEAD_LENGTH, missingColumns } from "../../../kube/read/csv.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import type { Problems } from "../../../kube/read/problems.js";
 import {
+  decodedTable,
   type EncodingOption,
-  likelyDecodings,
+  readTableContent,
   type TableKind,
   tableText,
 } from "../../../kube/read/table-file.js";
@@ -41,13 +41,15 @@ export function hasServiceColumns(text: string): boolean {
 const TABLE_NAME = /\.(?:[ct]sv|xls[xmb]?|f?ods|numbers|et)$/i;
 
 /** Spreadsheets save "Unicode text" as .txt, so such a file and standard input are recognised by their content. */
-export function isTable(path: string, from: FileSource): boolean {
+export function isTable(path: string, from: FileSource, option: EncodingOption = {}): boolean {
   if (!TABLE_NAME.test(path) && !/^-$|\.txt$/i.test(path)) return false;
-  const text = from.readFile(path);
-  if (text === undefined) return false;
-  if (TABLE_NAME.test(path) || isWorkbook(text) || hasServiceColumns(text)) return true;
-  const [likely] = findInvalidByte(text) === undefined ? [] : likelyDecodings(text, SERVICES);
-  return likely !== undefined && hasServiceColumns(likely.text);
+  const content = readTableContent(path, from, option);
+  if (content === undefined) return false;
+  return (
+    TABLE_NAME.test(path) ||
+    isWorkbook(decodedTable(content)) ||
+    hasServiceColumns(decodedTable(content, option))
+  );
 }
 
 interface TableChoices extends EncodingOption {
@@ -65,7 +67,7 @@ export function openTables(
 ): TextFile[] {
   const { environment, referenced } = choices;
   const files = paths.flatMap((path) => {
-    const text = tableText(from.readFile(path) ?? "", path, SERVICES, problems, choices);
+    const text = tableText(readTableContent(path, from, choices) ?? "", path, SERVICES, problems, choices);
     return text === undefined ? [] : { path, text: withJoinedHeader(text) };
   });
   if (environment !== undefined && referenced === undefined && !problems.hasErrors) {

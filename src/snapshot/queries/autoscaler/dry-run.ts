@@ -24,7 +24,7 @@ export interface AutoscalerOptions {
   readonly nodeGroup?: readonly string[];
   /** The path of a table with the prices of Karpenter's instance types. */
   readonly prices?: string;
-  /** The encoding of that table, if it is neither UTF-8 nor UTF-16. */
+  /** The encoding of that table, if it has no byte order mark. */
   readonly encoding?: string;
   /** Karpenter's feature gate SpotToSpotConsolidation. */
   readonly spotToSpot?: boolean;
