@@ -314,7 +314,6 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "app/web/table-readings.ts",
     "app/web/saved-bytes.ts",
   ],
-  "moment-timezone": ["kube/read/lazy-dependencies.ts"],
   "node:module": ["kube/read/lazy-dependencies.ts", "app/cli/user-cache.ts", "app/cli/start/load-script.ts"],
   // Bundled into the web page, so they are not dependencies of the package.
   "@noble/hashes/sha2.js": ["app/web/shims/sha256.ts"],
@@ -339,7 +338,9 @@ const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   [/\bperformance\.now\b/, ...PAGES],
   [/\blocaleCompare\b/],
   [/\btoLocale[A-Z]\w*\(/],
-  [/\bIntl\./],
+  // The names of time zones only suggest a spelling.
+  [/\bIntl\./, "kube/read/time-zones.ts"],
+  [/\bTemporal\.Now\b/],
   // An arrival process is also called `process`; its fields are allowed.
   [
     /\bprocess\.(?!kind\b|ratePerSecond\b|intervalUs\b|atUs\b)/,

@@ -90,19 +90,20 @@ describe("a schedule in a time zone", () => {
     const zone = present(findTimeZone(name), name);
     const format = new Intl.DateTimeFormat("sv", { timeZone: name, dateStyle: "short", timeStyle: "medium" });
     const [from, to] = [minuteOf("1985-01-01T00:00Z") * 60, minuteOf("2050-01-01T00:00Z") * 60];
-    const transitions = zone
-      .map(({ untilSeconds }) => untilSeconds)
-      .filter((time) => time > from && time < to);
+    const transitions: number[] = [];
+    let next = Temporal.Instant.fromEpochMilliseconds(from * 1_000)
+      .toZonedDateTimeISO(name)
+      .getTimeZoneTransition("next");
+    for (; next !== null && next.epochMilliseconds < to * 1_000; next = next.getTimeZoneTransition("next"))
+      transitions.push(next.epochMilliseconds / 1_000);
     for (const time of [from, to, ...transitions.flatMap((time) => [time - 1, time])]) {
       const local = new Date(toLocalTime(zone, time) * 1_000).toISOString().slice(0, 19).replace("T", " ");
       expect(local).toBe(format.format(time * 1_000));
     }
   });
 
-  it("can use every zone that Intl lists, and every alias in the data", () => {
-    expect(
-      [...Intl.supportedValuesOf("timeZone"), ...timeZoneNames()].filter((name) => !isKnownZone(name)),
-    ).toEqual([]);
+  it("can use every zone that it suggests", () => {
+    expect(timeZoneNames().filter((name) => !isKnownZone(name))).toEqual([]);
   });
 
   it("is rejected with the name and position of an unknown zone", () => {
@@ -110,7 +111,9 @@ describe("a schedule in a time zone", () => {
       ["UTC", "Etc/GMT-14", "Asia/Seoul", "US/Eastern", "Asia/Calcutta", "Factory"].every(isKnownZone),
     ).toBe(true);
     expect(
-      ["", "Etc/GMT+13", "Etc/GMT-15", "EEST", "Local", "asia/seoul", "Mars/Olympus"].some(isKnownZone),
+      ["", "Etc/GMT+13", "Etc/GMT-15", "EEST", "Local", "asia/seoul", "+01:00", "PST", "Mars/Olympus"].some(
+        isKnownZone,
+      ),
     ).toBe(false);
     const text = `apiVersion: batch/v1
 kind: CronJob

@@ -8,7 +8,6 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { deflateSync, strToU8 } from "fflate";
 import { BROWSER_OPTIONS, dataElement, pageScript } from "./page-script.mjs";
 import { STAGING } from "./staging.mjs";
 
@@ -72,23 +71,13 @@ function filesBelow(folder) {
   });
 }
 
-/** Compression shrinks the time zone data from 730 kB to about 50 kB. */
-function deflatedTimeZones() {
-  const path = fileURLToPath(import.meta.resolve("moment-timezone/data/packed/latest.json"));
-  const { zones, links } = JSON.parse(readFileSync(path, "utf8"));
-  return Buffer.from(deflateSync(strToU8(JSON.stringify({ zones, links })), { level: 9 })).toString("base64");
-}
-
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const [engine, page] = await Promise.all([
   // Without this setting zod probes for `eval`, which the page's Content-Security-Policy forbids.
   bundled("src/app/web/engine.ts", {
     plugins: [withShims],
     alias: { "csv-stringify/sync": "csv-stringify/browser/esm/sync" },
-    define: {
-      DEFLATED_TIME_ZONES: JSON.stringify(deflatedTimeZones()),
-      PACKAGE_VERSION: JSON.stringify(version),
-    },
+    define: { PACKAGE_VERSION: JSON.stringify(version) },
     banner: { js: "globalThis.__zod_globalConfig = { jitless: true };" },
   }),
   pageScript("src/app/web/page/main.tsx"),

@@ -8,14 +8,6 @@ import type * as CsvParse from "csv-parse/sync";
 import type * as Fflate from "fflate";
 import type Picomatch from "picomatch";
 
-/** The IANA time zone database in the packed format of moment-timezone. */
-export interface PackedTimeZones {
-  /** One string per zone: `name|abbreviations|offsets|offset indices|transition times|population`. */
-  readonly zones: readonly string[];
-  /** One string per alias: `zone|alias`. */
-  readonly links: readonly string[];
-}
-
 const require = createRequire(import.meta.url);
 
 export function loadCel(): typeof Cel {
@@ -37,8 +29,4 @@ export function loadCsvParse(): Pick<typeof CsvParse, "parse" | "CsvError"> {
 
 export function loadPicomatch(): typeof Picomatch {
   return require("picomatch") as typeof Picomatch;
-}
-
-export function loadTimeZones(): PackedTimeZones {
-  return require("moment-timezone/data/packed/latest.json") as PackedTimeZones;
 }
