@@ -296,6 +296,8 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   diff: ["check/fixes/diff.ts", "remedies/patch/unified-diff.ts"],
   yaml: ["kube/read/yaml.ts", "kube/read/yaml-splice.ts", "kube/read/yaml-spans.ts"],
   zod: ["scenario", "migration/etcd-study.ts"],
+  tar: [],
+  "tar/core": ["experiments/import/tar.ts", "repository/render/archive.ts"],
   jiti: ["policies/load.ts"],
   // These are loaded with `require` on first use, and statically by the shim of the web page.
   "csv-parse": [],

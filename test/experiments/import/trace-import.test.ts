@@ -5,6 +5,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
 import { importTrace } from "../../../src/experiments/import/trace.js";
 import { alibaba2018 } from "../../../src/kube/traces/batch.js";
+import { tarEntry } from "../../tar-entry.js";
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-trace-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -15,16 +16,6 @@ function imported(content: string | Uint8Array) {
   writeFileSync(file, content);
   const options = { out: join(folder, "out"), cpu: 10_000, memory: 1_000, force: true };
   return importTrace(alibaba2018, [file], options, { warn: () => {} });
-}
-
-function tarEntry(name: string, text: string): Buffer {
-  const entry = Buffer.alloc(512 + Math.ceil(text.length / 512) * 512);
-  entry.write(name, 0);
-  entry.write(text.length.toString(8).padStart(11, "0"), 124);
-  entry.write("0", 156);
-  entry.write("ustar", 257);
-  entry.write(text, 512);
-  return entry;
 }
 
 describe("importing a trace", () => {
@@ -41,6 +32,6 @@ describe("importing a trace", () => {
     const archive = Buffer.concat([tarEntry("._batch_task.csv", "attributes"), table, Buffer.alloc(1024)]);
     expect((await imported(gzipSync(archive))).tasks).toBe(5_000);
     await expect(imported(Buffer.concat([table, table]))).rejects.toThrow(/tar archive/);
-    await expect(imported(table.subarray(0, 2_000))).rejects.toThrow(/truncated/);
+    await expect(imported(table.subarray(0, 2_000))).rejects.toThrow(/truncated/i);
   });
 });
