@@ -1,7 +1,7 @@
 /**
  * A fast parser for the plain block style that kubectl writes and most people use. A snapshot of a large
- * cluster has millions of lines, and a full syntax tree with comments and positions costs thirty times the
- * time and memory.
+ * cluster has millions of lines. With a snapshot of 20 MB, a whole `seatrial schedule` takes about five times the CPU time
+ * with the yaml package alone, and 1.2 times with js-yaml as the fast parser.
  *
  * It also reads flow collections that fit on one line, such as `{ name: web, ports: [80] }`, which most scenarios have.
  * It gives up on anything that it does not support: other flow collections, anchors, tags, folded or multi-line
