@@ -34,7 +34,7 @@ function measureInsurer(): void {
   measure("plan by month", LONG_JOBS.months);
   const small = measure("each failure", LONG_JOBS.insurer);
   execFileSync("python3", [`${JOBS}/speed/grow.py`, "10", folder]);
-  // Versions before 0.5.0 refuse this size.
+  // Not every build that `--against` can name accepts this size.
   const large = measure(
     "at ten times the size",
     ["run", join(folder, "stretched.yaml"), "--each-failure"],

@@ -2,13 +2,15 @@
 import type { CauseRow } from "../src/base/metrics/causes.js";
 import type { ConditionRow } from "../src/base/metrics/conditions.js";
 import { NO_REASONS } from "../src/base/metrics/pending-reasons.js";
-import { type FailureRow, STAGES } from "../src/base/metrics/replication.js";
+import { type FailureRow, type Replication, STAGES } from "../src/base/metrics/replication.js";
 import { type Micros, SECOND } from "../src/base/units/time.js";
 import type { Variate } from "../src/base/units/variate.js";
 import type { FailureModel } from "../src/cluster/model/failures.js";
 import type { Model } from "../src/cluster/model/model.js";
 import type { SuccessHistory } from "../src/cluster/requests/success-history.js";
 import type { PodRecord } from "../src/cluster/store/records.js";
+import type { SimplificationFacts } from "../src/outages/simplification-facts.js";
+import type { TrialFacts } from "../src/outages/trial-facts.js";
 import { layOutTopology } from "../src/topology/topology.js";
 
 type Whole = string | number | bigint | boolean | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>;
@@ -227,3 +229,35 @@ export function successHistory(...steps: readonly (readonly [number, number])[])
     ratePerSecond: 10,
   };
 }
+
+/** A scenario without stores, calls or load. */
+export const NO_SIMPLIFICATIONS: SimplificationFacts = {
+  accepted: [],
+  stores: [],
+  calls: [],
+  undetected: [],
+  slowdowns: [],
+  links: [],
+  users: [],
+  withLoad: [],
+  autoscalers: [],
+  latencyBounds: [],
+};
+
+/** A run of 20 minutes, without a warm-up and without etcd. */
+export function trialFacts(fields: Partial<TrialFacts> = {}): TrialFacts {
+  return {
+    horizonUs: seconds(1200),
+    warmUpUs: 0,
+    hasEtcd: false,
+    simplifications: NO_SIMPLIFICATIONS,
+    ...fields,
+  };
+}
+
+export function runFacts(fields: Partial<Replication["facts"]> = {}): Replication["facts"] {
+  return { interventionsUs: [], ...fields };
+}
+
+/** The fields of a run in which no request was sent and no operator acted. */
+export const QUIET_RUN = { requests: [], causes: [], outages: [], facts: runFacts() } as const;

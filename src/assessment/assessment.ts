@@ -24,7 +24,7 @@ import { numberedRuns } from "./challenge/chosen-runs.js";
 import type { Purpose } from "./depth.js";
 import { certaintyOf, type ObjectiveCertainty } from "./judgement/certainty.js";
 import { type Judgement, type PolicyOutcome, withReasons } from "./judgement/judge.js";
-import { factsOf, judgeResults, outcomesIn, unmodelledReasons } from "./judgement/judge-scenario.js";
+import { judgeResults, outcomesIn, unmodelledReasons } from "./judgement/judge-scenario.js";
 import { judgeOutcomes } from "./judgement/outcomes.js";
 import { requirementsOf } from "./judgement/requirements.js";
 import { type ScenarioResults, scenarioResultsOf } from "./scenario-results.js";
@@ -124,7 +124,7 @@ export class Assessment<
   /** Unlike `judgeResults`, this treats generated objectives like the user's, and ignores the miss of a drill, which no nodes cure. */
   #judgeNodes(): Judgement {
     const { compiled, objectives } = this.scenario;
-    const requirements = requirementsOf(objectives, factsOf(this.results));
+    const requirements = requirementsOf(objectives, this.results.trialFacts);
     const ofRuns = judgeOutcomes(this.outcomes, this.verdicts, requirements);
     return withReasons(ofRuns, unmodelledReasons(compiled.unmodelled));
   }

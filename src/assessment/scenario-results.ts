@@ -56,6 +56,7 @@ type ReportedRun = Pick<
   | "conditions"
   | "requests"
   | "causes"
+  | "outages"
   | "metrics"
   | "warnings"
 > &
@@ -111,7 +112,7 @@ export interface ScenarioResults extends StoreTraits {
   readonly unruledPolicies?: readonly string[];
   /** The policies that plan with the actual run times of jobs. */
   readonly clairvoyantPolicies?: readonly string[];
-  readonly trialFacts?: TrialFacts;
+  readonly trialFacts: TrialFacts;
   readonly assumptions?: readonly Assumption[];
   readonly unmodelled?: readonly Problem[];
   readonly settingLines?: ObjectLines | undefined;
@@ -204,7 +205,7 @@ export function resultsUnder(results: ScenarioResults, failure: string): Scenari
     ...others,
     failure,
     separateFailures: [],
-    ...(results.trialFacts && { trialFacts: factsUnder(results.trialFacts, failure, separateFailures) }),
+    trialFacts: factsUnder(results.trialFacts, failure, separateFailures),
     ...(results.placements && { placements: findingsUnder(results.placements, failure) }),
     replications: Math.ceil(results.replications / separateFailures.length),
     runs,

@@ -150,7 +150,7 @@ function peakIn(runs: readonly LoadedRun[], { load }: Model): Survivors["peak"] 
   const beginsAtPeak = ({ atUs }: InjectedFailure): boolean =>
     shapes.every(({ shape, highest }) => demandAt(shape, atUs) >= NEAR_PEAK * highest);
   // A run in another state has other traffic than the model.
-  return runs.some((run) => run.facts?.state === undefined && failuresOf(run).every(beginsAtPeak))
+  return runs.some((run) => run.facts.state === undefined && failuresOf(run).every(beginsAtPeak))
     ? "tried"
     : "untried";
 }
@@ -204,7 +204,6 @@ function coveredUs(rows: readonly CauseRow[]): Micros {
 }
 
 function workloadsWithoutLoad([run]: readonly OutageRun[], { simplifications }: TrialFacts): string[] {
-  if (simplifications === undefined) return [];
   const needed = [...Object.values(run?.backends ?? {}), ...simplifications.calls.map(({ to }) => to)].flat();
   return [...new Set(needed)].filter((workload) => isUnlimited(workload, simplifications));
 }

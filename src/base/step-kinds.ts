@@ -75,7 +75,7 @@ export type StepWith<Trait extends StepTrait> = {
 
 const TRAITS = new Map<string, readonly StepTrait[]>(Object.entries(STEP_KINDS));
 
-/** `kind` can come from a stored run. An unknown one has no traits. */
+/** The rows of a run have `kind` as text. An unknown one has no traits. */
 export function isStep<Trait extends StepTrait>(kind: string, trait: Trait): kind is StepWith<Trait> {
   return TRAITS.get(kind)?.includes(trait) ?? false;
 }

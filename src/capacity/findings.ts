@@ -60,7 +60,7 @@ export function findingsOf(
     detail: objectivesText(assessment.verdicts.filter(({ met }) => met)),
     binding: bindingOfRuns(runs.map((run) => ({ pods: remainingPods(run) })))[0]?.text,
     overloaded: runs
-      .flatMap(({ causes = [] }) => causes)
+      .flatMap(({ causes }) => causes)
       .find(({ kind, ongoing }) => ongoing && kind === "overloaded")?.object,
     replicas: autoscaledReplicas(runs, model),
     layouts,

@@ -8,8 +8,7 @@
  * it. Reading a service that has not been built yet fails an assertion.
  */
 import { fail } from "../base/assert.js";
-import type { Replication } from "../base/metrics/replication.js";
-import { interventionTimesUs } from "../base/metrics/runbooks.js";
+import type { Replication, RunTables } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
 import type { RandomStreams } from "../engine/random.js";
 import { Simulation, type SimulationPart } from "../engine/simulation.js";
@@ -116,7 +115,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
   }
 
   /** Returns the tables of the recorder and of the components. */
-  protected tables(replication: number, paired: PairedRuns | undefined): Replication {
+  protected tables(replication: number, paired: PairedRuns | undefined): RunTables {
     const { model, policy, components, sim } = this;
     const { runs: runbooks, pending } = this.actors;
     const run = this.recorder.finish(
@@ -141,7 +140,6 @@ export abstract class ClusterBase<Store extends ClusterStore> {
         ...end,
         ...(runbooks.length > 0 && { runbooks }),
         facts: {
-          interventionsUs: interventionTimesUs(runbooks),
           ...run.facts,
           ...(pending.length > 0 && { pendingRunbooks: pending }),
           ...(hasEndedAtRest && { hasEndedAtRest }),
@@ -155,7 +153,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
   protected withRunbooks(tables: Replication, paired: PairedRuns | undefined): Replication {
     if (tables.runbooks === undefined) return tables;
     if (paired === undefined) return { ...tables, facts: { ...tables.facts, endedByRunbooks: [] } };
-    const isDeciding = hasRepair(tables) || (tables.facts?.unpromotedCopies ?? []).length > 0;
+    const isDeciding = hasRepair(tables) || (tables.facts.unpromotedCopies ?? []).length > 0;
     if (this.options.runbookCredit === false && !isDeciding) return tables;
     return withRunbookStages(tables, this.recorder.serviceHistories(), this.model, paired);
   }

@@ -1,7 +1,7 @@
 /** Calls the components of a cluster in order, and combines their handlers and their results. */
 import { assert, fail } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
-import type { Replication, SeriesTable } from "../base/metrics/replication.js";
+import type { RunTables, SeriesTable } from "../base/metrics/replication.js";
 import { everyPair } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
 import type { IdleHandlers } from "../engine/idle-timers.js";
@@ -79,7 +79,7 @@ export class ComponentList {
   }
 
   /** Returns the run's results with the rows and columns of all components appended to its tables. */
-  appendResults(run: Replication, horizonUs: Micros): Replication {
+  appendResults(run: RunTables, horizonUs: Micros): RunTables {
     const collect = <Row>(read: (component: Component) => Row | readonly Row[] | undefined): Row[] =>
       this.#components.flatMap((component) => read(component) ?? []);
     const [isolation] = collect((component) => component.isolationTables?.());

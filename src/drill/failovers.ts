@@ -49,9 +49,7 @@ export function failoverStages(
       stage("dnsCaches", name, `until the resolvers follow ${name}`, changedUs + entry.ttlUs, record.id),
     ];
   });
-  const stranded = (run.causes ?? []).filter(
-    ({ kind, fromUs }) => kind === "entryFailover" && fromUs < untilUs,
-  );
+  const stranded = run.causes.filter(({ kind, fromUs }) => kind === "entryFailover" && fromUs < untilUs);
   const movedUs = Math.max(...stranded.map((row) => (row.ongoing ? Infinity : row.untilUs)));
   const hasMoved = usesEntryFailover(model.network) && movedUs > exercise.atUs && movedUs < untilUs;
   return [

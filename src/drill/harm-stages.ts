@@ -42,7 +42,7 @@ function outageOf(of: string): Stage {
 }
 
 /** Planned work has no RTO, so its outages are those of outages.csv. */
-function plannedOutage({ outages = [] }: Replication, of: string, { atUs }: Exercise): Stage {
+function plannedOutage({ outages }: Replication, of: string, { atUs }: Exercise): Stage {
   const own = outages.filter((one) => one.of === of && one.fromUs >= atUs);
   const lengthsUs = own.map(({ fromUs, untilUs }) => untilUs - fromUs);
   return {

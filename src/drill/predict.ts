@@ -2,7 +2,6 @@
 
 import { isMissed, type ObjectiveMeasurement } from "../assessment/judgement/judge.js";
 import { scenarioResultsOf } from "../assessment/scenario-results.js";
-import { present } from "../base/assert.js";
 import { selects } from "../base/failures/failure-selectors.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
@@ -54,7 +53,7 @@ export async function predict(
   const context = { ...ofScenario, failures: occurred.map(({ leavesUntested: _, ...failure }) => failure) };
   const verdicts = evaluateObjectives(objectives, result.header.policies, result.summary, context);
   const results = scenarioResultsOf(result, verdicts, "", scenario);
-  const facts = present(results.trialFacts, "simulated results have their facts");
+  const facts = results.trialFacts;
   const expectation = withPlannedUndo(expectationOf(result.replications, model, exercise, facts), exercise);
   const prediction = { exercise, model, objectives, results, expectation };
   return { ...prediction, expectation: { ...expectation, ...representativeTimes(prediction) } };

@@ -68,7 +68,7 @@ export function capacityLeft(runs: readonly OutageRun[], facts: TrialFacts): Cap
 
 /** Returns the workload that was the busiest in any of the runs, if they have a load model. */
 export function busiestIn(runs: readonly OutageRun[]): Pick<FailureOutcome, "busiest"> {
-  const [busiest] = runs.flatMap(({ facts }) => facts?.busiest ?? []).sort((a, b) => b.fraction - a.fraction);
+  const [busiest] = runs.flatMap(({ facts }) => facts.busiest ?? []).sort((a, b) => b.fraction - a.fraction);
   return busiest ? { busiest } : {};
 }
 

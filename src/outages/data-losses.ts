@@ -22,7 +22,7 @@ export function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
             .map(({ value, censored = false, replication }) => ({ value, censored, replication })),
         );
       const [singleCopy, strandedWrites] = [worstOf("singleCopy"), worstOf("writesStranded")];
-      const isOpen = runs.some(({ facts }) => facts?.openRecoveries?.includes(store));
+      const isOpen = runs.some(({ facts }) => facts.openRecoveries?.includes(store));
       const bounded = (loss: Measured | null): Measured | null => {
         if (loss && isOpen) return { ...loss, isOpen };
         return loss && strandedWrites?.value ? { ...loss, isUpperBound: true } : loss;

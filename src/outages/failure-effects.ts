@@ -65,7 +65,7 @@ export function measureStores(
   return dataLosses(runs).map((loss): StoreOutcome => {
     const { store } = loss;
     const isKnown = didOccur && (hasLostData(loss) || !untestedStores.includes(store));
-    const failedOver = runs.some(({ causes = [] }) =>
+    const failedOver = runs.some(({ causes }) =>
       causes.some((cause) => cause.object === store && cause.facts?.outage === "failover"),
     );
     return {

@@ -23,7 +23,7 @@ export function abandonedClustersIn(run: OutageRun): string[] {
 
 /** Returns the clusters that must carry the load after the run's last loss. There are none if it measured no loss. */
 export function loadedClustersIn({ facts }: OutageRun): readonly string[] {
-  return facts?.remainingCapacity?.at(-1)?.fits.at(-1)?.clusters ?? [];
+  return facts.remainingCapacity?.at(-1)?.fits.at(-1)?.clusters ?? [];
 }
 
 /** Whether a part of the control plane has no leader at the end of the run. */

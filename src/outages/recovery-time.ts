@@ -36,6 +36,7 @@ export type OutageRun = Pick<
   | "failures"
   | "unfelt"
   | "conditions"
+  | "requests"
   | "causes"
   | "outages"
   | "backends"
@@ -44,7 +45,7 @@ export type OutageRun = Pick<
   | "failureCost"
   | "isolation"
 > &
-  Partial<Pick<Replication, "series" | "requests">>;
+  Partial<Pick<Replication, "series">>;
 
 /** From the best to the worst. */
 export const OUTAGE_ENDS: readonly OutageEnd[] = ["automatic", "operator", "repair", "none"];
@@ -65,7 +66,7 @@ export function withFailuresFirst(run: OutageRun): OutageRun {
 /** Whether the failures tested nothing, because the Service was down anyway. */
 export function wasDownBefore(given: OutageRun, service: string): boolean {
   const run = withFailuresFirst(given);
-  if (run.outages?.some(({ of, hides }) => of === service && hides !== undefined)) return true;
+  if (run.outages.some(({ of, hides }) => of === service && hides !== undefined)) return true;
   const atUs = firstFailureUs(run);
   const rows = rowsOf(run, service).map((row) => ({ row, ...recoveryIn(row, service) }));
   if (wasOverloadedBefore(run, service, atUs) && rows.every(({ censored }) => !censored)) return true;
@@ -115,7 +116,7 @@ const OVERLOADS: readonly CauseKindName[] = ["overloaded", "retryStorm", "readin
 function wasOverloadedBefore(run: OutageRun, service: string, atUs: Micros): boolean {
   return (
     (lastOutage(run, service)?.fromUs ?? Infinity) < atUs &&
-    (run.causes ?? []).some(
+    run.causes.some(
       ({ of, ongoing, kind, facts }) =>
         of === service && ongoing && (facts?.cpuShortage !== undefined || OVERLOADS.includes(kind)),
     )
@@ -138,12 +139,6 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
     const end = rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs);
     return { ...timeOf(rtoUs, end), ...(isOfStep(row) && rtoUs > 0 && { step: row.failure }) };
   });
-  // In a run that version 0.4.0 or earlier stored, the rows can lack a lasting outage that follows from a failure.
-  const last = run.outages === undefined ? lastOutage(run, service) : undefined;
-  const isByFailure =
-    last && run.causes?.some(({ of, ongoing, failure }) => of === service && ongoing && failure);
-  if (isByFailure && last.fromUs >= firstFailureUs(run) && times.every(({ censored }) => !censored))
-    return timeOf((run.endUs ?? facts.horizonUs) - last.fromUs, "none");
   return times.sort(slowerFirst)[0] ?? timeOf(0, "automatic");
 }
 
@@ -226,7 +221,7 @@ export function settledAtUs(run: OutageRun, facts: TrialFacts): Micros {
 }
 
 function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): RecoveryCourse {
-  const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
+  const causes = run.causes.filter(({ of, ongoing }) => of === service && ongoing);
   if (facts.hasArrivals === true && causes.some(({ kind }) => kind === "unschedulable")) return "unknown";
   const needsStep = causes.some((one) => AWAITING_STEP.includes(one.facts?.outage));
   const isStuck = isStuckWithoutHelp(run, service, facts);
@@ -290,7 +285,7 @@ function isStuckWithoutHelp(
   service: string,
   { graceUs = Number.POSITIVE_INFINITY, hasFixedNodes }: TrialFacts,
 ): boolean {
-  const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
+  const causes = run.causes.filter(({ of, ongoing }) => of === service && ongoing);
   const objects = new Set([service, ...causes.map(({ object }) => object)]);
   // The state of one cluster does not prolong an outage in another.
   const isInvolved = ({ cluster }: ConditionRow): boolean =>

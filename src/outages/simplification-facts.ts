@@ -2,8 +2,7 @@
  * What the table of simplifications (assessment/simplifications) needs to know about a scenario.
  *
  * `seatrial merge` judges stored runs without compiling the scenario again, so the rows cannot read the model. They read this
- * extract, which is plain data that a shard stores. Its keys are therefore a released format, and a new one must be optional,
- * because older shards lack it.
+ * extract, which is plain data that a shard stores.
  */
 
 import { present } from "../base/assert.js";

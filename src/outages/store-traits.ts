@@ -26,8 +26,8 @@ export interface StoreTraits {
 export interface SyncStore {
   readonly of: string;
   readonly mode: "sync" | "semiSync";
-  /** The number of replicas that confirm each write. Results that an older version stored lack it. */
-  readonly replicas?: number;
+  /** The number of replicas that confirm each write. */
+  readonly replicas: number;
   /** Whether every replica confirms each write. */
   readonly waitsForAll: boolean;
   /** Set for a storage product that has no other mode. */

@@ -38,7 +38,7 @@ export function disasterResults(
   const stages = row && shown.rto?.course === "recovers" ? recoveryStages(run, row, shown.of) : [];
   const timeline = timelineOf(run, failure, stages, facts);
   // Pods pack differently in each run, so the slowest run need not be the one that carries the least.
-  const others = runs.filter((one) => one !== run && one.facts?.remainingCapacity?.length);
+  const others = runs.filter((one) => one !== run && one.facts.remainingCapacity?.length);
   const [carriedLoad] = [
     carriedLoadOf(run, shown),
     ...others.map((one) =>
@@ -72,7 +72,7 @@ function recoveryStages(run: OutageRun, row: FailureRow, service: string): Timel
   const last = head.at(-1);
   if (last === undefined || head[0]?.fromUs !== outageAfterUs) return [];
   const period = { fromUs: row.atUs + last.toUs, untilUs: row.atUs + untilUs, ongoing: false };
-  const causes = (run.causes ?? []).filter(({ of }) => of === service);
+  const causes = run.causes.filter(({ of }) => of === service);
   let atUs = last.toUs;
   const tail = stagesOf(run, causes, [period]).map(({ stage, durationUs }) => {
     atUs += durationUs;
@@ -105,9 +105,7 @@ function timelineOf(
   const { atUs, endedUs } = failure;
   const { runbooks: planned = [] } = facts;
   const names = new Set([...planned, ...stages.flatMap(({ runbook }) => runbook ?? [])]);
-  // A run that an older version stored does not say what its actors did.
-  const isUnrecorded = run.runbooks === undefined && run.facts?.interventionsUs?.length !== 0;
-  if (names.size === 0 || isUnrecorded) return undefined;
+  if (names.size === 0) return undefined;
   // What begins after a further failure belongs to that one.
   const overUs = Math.max(endedUs ?? Infinity, atUs + (stages.at(-1)?.toSeconds ?? 0) * SECOND);
   const nextUs = run.failures.find((one) => one.atUs > overUs && !isOfStep(one))?.atUs ?? Infinity;
@@ -124,7 +122,7 @@ function timelineOf(
     runbooks.flatMap(({ actor, steps: own, endUs }) =>
       own.length === 0 && (endUs !== null) === hasEnded ? actor : [],
     );
-  const unfinished = unfinishedRunbooks(failure, runbooks, run.facts?.pendingRunbooks ?? [], facts);
+  const unfinished = unfinishedRunbooks(failure, runbooks, run.facts.pendingRunbooks ?? [], facts);
   return {
     replication: run.replication,
     stages,
@@ -193,7 +191,7 @@ function stepsOf(
 }
 
 /** The conditions leave out a short period, and the causes one in which no request needed the store. */
-function pauseOf({ conditions = [], causes = [] }: OutageRun, step: RunbookStep): Micros {
+function pauseOf({ conditions = [], causes }: OutageRun, step: RunbookStep): Micros {
   const change = interventionOf(step, conditions);
   if (change === undefined) return 0;
   const periods = [
@@ -224,14 +222,14 @@ function carriedLoadOf(
   run: OutageRun,
   { of, rto }: Pick<RecoveryRow, "of" | "rto">,
 ): CarriedLoad | undefined {
-  const { facts, series, causes = [] } = run;
+  const { facts, series, causes } = run;
   const { row, failure } = failureBehind(run, { of, rto });
   if (failure === undefined) return undefined;
   const { atUs } = failure;
   const recovery = row && rto?.course === "recovers" ? recoveryIn(row, of) : undefined;
   const recoveredUs = recovery && outageStartUs({ atUs, ...recovery }) + recovery.rtoUs;
   // Of failures that begin together, the last has seen all lost nodes.
-  const { fits = [], unlimited = [] } = facts?.remainingCapacity?.findLast((one) => one.atUs === atUs) ?? {};
+  const { fits = [], unlimited = [] } = facts.remainingCapacity?.findLast((one) => one.atUs === atUs) ?? {};
   const [then, last] = [fits.findLast(({ fromUs }) => fromUs <= (recoveredUs ?? Infinity)), fits.at(-1)];
   if (then === undefined || last === undefined) return undefined;
   const fit = fittingFraction(last.bottleneck) < fittingFraction(then.bottleneck) ? last : then;

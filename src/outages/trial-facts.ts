@@ -37,8 +37,7 @@ import { type WayBackFacts, waysBackIn } from "./way-back.js";
 
 export interface TrialFacts {
   readonly horizonUs: Micros;
-  /** Results that older versions stored lack it. */
-  readonly warmUpUs?: Micros;
+  readonly warmUpUs: Micros;
   /** False for a managed control plane, whose etcd is not simulated. */
   readonly hasEtcd: boolean;
   readonly recovery?: RequiredRecovery;
@@ -68,7 +67,7 @@ export interface TrialFacts {
   readonly runbookTimes?: RunbookTimes;
   readonly unfencedReturns?: readonly UnfencedReturn[];
   readonly failures?: readonly FailureFacts[];
-  readonly simplifications?: SimplificationFacts;
+  readonly simplifications: SimplificationFacts;
   readonly selection?: readonly MachinesTried[];
 }
 

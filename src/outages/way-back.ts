@@ -101,7 +101,7 @@ function stateOf(
     actor === runbook && sinceUs <= (startUs ?? repairUs) && (endUs ?? Infinity) >= (startUs ?? atUs);
   const execution = run.runbooks?.findLast(isOfFailure);
   if (execution === undefined) {
-    const willTrigger = endedUs === null && !isUncertain && run.facts?.pendingRunbooks?.includes(runbook);
+    const willTrigger = endedUs === null && !isUncertain && run.facts.pendingRunbooks?.includes(runbook);
     return { state: willTrigger || (startUs ?? 0) > runEndUs ? "open" : "unneeded" };
   }
   const { steps, endUs } = execution;

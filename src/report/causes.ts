@@ -102,7 +102,7 @@ export function rankCauses(
   expiry?: Expiry,
 ): RankedCause[] {
   const rows = runs.flatMap((run) =>
-    (run.causes ?? [])
+    run.causes
       .filter(({ of }) => service === undefined || of === service)
       .map((row) => ({ ...row, run, ...(row === expiry?.cause && { expiry }) })),
   );
@@ -112,7 +112,7 @@ export function rankCauses(
 
 /** Says for how long and when the requests to a Service failed in one run, or returns "" if none did. */
 export function failingTimeText(
-  { causes = [], conditions = [] }: Omit<Run, "replication">,
+  { causes, conditions = [] }: Omit<Run, "replication">,
   service: string,
 ): string {
   // A queued request counts as failed only after its last retry, which can be long after the outage began.
@@ -226,7 +226,7 @@ function isLastingOverload({ facts, run, of, untilUs, failedRequests }: RunRow):
     facts?.cpuShortage !== undefined &&
     failedRequests >= 1 &&
     run.conditions?.some((one) => one.of === of && one.condition === "unanswered") === true &&
-    run.causes?.some((one) => one.of === of && one.ongoing && one.untilUs <= untilUs + MINUTE) === true
+    run.causes.some((one) => one.of === of && one.ongoing && one.untilUs <= untilUs + MINUTE)
   );
 }
 

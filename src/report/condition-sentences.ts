@@ -6,6 +6,7 @@
 
 import { isChosen } from "../assessment/challenge/chosen-runs.js";
 import type { ScenarioResults } from "../assessment/scenario-results.js";
+import { present } from "../base/assert.js";
 import { ownerOf } from "../base/metrics/bad-states.js";
 import {
   CAUSES,
@@ -416,10 +417,9 @@ const NOT_JOINED: Readonly<Record<Exclude<LaunchOutcome, "joined">, string>> = {
 };
 
 function launchText({ row, rows, amounts, runs }: ConditionGroup): string {
-  const [autoscaler, outcome] = [row.facts?.autoscaler, launchOutcomeOf(row)];
+  const autoscaler = row.facts?.autoscaler;
+  const outcome = present(launchOutcomeOf(row), "added nodes have their launches");
   const nodes = rangeText(amounts, "node");
-  // A run that an earlier version stored does not say whether the nodes joined.
-  if (outcome === undefined) return `${autoscaler} requested ${nodes}`;
   const launches = rows.flatMap(({ facts }) => facts?.launches ?? []);
   if (outcome !== "joined") {
     const pools = listText([...new Set(launches.map(({ pool }) => pool))]);

@@ -78,13 +78,13 @@ export function hasStandIn({ cells }: LayoutView): boolean {
   return cells.some(({ hasStandby }) => hasStandby);
 }
 
-/** It leaves out the nodes of `network.standby`, and is undefined for the shards of older versions. */
-export function nodeCountOf(layout: LayoutView): number | undefined {
-  return layout.sketch && sumOf(centresOf(layout), ({ nodes }) => nodes);
+/** It leaves out the nodes of `network.standby`. */
+export function nodeCountOf(layout: LayoutView): number {
+  return sumOf(centresOf(layout), ({ nodes }) => nodes);
 }
 
 export function monthlyPriceOf(layout: LayoutView): number | undefined {
-  const pricePerHour = layout.sketch?.pricePerHour;
+  const pricePerHour = layout.sketch.pricePerHour;
   return pricePerHour === undefined || hasStandIn(layout)
     ? undefined
     : Math.round(pricePerHour * HOURS_PER_MONTH);
@@ -93,9 +93,7 @@ export function monthlyPriceOf(layout: LayoutView): number | undefined {
 /** The price of a month, such as `€22,302`, or "" if it is unknown. */
 export function priceText(layout: LayoutView): string {
   const price = monthlyPriceOf(layout);
-  return price === undefined
-    ? ""
-    : currencyPrefix(layout.sketch?.currency ?? "") + amountText(price, "times");
+  return price === undefined ? "" : currencyPrefix(layout.sketch.currency ?? "") + amountText(price, "times");
 }
 
 /** The `header` and `rows` of the released JSON output, whose words must not change. A dash is a failure that the layout lacks. */
@@ -148,7 +146,7 @@ export function clustersText(layout: LayoutView): string {
     centresOf(layout).flatMap(({ name, isStandby }) => (isStandby === wanted ? name : [])),
   );
   const clusters = hasClusters([layout])
-    ? (layout.sketch?.clusters ?? []).map(({ centres }) => centres)
+    ? layout.sketch.clusters.map(({ centres }) => centres)
     : [own, standby].flatMap((one) => (one?.length ? [one] : []));
   const text = `${clusters.length} (${clusters.map((centres) => centres.join("+")).join(", ")})`;
   return text.length <= CLUSTERS_LENGTH_MAX ? text : String(clusters.length);
@@ -157,7 +155,7 @@ export function clustersText(layout: LayoutView): string {
 const CLUSTERS_LENGTH_MAX = 24;
 
 function centresOf({ sketch }: LayoutView): SketchCentre[] {
-  return sketch?.sites.flatMap(({ centres }) => centres) ?? [];
+  return sketch.sites.flatMap(({ centres }) => centres);
 }
 
 /**

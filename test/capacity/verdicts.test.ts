@@ -21,6 +21,7 @@ import {
   modelWith,
   type Partly,
   partly,
+  QUIET_RUN,
   SERVICE,
   seconds,
   WEB,
@@ -107,6 +108,7 @@ describe("the findings of a plan's runs", () => {
     horizon = 1000,
   ) {
     const empty = {
+      ...QUIET_RUN,
       policy: "default",
       steps: 5,
       metrics: [],

@@ -15,10 +15,12 @@ import {
   modelWith,
   type Partly,
   partly,
+  QUIET_RUN,
   SERVICE,
   seconds,
   spansEndingAt,
   stagesAt,
+  trialFacts,
   WEB,
 } from "../hand-made.js";
 import { OUTAGE, PLANNED } from "./hand-made-stages.js";
@@ -36,13 +38,14 @@ const REPAIRED = [failureRow({ endedUs: seconds(400) })];
 
 function reduced(runs: Run[], exercise = OUTAGE, model: Partly<Model> = {}) {
   const whole = runs.map((run) =>
-    partly<Replication>({ failures: [], events: [], pods: [], metrics: [], ...run }),
+    partly<Replication>({ ...QUIET_RUN, failures: [], events: [], pods: [], metrics: [], ...run }),
   );
-  return expectationOf(whole, modelWith(model), exercise, {
-    horizonUs: seconds(1000),
-    placeholders: [],
-    hasEtcd: false,
-  });
+  return expectationOf(
+    whole,
+    modelWith(model),
+    exercise,
+    trialFacts({ horizonUs: seconds(1000), placeholders: [] }),
+  );
 }
 
 /** Lists the stages as `earlier stage > stage: end`, in seconds since the drill began. */

@@ -12,7 +12,16 @@ import { untriedWaysBack, type WayBackFacts, waysBackIn } from "../../src/outage
 import { wayBackRemedy } from "../../src/report/disaster-text.js";
 import { openedOf } from "../assessment/challenge/support.js";
 import { CITY_LOST, SCALE_STANDBY, twoSites } from "../cluster/manual-actions/runbook-support.js";
-import { constant, DB, failureModel, failureRow, modelWith, partly, seconds } from "../hand-made.js";
+import {
+  constant,
+  DB,
+  failureModel,
+  failureRow,
+  modelWith,
+  partly,
+  QUIET_RUN,
+  seconds,
+} from "../hand-made.js";
 
 const METRO = [0, 1];
 const FOR = { repairUs: constant(seconds(300)) };
@@ -82,7 +91,7 @@ describe("in a run of 1000s, with a failure at 100s that settles 600s after its 
       failures: [{ name: "outage", settlingUs: seconds(600) }],
       waysBack: [{ runbook: "dr", failures: ["outage"], endless: [], ...fields }],
     });
-    return untriedWaysBack(partly<OutageRun>({ failures, runbooks }), facts).map(
+    return untriedWaysBack(partly<OutageRun>({ ...QUIET_RUN, failures, runbooks }), facts).map(
       ({ horizonMinutes, stuckAt }) => stuckAt ?? horizonMinutes,
     );
   }
@@ -126,6 +135,7 @@ it.each([
   const endedUs = end < 400 ? null : seconds(400);
   const steps = [{ kind: "wait", startUs: seconds(200), endUs: null }];
   const run = partly<OutageRun>({
+    ...QUIET_RUN,
     failures: [failureRow({ failure: "power", endedUs, repairDueUs: seconds(400) })],
     runbooks: [{ actor: "dr", sinceUs: seconds(100), steps, endUs: null }],
   });
@@ -164,6 +174,7 @@ describe("the return of a site's power", () => {
     const returns = unfencedReturnsIn(modelWith({ failures: [SITE_LOST], actors: [runbook([PROMOTE])] }));
     const endedUs = end < 400 ? null : seconds(400);
     const run = partly<OutageRun>({
+      ...QUIET_RUN,
       endUs: seconds(end),
       failures: [failureRow({ failure: "power", endedUs, repairDueUs: seconds(400) })],
       runbooks: [{ actor: "dr", steps: [{ actedUs: seconds(200) }] }],

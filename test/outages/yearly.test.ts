@@ -7,6 +7,7 @@ import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../src/outages/recovery-cs
 import type { RecoveryTable } from "../../src/outages/types.js";
 import { yearlyAvailability } from "../../src/outages/yearly.js";
 import { availabilityText, rtoCell, yearlyCell, yearlySentences } from "../../src/report/recovery-text.js";
+import { trialFacts } from "../hand-made.js";
 import { IN_CENTRE_A, ONE_PER_CENTRE, runsOf, SERVICE, type Setup, scenarioOf } from "./yearly-support.js";
 
 const YEAR = 365 * 86_400;
@@ -22,11 +23,10 @@ const containing = (...values: string[]) => values.map((value) => expect.stringC
 async function tableOf(scenario: ScenarioModel): Promise<RecoveryTable> {
   const { model, policies } = scenario;
   const sources = {
+    ...trialFacts({ horizonUs: model.horizonUs }),
     runs: await runsOf(scenario),
     verdicts: [],
     separateFailures: separateFailuresOf(model),
-    horizonUs: model.horizonUs,
-    hasEtcd: false,
   };
   return present(recoveryTable(sources, policies[0]?.name ?? ""), "a table");
 }

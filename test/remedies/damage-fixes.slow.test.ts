@@ -17,7 +17,7 @@ import { needsFor } from "../../src/remedies/list/list.js";
 import { lossOf } from "../../src/remedies/list/losses.js";
 import { type FixName, listed, textOf } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
-import { partly } from "../hand-made.js";
+import { partly, QUIET_RUN } from "../hand-made.js";
 import {
   COPY_SPEED,
   DAILY,
@@ -222,7 +222,7 @@ describe("a fix for damaged data", () => {
     const { candidates, wanted } = await candidatesIn(workspace, text, { fix: "backupAndRestore", ...asked });
     const { run } = damaged({ ...design, ...later });
     const both = candidates[0]?.candidate.with(
-      { ...wanted, fix, run: partly<CompactRun>(present(run, "the case has a run")) },
+      { ...wanted, fix, run: partly<CompactRun>({ ...QUIET_RUN, ...present(run, "the case has a run") }) },
       present(FIXES[fix].alternatives[0], "the fix has an alternative"),
     );
     return present(both?.shown()[0], "both fixes apply");

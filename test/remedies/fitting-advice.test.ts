@@ -100,7 +100,9 @@ describe("a remedy", () => {
     ["sync", false, /^Raise replication.replicas .* first\.$/],
     ["semiSync", true, /^Use mode sync/],
   ] as const)("builds on replication that is already %s", (mode, waitsForAll, change) => {
-    expect(changesFor([losing(5)], [], { syncStores: [{ of: DB, mode, waitsForAll }] })[0]).toMatch(change);
+    expect(
+      changesFor([losing(5)], [], { syncStores: [{ of: DB, mode, replicas: 1, waitsForAll }] })[0],
+    ).toMatch(change);
   });
 
   it.each([DB, "etcd"])("asks for no placement of %s if two sites allow none", (of) => {

@@ -14,7 +14,7 @@ import { monthlyRise } from "../../src/remedies/improvements/cost.js";
 import { describedChanges } from "../../src/remedies/improvements/described-changes.js";
 import { fixPatch } from "../../src/remedies/patch/fix-files.js";
 import { sourcePatchOf } from "../../src/repository/fixes/scenario-writer.js";
-import { partly } from "../hand-made.js";
+import { partly, QUIET_RUN } from "../hand-made.js";
 import { FIX_CASES, FIX_NAMES } from "./fix-cases.js";
 import { Project } from "./patch/project.js";
 
@@ -31,7 +31,7 @@ it.each(FIX_NAMES)("the listed changes of %s have the whole patch and the whole 
     const original = new ChangeSet(await new Project({ "scenario.yaml": scenario }).open());
     const model = await modelOf(original);
     const wanted = {
-      run: {},
+      run: partly<DiagnosedNeed["run"]>(QUIET_RUN),
       fix,
       ...partly<object>(asked),
       model,

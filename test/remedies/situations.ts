@@ -8,7 +8,7 @@ import { FIXES } from "../../src/remedies/fixes/table.js";
 import type { Need } from "../../src/remedies/list/remedy.js";
 import type { Workspace } from "../app/cli/harness.js";
 import { type Company, scenarioOfCompany } from "../capacity/designs/support.js";
-import { type Partly, partly } from "../hand-made.js";
+import { type Partly, partly, QUIET_RUN } from "../hand-made.js";
 
 export type Asked = Pick<Need, "fix" | "subject"> &
   Partly<Pick<DiagnosedNeed, "cause" | "root" | "risk" | "run">>;
@@ -51,7 +51,8 @@ export async function openedIn(workspace: Workspace, scenario: string): Promise<
 
 async function wantedIn({ files }: ChangeSet, asked: Asked): Promise<DiagnosedNeed> {
   const { model } = (await files.compile()).compiled;
-  return { run: {}, ...partly<object>(asked), model, failures: model.failures } as DiagnosedNeed;
+  const run = { ...QUIET_RUN, ...asked.run };
+  return { ...partly<object>(asked), run, model, failures: model.failures } as DiagnosedNeed;
 }
 
 function recording([first, ...others]: Alternative, proposed: Map<number, Change>): Alternative {

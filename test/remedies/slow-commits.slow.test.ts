@@ -14,6 +14,7 @@ import { runPlan } from "../../src/experiments/runner/runner.js";
 import { planRuns } from "../../src/experiments/runner/runs.js";
 import { rankCauses } from "../../src/report/causes.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
+import { runFacts } from "../hand-made.js";
 import { inputOf, runOf } from "../report/hand-made-runs.js";
 
 const DB = "of: statefulset/shop/db";
@@ -215,7 +216,8 @@ describe("--try-fixes", () => {
 describe("the summary of a slow failure", () => {
   it("states slower commits although no request failed", async () => {
     const { run, rto } = await outcomeOf({ ...STANDBY, times: 1 });
-    const facts = { slowedCommits: run.facts?.slowedCommits ?? [] };
+    const { slowedCommits = [] } = run.facts;
+    const facts = runFacts({ slowedCommits });
     const summary = summaryOf(inputOf([runOf(0, [{ name: "web", seconds: 0 }], { facts })]));
     expect(rto).toBe(0);
     const fact = summary.facts.find(({ kind }) => kind === "slowCommits");
@@ -224,7 +226,7 @@ describe("the summary of a slow failure", () => {
       sentences: [expect.stringMatching(/shop\/db.* 160ms.* 4ms/)],
     });
     expect(fact?.sentences).toMatchSnapshot();
-    const stalled = { slowedCommits: facts.slowedCommits.map((one) => ({ ...one, meanUs: 900e6 })) };
+    const stalled = runFacts({ slowedCommits: slowedCommits.map((one) => ({ ...one, meanUs: 900e6 })) });
     const capped = summaryOf(inputOf([runOf(0, [{ name: "web", seconds: 0 }], { facts: stalled })]));
     expect(capped.facts.find(({ kind }) => kind === "slowCommits")?.sentences[0]).toContain("over 5s");
   });

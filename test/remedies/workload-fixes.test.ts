@@ -10,6 +10,7 @@ import type { DiagnosedNeed } from "../../src/remedies/fixes/fix.js";
 import { FIXES } from "../../src/remedies/fixes/table.js";
 import type { Need } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
+import { partly, QUIET_RUN } from "../hand-made.js";
 import {
   apartFrom,
   autoscaler,
@@ -41,7 +42,7 @@ async function proposed(
   const opened = await openScenario(file, {}, "first");
   const { model } = (await compileAndValidate(opened)).compiled;
   // The proposals read nothing else of a run.
-  const run = { conditions } as CompactRun;
+  const run = partly<CompactRun>({ ...QUIET_RUN, conditions });
   const wanted: DiagnosedNeed = { subject: WEB, ...need, model, run, failures: model.failures };
   const after = (base: ChangeSet) =>
     FIXES[need.fix].alternatives.flatMap((one) => base.with(wanted, one) ?? []);

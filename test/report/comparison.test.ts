@@ -92,7 +92,7 @@ describe("a comparison in which a policy has no finished run", () => {
   it("does not count it among the policies that miss an objective", () => {
     const input = inputOf([...runsOf("a", 0), ...runsOf("b", 200)], [RTO], { policies: ["a", "b", "lost"] });
     const series = { intervalUs: MINUTE, columns: [], rows: [] };
-    const runs = input.runs.map((run) => ({ ...run, series, seed: "1", digest: "", steps: 0 }));
+    const runs = input.runs.map((run) => ({ ...run, series, seed: "1", digest: "", steps: 0, etcdSteps: 0 }));
     const parts = { input, summary: summaryOf(input), runs, warnings: [], files: [], command: () => "" };
     const { model } = compiledOf(JSON.stringify(twoClusters({})));
     expect(

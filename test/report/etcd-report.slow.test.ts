@@ -13,11 +13,7 @@ import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
 import { CONSTANT_STUDY, metric } from "../etcd/standalone/support.js";
 import { memory } from "../scenario/support.js";
 
-function simulated(
-  spec: string,
-  stored = (run: EtcdReplication): EtcdReplication => run,
-  base = CONSTANT_STUDY,
-) {
+function simulated(spec: string, base = CONSTANT_STUDY) {
   const {
     study,
     objectives = [],
@@ -26,7 +22,7 @@ function simulated(
   if (study === undefined) throw new Error(problems.list().map(formatProblem).join("\n"));
   const outcomes = study.cells.flatMap((_, variant) =>
     Array.from({ length: study.replications }, (_, replication) => {
-      const run = stored(runEtcdVariant(study, variant, replication));
+      const run = runEtcdVariant(study, variant, replication);
       return { status: "done", variant, policyIndex: 0, replication, read: () => run } as const;
     }),
   );
@@ -130,7 +126,7 @@ describe("the report on an etcd study", () => {
     - { name: up, kind: promote, scope: { member: c-0 }, at: 15s }
     - { name: crash, kind: crash, scope: { member: c-0 }, at: 25s }
 `;
-    const { variants } = simulated(spec, undefined, CONSTANT_STUDY.replace(/members: .*/, members)).report;
+    const { variants } = simulated(spec, CONSTANT_STUDY.replace(/members: .*/, members)).report;
     const segments = variants[0]?.timeline?.lanes.find(({ label }) => label === "c-0")?.segments ?? [];
     expect(segments.slice(-3).map(({ text, to }) => [text.split(",")[0], Math.round(to)])).toEqual([
       ["learner", 15],
@@ -158,13 +154,6 @@ describe("the report on an etcd study", () => {
         to: 40,
         health: "unknown",
       });
-  });
-
-  it("opens runs that an older version stored without a history", () => {
-    const { variants, rankings } = simulated(ISOLATION, ({ history: _, ...run }) => run).report;
-    expect(rankings).toHaveLength(1);
-    expect(variants[0]?.timeline).toBeUndefined();
-    expect(variants[0]?.note).toContain("stored by an older version");
   });
 });
 

@@ -10,7 +10,7 @@ import { highlightsOf } from "../../src/report/data/run-highlights.js";
 import { SEVERITIES } from "../../src/report/summary/facts/fact.js";
 import { unstated } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
-import { conditionRow } from "../hand-made.js";
+import { conditionRow, trialFacts } from "../hand-made.js";
 import { inputOf, LOST_WRITES, runOf } from "./hand-made-runs.js";
 
 const NO_BACKUP = {
@@ -166,7 +166,7 @@ describe("a quorum that is still lost when the run ends", () => {
       const failure = separateFailures?.[index] ?? "outage";
       return { ...run, failures: run.failures.map((row) => ({ ...row, ...repair, failure })) };
     });
-    const sources = { runs, verdicts: [], separateFailures, horizonUs: 20 * MINUTE, hasEtcd: true };
+    const sources = { ...trialFacts({ hasEtcd: true }), runs, verdicts: [], separateFailures };
     const recovery = [recoveryTable(sources, "default") ?? []].flat();
     const { facts } = summaryOf(
       inputOf(runs, [], { recovery, ...(separateFailures && { separateFailures }) }),

@@ -3,6 +3,7 @@
 import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
 import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
+import type { OutageRow } from "../../src/base/metrics/outages.js";
 import type { FailureRow, MetricValue } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { policyRankings } from "../../src/experiments/results/rankings.js";
@@ -14,6 +15,7 @@ import { comparisonLines } from "../../src/report/terminal/comparison.js";
 import { firstScreenLines } from "../../src/report/terminal/first-screen.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import type { Objective } from "../../src/scenario/objectives.js";
+import { QUIET_RUN, trialFacts } from "../hand-made.js";
 
 export type Run = ScenarioResults["runs"][number];
 
@@ -52,7 +54,21 @@ export function runOf(replication: number, outages: readonly Outage[], more: Par
   const backends = Object.fromEntries(
     outages.map(({ name }) => [`service/shop/${name}`, [`statefulset/shop/${name}`]]),
   );
-  return { policy: "default", replication, failures, metrics, backends, warnings: [], ...more };
+  const rows = outages
+    .filter(({ seconds, isLasting }) => seconds > 0 || isLasting)
+    .map(
+      ({ name, seconds, low = 0, isLasting = false }): OutageRow => ({
+        of: `service/shop/${name}`,
+        fromUs: MINUTE,
+        untilUs: MINUTE + seconds * SECOND,
+        ongoing: isLasting,
+        minShare: low,
+        attribution: "failure",
+        failures: ["outage"],
+      }),
+    );
+  const tables = { failures, outages: rows, metrics, backends, warnings: [] };
+  return { ...QUIET_RUN, policy: "default", replication, ...tables, ...more };
 }
 
 export function inputOf(
@@ -69,7 +85,7 @@ export function inputOf(
     failures: [],
     caches,
   });
-  const sources = { runs, verdicts, separateFailures, caches, horizonUs: 20 * MINUTE, hasEtcd: false };
+  const sources = { ...trialFacts(), runs, verdicts, separateFailures, caches };
   return {
     name: "shop",
     question: "",
@@ -82,6 +98,7 @@ export function inputOf(
     summary: rows,
     comparison: [],
     objectives: verdicts,
+    trialFacts: trialFacts({ placeholders: more.placeholders ?? [] }),
     recovery: policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
     rankings: policyRankings(policies, rows, more.declaredMetrics ?? [], more.placeholders),
     ...more,

@@ -10,7 +10,7 @@ import { ganttChart } from "../../src/report/data/gantt.js";
 import { ganttLayout } from "../../src/report/data/gantt-layout.js";
 import type { RunReportInput } from "../../src/report/data/run.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
-import { failureModel, modelWith, partly, seconds } from "../hand-made.js";
+import { failureModel, modelWith, partly, runFacts, seconds } from "../hand-made.js";
 import { inputOf, type Run, runOf } from "./hand-made-runs.js";
 
 /** A run in which the users ann and bob have these mean waits. */
@@ -23,7 +23,7 @@ function logRun(policy: string, [ann = 0, bob = 0]: number[], randomness: Random
     measurement("jobWaitMean", "user/ann", ann),
     measurement("jobWaitMean", "user/bob", bob),
   ];
-  return runOf(nth, [], { policy, metrics, facts: { randomness } });
+  return runOf(nth, [], { policy, metrics, facts: runFacts({ randomness }) });
 }
 
 function answerTo(metric: string, ...runs: Run[]) {

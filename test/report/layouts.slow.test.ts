@@ -13,8 +13,11 @@ import { layoutsAnswer } from "../../src/report/summary/variants.js";
 import { layoutLines } from "../../src/report/terminal/layouts.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import type { Objective } from "../../src/scenario/objectives.js";
+import { trialFacts } from "../hand-made.js";
 import { cellOf } from "./comparison/cells.js";
 import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
+
+const EMPTY_SKETCH = { sites: [], clusters: [], replication: [] };
 
 const recovers = (seconds = 60, replication = 0): Run => runOf(replication, [{ name: "web", seconds }]);
 const NEVER = runOf(0, [{ name: "web", seconds: 900, isLasting: true }]);
@@ -47,13 +50,19 @@ function layout(
 ): LayoutView {
   const cells = Object.entries(runsByFailure).map(([failure, given]) => {
     const runs = given.map((run) => changed(run, { failure }));
-    const table = recoveryTable({ runs, verdicts: [], horizonUs: 20 * MINUTE, hasEtcd: false }, "default");
+    const table = recoveryTable({ ...trialFacts(), runs, verdicts: [] }, "default");
     return {
       failure,
       result: inputOf(runs, objectives, { policies: ["default"], recovery: table ? [table] : [] }),
     };
   });
-  return { name, question: "", latencies: [{ centre: "a", medianUs: 1_000 * latencyMs }], cells };
+  return {
+    name,
+    question: "",
+    sketch: EMPTY_SKETCH,
+    latencies: [{ centre: "a", medianUs: 1_000 * latencyMs }],
+    cells,
+  };
 }
 
 function compared(...layouts: LayoutView[]) {
@@ -142,7 +151,7 @@ describe("layouts with objectives", () => {
   ): LayoutView {
     return {
       ...layout(name, { zone: [run] }, 4, [objective]),
-      sketch: { sites: [], pricePerHour, currency },
+      sketch: { ...EMPTY_SKETCH, pricePerHour, currency },
     };
   }
   const [cheap, dear] = [priced("cheap", 1, losing(recovers(200), 5)), priced("dear", 3, recovers(30))];

@@ -22,7 +22,7 @@ describe("lost writes", () => {
   const row = (condition: ConditionRow["condition"], at = 100, of = DB) =>
     conditionRow(of, condition, at, 200, { detail: "a" });
   const sync = (fields: Partial<SyncStore> = {}) => ({
-    syncStores: [{ of: DB, mode: "sync", waitsForAll: false, ...fields } as const],
+    syncStores: [{ of: DB, mode: "sync", replicas: 1, waitsForAll: false, ...fields } as const],
   });
   const standby = { standbyStores: [{ of: DB, centres: ["far"], sync: "placed" }] } as const;
   const twoEtcds = row("twoWriters", 100, "etcd");

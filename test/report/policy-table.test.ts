@@ -8,7 +8,7 @@ import { SECOND } from "../../src/base/units/time.js";
 import { policiesCsv } from "../../src/report/policies-csv.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { differenceText } from "../../src/report/terminal/estimates.js";
-import { failureRow, spansEndingAt, WEB } from "../hand-made.js";
+import { failureRow, QUIET_RUN, spansEndingAt, WEB } from "../hand-made.js";
 import { inputOf, RTO, runOf, screenOf } from "./hand-made-runs.js";
 
 describe("a recovery time is marked as a wait for the repair", () => {
@@ -39,6 +39,7 @@ describe("a recovery time is marked as a wait for the repair", () => {
     ["not for another workload", { ...capacity("repaired"), workload: "deployment/a/b" }, false, []],
   ])("%s", (_, fields, isByProvider, marked) => {
     const { metrics } = withRepairWaits({
+      ...QUIET_RUN,
       failures: [failureRow({ endedUs, ...fields })],
       metrics: [measurement("rto", WEB, 50), measurement("fullCapacity", WEB, 50)],
       conditions: isByProvider ? [{ ...byProvider, fromUs: endedUs, untilUs: endedUs }] : [],

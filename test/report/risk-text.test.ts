@@ -4,6 +4,7 @@ import { fixesLoss, riskClause, riskFixText, riskGroups } from "../../src/report
 import { DB, type Partly, partly, WEB } from "../hand-made.js";
 
 const FIX = {
+  simulated: true,
   changes: ["spread"],
   edits: [
     { file: "db.yaml", line: 3, path: ["spec"] },

@@ -12,6 +12,7 @@ import { WORKLOAD_KINDS } from "../../src/kube/rules/workload-kinds.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
 import { incidentSentence } from "../../src/report/incidents.js";
 import { meanBreakdowns } from "../../src/report/mean-breakdowns.js";
+import { QUIET_RUN, trialFacts } from "../hand-made.js";
 
 /**
  * Returns the result row for a node that loses power at 3m. The request success rate recovers after `rto`
@@ -58,7 +59,9 @@ function resultOf(
     warmUpUs: 0,
     horizonUs: 20 * MINUTE,
     replications: failures.length,
+    trialFacts: trialFacts(),
     runs: failures.map((rows, replication) => ({
+      ...QUIET_RUN,
       policy: "default",
       replication,
       failures: rows,
@@ -251,7 +254,15 @@ describe("the writes that a failover loses", () => {
         unit: "writes",
       } as const;
       const conditions: ConditionRow[] = [{ ...row, fromUs: MINUTE, untilUs: null, detail }];
-      return { policy: "default", replication, failures: [], metrics: [], warnings: [], conditions };
+      return {
+        ...QUIET_RUN,
+        policy: "default",
+        replication,
+        failures: [],
+        metrics: [],
+        warnings: [],
+        conditions,
+      };
     });
     expect(conditionSentences({ runs }, "default")).toEqual([
       expect.stringMatching(/to the copy in b loses 9 .* \(in 2 of 3 runs\)\.$/),

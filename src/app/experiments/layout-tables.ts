@@ -43,7 +43,7 @@ export function writeLayoutResults(
 
 function tablesOf({ layouts }: LayoutsView): Table[] {
   const variants = layouts.flatMap((layout) => {
-    const size = [nodeCountOf(layout), monthlyPriceOf(layout), layout.sketch?.currency];
+    const size = [nodeCountOf(layout), monthlyPriceOf(layout), layout.sketch.currency];
     return layout.cells.map((cell) => ({
       layout: layout.name,
       size: size.map((value) => value ?? null),

@@ -19,7 +19,6 @@ import type { Purpose } from "../../assessment/depth.js";
 import { reliesOn } from "../../assessment/judgement/judge.js";
 import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
 import { displayNamesIn } from "../../base/display-names.js";
-import { withRepairWaits } from "../../base/metrics/repair-waits.js";
 import type { Problem } from "../../base/problem.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
@@ -123,8 +122,7 @@ export async function openScenarioExperiment(
     const plan = scenarioPlan(withReportOptions(scenario, options, more), runs, (run, { policyIndex }) => {
       if (primary !== undefined && policyIndex === 0 && run.replication === 0)
         checkMeasured(primary, run.metrics);
-      // The stored runs of earlier releases lack the marks.
-      return renderRun(withRepairWaits(run), replication);
+      return renderRun(run, replication);
     });
     return until === undefined ? plan : untilSettled(plan, scenario, until);
   };

@@ -68,7 +68,7 @@ export interface ScenarioDetails {
   /** The same result in the form that the reports take. */
   readonly report: ScenarioResults;
   readonly inputs: ExperimentInputs;
-  readonly sourcedInputs: SourcedInputs | undefined;
+  readonly sourcedInputs: SourcedInputs;
   /** Warnings about the input files. */
   readonly warnings: readonly string[];
   readonly skippedPolicies: number;
@@ -89,12 +89,10 @@ export interface Setup {
   readonly warnings: readonly string[];
   readonly repeat: RepeatOptions;
   readonly nodes: readonly NodePoolCount[];
-  /** The number of the scenario's policies that `run` left out by default. Older shards lack it. */
-  readonly skippedPolicies?: number;
-  /** Older shards lack it. */
-  readonly settingLines?: ObjectLines | undefined;
-  /** Older shards lack it. */
-  readonly sourcedInputs?: SourcedInputs;
+  /** The number of the scenario's policies that `run` left out by default. */
+  readonly skippedPolicies: number;
+  readonly settingLines: ObjectLines | undefined;
+  readonly sourcedInputs: SourcedInputs;
   readonly improvements?: Improvements;
   readonly fixFiles?: FixFiles;
   readonly chooseFixes?: ChooseFixes;
@@ -104,11 +102,11 @@ export interface Setup {
   /** It is absent if no placement can change the answer, or with `omission`. */
   readonly assessed?: readonly ChallengeRecord[];
   readonly omission?: Reason<"unchallenged"> | undefined;
-  /** It is absent unless the test was made, as in older shards. */
+  /** It is absent unless the test was made. */
   readonly fits?: LossFits;
   /** Whether the policies were given with `--policy`. */
   readonly namesPolicies?: boolean;
-  /** It is absent if there are no other losses to try, and in older shards. */
+  /** It is absent if there are no other losses to try. */
   readonly tried?: readonly TriedPolicy[];
   readonly needs?: readonly PolicyNeed[] | undefined;
   readonly planned?: readonly ScenarioResults[];
@@ -116,7 +114,7 @@ export interface Setup {
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   evaluate(setup, outcomes) {
-    const { scenario, until, inputs, warnings, repeat, nodes, skippedPolicies = 0 } = setup;
+    const { scenario, until, inputs, warnings, repeat, nodes, skippedPolicies } = setup;
     const { settingLines, improvements, margins } = setup;
     const result = ownResult(setup, outcomes);
     const { verdicts, report, evidence } = reportOf(setup, result);

@@ -40,7 +40,7 @@ export async function tracedSettingLines(
 
 function blamedSettings(runs: readonly CompactRun[], horizonUs: Micros): Setting[] {
   const diagnoses = runs.flatMap((run) => [
-    ...(run.causes ?? []).map((cause) => diagnose(run, cause)),
+    ...run.causes.map((cause) => diagnose(run, cause)),
     ...diagnoseStates(run, run.endUs ?? horizonUs),
   ]);
   return [...new Set(diagnoses.flatMap(({ field }) => field?.setting ?? []))];

@@ -43,7 +43,7 @@ function subjectsBehind({ of, objective }: SubjectMiss, run: CompactRun, atUs: M
   if (objective !== undefined && !REQUEST_METRICS.includes(objective.metric)) return [of];
   const backendsOf = (service: string): readonly string[] => run.backends?.[service] ?? [];
   const isOfWholeCluster = objective === undefined || of === "cluster";
-  const causes = (run.causes ?? []).filter(
+  const causes = run.causes.filter(
     (cause) => isOfWholeCluster || cause.of === of || backendsOf(cause.of).includes(of),
   );
   const deadlineUs = deadlineOf(objective, atUs);

@@ -48,7 +48,7 @@ export function raisesMinimumInVain(need: DiagnosedNeed, before: EditedFiles, af
 /** A run counts the pods only of a workload that a failure has hit, and adds up those of all clusters. */
 function podsInRun({ run, model, subject }: DiagnosedNeed): number {
   const clusters = clustersOf(model);
-  const counted = run.facts?.workloadPods?.find(({ of }) => of === subject)?.countBefore;
+  const counted = run.facts.workloadPods?.find(({ of }) => of === subject)?.countBefore;
   if (counted !== undefined && clusters.length === 1) return counted;
   const atStart = clusters
     .flatMap((cluster) => cluster.model.objects.filter(isScalable))

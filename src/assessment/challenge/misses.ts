@@ -45,6 +45,6 @@ function lastsUntilRepair(subject: string, { table, runs }: VersionResults): boo
 
 function failsAnyway({ of, objective }: SubjectMiss, { runs }: VersionResults): boolean {
   if (objective?.metric !== "availability" && objective?.metric !== "requestsLost") return false;
-  const causes = runs.flatMap((run) => run.causes ?? []).filter((cause) => cause.of === of);
+  const causes = runs.flatMap((run) => run.causes).filter((cause) => cause.of === of);
   return failedIn(causes.filter(({ failure }) => failure)) < BLAMED_FRACTION_MIN * failedIn(causes);
 }

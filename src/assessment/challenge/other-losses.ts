@@ -45,7 +45,7 @@ async function tryKind(
 ): Promise<LossTrial> {
   const { survival, isLoss } = kind;
   const moved = await movedToEachPlace(scenario, kind);
-  if (moved.originals.length === 0) return { survival, isLoss, others: [], searched: [] };
+  if (moved.originals.length === 0) return { survival, isLoss, others: [], originals: [], searched: [] };
   const runs = await runsOf(moved, scenario.model, options);
 
   const version = { compiled: moved.compiled, objectives };

@@ -195,7 +195,7 @@ function placementAtFailure(
   requested: SampledPlacement,
   { run, pods, results }: TrialResult,
 ): SampledPlacement {
-  const isRefused = run.facts?.isPlacementRefused === true;
+  const isRefused = run.facts.isPlacementRefused === true;
   const clusters = requested.clusters.map((requestedCluster, index) => {
     const name = clustersOf(results.model)[index]?.name;
     // In a scenario with one cluster, a pod's row does not name it.

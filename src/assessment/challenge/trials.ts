@@ -141,7 +141,7 @@ export class FailureTrials {
     const brief = { ...version, compiled: { ...compiled, options } };
     const trial = await this.#trial(brief, turn, canBeShown ? "comparison" : use);
     const showsMore = compiled.model.load !== undefined || this.#options.recordsShownRuns === true;
-    const isWhole = !trial.run.facts?.hasEndedAtRest && !(canBeShown && showsMore);
+    const isWhole = !trial.run.facts.hasEndedAtRest && !(canBeShown && showsMore);
     if (isWhole) return trial;
     const isRead = canBeShown
       ? await isWorseThanOwnRuns(trial, turn, this.baselines)

@@ -23,8 +23,8 @@ export interface LossTrial {
   readonly lostPods?: readonly LostPods[];
   /** The losses that the scenario does not have, on the placements of its own seeds. */
   readonly others: readonly FailureOutcome[];
-  /** The losses that the scenario has, on those placements too. Older shards lack them. */
-  readonly originals?: readonly FailureOutcome[];
+  /** The losses that the scenario has, on those placements too. */
+  readonly originals: readonly FailureOutcome[];
   /** All losses, also on the worst placements of a new cluster that the search found. */
   readonly searched: readonly FailureOutcome[];
 }

@@ -43,7 +43,7 @@ export function weaknessOf(contender: Contender, rival: Contender): PolicyWeakne
     const rareHarms = harmsAbove(harmsIn(searched, { isSampled: true }), usualHarms);
     const totalLosses = lostPods.filter(({ isAll }) => isAll);
     return [
-      ...excessHarms(harmsIn(others), harmsIn([...rivalTrial.others, ...(rivalTrial.originals ?? [])])),
+      ...excessHarms(harmsIn(others), harmsIn([...rivalTrial.others, ...rivalTrial.originals])),
       ...excessHarms(rareHarms, harmsIn([...rivalTrial.searched, ...(rival.given ?? [])])),
       ...excessHarms(totalLosses, rivalTrial.lostPods ?? []),
     ];
@@ -161,8 +161,8 @@ function outageSeconds({ rto, wasDown }: RecoveryRow): number | null {
   return rto.course === "recovers" ? rto.value : null;
 }
 
-/** `failing` describes the run with the longest RTO, which need not have the highest peak. Older shards have only that. */
-function failingAtPeak({ failing, peakFailing }: RecoveryRow): number {
-  // A Service without traffic has neither.
-  return peakFailing ?? failing ?? 0;
+/** `failing` describes the run with the longest RTO, which need not have the highest peak. */
+function failingAtPeak({ peakFailing }: RecoveryRow): number {
+  // A Service without traffic has no such fraction.
+  return peakFailing ?? 0;
 }

@@ -104,7 +104,7 @@ function worstRun(
   const worstNumber = numberOfWorstRun(runsOfFailure, harm, outcome);
   return (
     runsOfFailure.find(({ replication }) => replication === worstNumber) ??
-    greatest(runsOfFailure, ({ causes = [] }) => failedIn(causes))
+    greatest(runsOfFailure, ({ causes }) => failedIn(causes))
   );
 }
 
@@ -130,7 +130,7 @@ function isServiceOf({ backends }: CompactRun, service: string, subject: string 
 }
 
 function requestNeeds(run: CompactRun, subject: string | undefined, outcome?: FailureOutcome): Need[] {
-  const allCauses = run.causes ?? [];
+  const allCauses = run.causes;
   const causesOfSubject = allCauses.filter((cause) => isServiceOf(run, cause.of, subject));
   // A store without users of its own is explained by the Services that need it.
   const causes = mainCauses(causesOfSubject.length > 0 ? causesOfSubject : allCauses);
@@ -220,7 +220,7 @@ function latePodNeeds(run: CompactRun, subject: string | undefined, { verdicts }
 
 /** The required capacity can be missing although no pod is Pending. */
 function capacityNeeds({ facts }: CompactRun, subject: string | undefined): Need[] {
-  return subject === "cluster" && facts?.remainingCapacity ? [{ fix: "nodes", subject }] : [];
+  return subject === "cluster" && facts.remainingCapacity ? [{ fix: "nodes", subject }] : [];
 }
 
 function dataNeeds(

@@ -119,7 +119,7 @@ function survivorsOf(run: OutageRun): SurvivingClusters {
   const isOfSurvivor = ({ cluster = "" }: ConditionRow): boolean => !lostClusters.includes(cluster);
   return {
     run: { ...run, conditions: run.conditions?.filter(isOfSurvivor) ?? [] },
-    conditionsAtRepair: run.facts?.atRepair?.filter(isOfSurvivor) ?? [],
+    conditionsAtRepair: run.facts.atRepair?.filter(isOfSurvivor) ?? [],
     hasLostCluster: lostClusters.length > 0,
   };
 }
@@ -199,7 +199,7 @@ function downAnyway(run: OutageRun, facts: TrialFacts): JudgedHarm[] {
   return (run.conditions ?? []).flatMap(({ condition, of, amount: failingFraction }): JudgedHarm[] => {
     // A censored RTO means that a failure is to blame.
     if (condition !== "unanswered" || recoveryTimeOf(run, of, facts).censored) return [];
-    const lastOutage = run.outages?.find((outage) => outage.of === of && outage.ongoing);
+    const lastOutage = run.outages.find((outage) => outage.of === of && outage.ongoing);
     return isDown(lastOutage?.minShare ?? 1 - failingFraction) ? [{ kind: "down", of }] : [];
   });
 }
@@ -290,7 +290,7 @@ function unreplacedAtEnd(run: OutageRun, facts: TrialFacts): JudgedHarm[] {
 
 /** The harm is open if the repair came before the failure had settled. */
 function unreplacedAtRepair(run: OutageRun, { failures }: TrialFacts): JudgedHarm[] {
-  const rows = (run.facts?.atRepair ?? []).filter(({ condition }) => condition === "notReplaced");
+  const rows = (run.facts.atRepair ?? []).filter(({ condition }) => condition === "notReplaced");
   return rows.map((row): JudgedHarm => {
     const { failure = "", atUs = 0 } = failuresOf(run).find(({ endedUs }) => endedUs === row.untilUs) ?? {};
     const { settlingUs = Infinity } = failures?.find(({ name }) => name === failureNameOf(failure)) ?? {};
@@ -308,7 +308,7 @@ function unreplacedAtRepair(run: OutageRun, { failures }: TrialFacts): JudgedHar
 
 /** Of failures that begin together, this keeps the last, whose measurement includes the lost nodes of all. */
 function lossesIn({ facts }: OutageRun): RemainingCapacity[] {
-  return [...new Map(facts?.remainingCapacity?.map((loss) => [loss.atUs, loss])).values()];
+  return [...new Map(facts.remainingCapacity?.map((loss) => [loss.atUs, loss])).values()];
 }
 
 function remainingCapacities(run: OutageRun, sites: readonly string[]): JudgedHarm[] {

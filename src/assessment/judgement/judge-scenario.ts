@@ -12,7 +12,6 @@
 
 import { assert } from "../../base/assert.js";
 import type { Problem } from "../../base/problem.js";
-import type { TrialFacts } from "../../outages/trial-facts.js";
 import { fails } from "../label.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
 import {
@@ -135,11 +134,7 @@ export function unmodelledReasons(unmodelled: readonly Problem[] = []): Reason[]
 
 export function requirementsIn(results: ScenarioResults): Requirements {
   const objectives = results.objectives.map(({ objective }) => objective);
-  return requirementsOf(objectives, factsOf(results), areObjectivesAssumed(results));
-}
-
-export function factsOf({ trialFacts, horizonUs, placeholders = [] }: ScenarioResults): TrialFacts {
-  return trialFacts ?? { horizonUs, placeholders, hasEtcd: false };
+  return requirementsOf(objectives, results.trialFacts, areObjectivesAssumed(results));
 }
 
 /** Finding the outcomes takes a diagnosis of every run, and a summary asks for them once for each objective. */
@@ -157,7 +152,11 @@ function findOutcomes(results: ScenarioResults, policy: string): PolicyOutcome[]
   const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
   // Results that are narrowed to one failure still have the tables of all.
   const withRuns = failures.filter(({ failure }) => failure === (results.failure ?? failure));
-  return outcomesOf({ ...factsOf(results), separateFailures, runs, verdicts, placements }, policy, withRuns);
+  return outcomesOf(
+    { ...results.trialFacts, separateFailures, runs, verdicts, placements },
+    policy,
+    withRuns,
+  );
 }
 
 /** A policy that was not chosen counts if it fails, or if it has no finished run and so may be the best one. */

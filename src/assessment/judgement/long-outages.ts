@@ -93,7 +93,7 @@ export function calleeOutagesField(outages: readonly CalleeOutage[]): Pick<Polic
 }
 
 /** Like an RTO, the time is from the first failed call to the last. */
-function calleeOutagesOfRun({ failures, causes = [], backends = {} }: OutageRun): CalleeOutage[] {
+function calleeOutagesOfRun({ failures, causes, backends = {} }: OutageRun): CalleeOutage[] {
   const atCallees = causes.filter(
     (row): row is CauseRow & { via: string; failure: string } =>
       row.failure !== undefined && row.via !== undefined && !Object.hasOwn(backends, row.via),

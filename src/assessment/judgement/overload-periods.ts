@@ -27,14 +27,14 @@ const OVERLOAD_CAUSES: readonly CauseRow["kind"][] = ["overloaded", "retryStorm"
 /** Returns one list for each Service that has such periods. */
 export function overloadPeriodsIn(
   run: OutageRun,
-  { horizonUs, warmUpUs = 0 }: TrialFacts,
+  { horizonUs, warmUpUs }: TrialFacts,
   failingFractionMin: number,
 ): OverloadPeriod[][] {
   const overloads = rowsWithin(
-    (run.causes ?? []).filter(({ kind, effect }) => effect === "overload" || OVERLOAD_CAUSES.includes(kind)),
+    run.causes.filter(({ kind, effect }) => effect === "overload" || OVERLOAD_CAUSES.includes(kind)),
     { fromUs: Math.min(...failuresOf(run).map(({ atUs }) => atUs)), untilUs: Infinity },
   );
-  return (run.requests ?? []).flatMap(({ of: service, sent }) => {
+  return run.requests.flatMap(({ of: service, sent }) => {
     const ratePerUs = sent / ((run.endUs ?? horizonUs) - warmUpUs);
     const periods = overloads
       .filter(({ of }) => of === service)

@@ -22,7 +22,6 @@ import type { OutageRun } from "../../outages/recovery-time.js";
 import type { TrialFacts } from "../../outages/trial-facts.js";
 import { CAPACITY_MIN, isUnlimited } from "../simplifications/busy-limit.js";
 import { dependentsOf } from "../simplifications/run-queries.js";
-import { NO_FACTS } from "../simplifications/table.js";
 import { NOTICEABLE_FRACTION_MIN, overloadPeriodsIn } from "./overload-periods.js";
 import type { Reason } from "./reasons.js";
 import { mayStayPending } from "./required-recovery.js";
@@ -158,7 +157,7 @@ function hasEnoughPods(workload: string, run: OutageRun, facts: TrialFacts): boo
   const fraction = runningFraction(workload, run, facts);
   if (fraction === undefined || fraction === 0) return false;
   if (fraction >= CAPACITY_MIN) return true;
-  return !servesRequests(workload, run, facts) || !isUnlimited(workload, facts.simplifications ?? NO_FACTS);
+  return !servesRequests(workload, run, facts) || !isUnlimited(workload, facts.simplifications);
 }
 
 /** Too few requests may fail for an RTO to show it, but they do so for as long as the pods wait. */
@@ -171,11 +170,7 @@ function staysTooBusy(workload: string, run: OutageRun, facts: TrialFacts): bool
 }
 
 /** Whether a Service with traffic needs the workload, directly or through calls. */
-function servesRequests(
-  workload: string,
-  run: OutageRun,
-  { simplifications = NO_FACTS }: TrialFacts,
-): boolean {
+function servesRequests(workload: string, run: OutageRun, { simplifications }: TrialFacts): boolean {
   return dependentsOf([workload], run, simplifications).some((dependent) => run.backends?.[dependent]);
 }
 
@@ -186,9 +181,9 @@ function servesRequests(
 function runningFraction(
   workload: string,
   run: OutageRun,
-  { simplifications = NO_FACTS }: TrialFacts,
+  { simplifications }: TrialFacts,
 ): number | undefined {
-  const podCounts = new Map(run.facts?.workloadPods?.map(({ of, countBefore }) => [of, countBefore]));
+  const podCounts = new Map(run.facts.workloadPods?.map(({ of, countBefore }) => [of, countBefore]));
   const podCount = podCounts.get(workload) ?? 0;
   const lostItsCluster = run.failures.some((row) => row.workload === workload && row.lostClusters);
   if (podCount === 0 || lostItsCluster) return undefined;

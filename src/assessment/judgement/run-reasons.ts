@@ -11,7 +11,6 @@
  */
 
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
-import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { hasLostData } from "../../outages/data-losses.js";
@@ -19,7 +18,6 @@ import {
   canStillMiss,
   endsWithoutQuorum,
   type OutageRun,
-  rowsOf,
   wasDownBefore,
 } from "../../outages/recovery-time.js";
 import { untriedLateSteps } from "../../outages/slow-runbooks.js";
@@ -186,15 +184,10 @@ function totalOutagesIn(run: OutageRun): Reason[] {
 }
 
 function wasEverDown(run: OutageRun, service: string): boolean {
-  const outages = run.outages?.filter(({ of }) => of === service) ?? [];
-  // Runs that version 0.4.0 or earlier stored have only the rows of their failures.
-  const recoveries = rowsOf(run, service)
-    .map((row) => recoveryIn(row, service))
-    .filter(({ preShare }) => preShare > 0);
-  return [...outages, ...recoveries].some(({ minShare }) => isDown(minShare));
+  return run.outages.some(({ of, minShare }) => of === service && isDown(minShare));
 }
 
-function longestOutageWithoutFailureUs({ outages = [] }: OutageRun, service: string): Micros {
+function longestOutageWithoutFailureUs({ outages }: OutageRun, service: string): Micros {
   // An outage at time 0 is the start of the first pods.
   return outages
     .filter(({ attribution }) => attribution === "anyway" || attribution === "step")

@@ -90,7 +90,7 @@ function lastingHarmStartUs(subject: string, { conditions = [], failures, facts 
   const podLosses = failures.filter(
     ({ workload, capacity }) => workload === subject && capacity?.missingPods,
   );
-  const capacityLosses = subject === "cluster" ? (facts?.remainingCapacity ?? []) : [];
+  const capacityLosses = subject === "cluster" ? (facts.remainingCapacity ?? []) : [];
   return Math.min(
     ...lastingConditions.map(({ fromUs }) => fromUs),
     ...podLosses.map(({ atUs }) => atUs),

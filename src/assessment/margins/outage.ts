@@ -48,7 +48,7 @@ export function outageIn(run: CompactRun, metric: string, subjects: readonly str
   return {
     run,
     services,
-    causes: (run.causes ?? []).filter(({ of }) => services.includes(of)),
+    causes: run.causes.filter(({ of }) => services.includes(of)),
     stages: recoveries.flat(),
     losses: new Map(),
     seconds: lengthsUs.reduce((longestUs, lengthUs) => Math.max(longestUs, lengthUs), 0) / SECOND,
@@ -73,7 +73,7 @@ function capacityRecoveries({ failures }: CompactRun, isBounded: (of: string) =>
 
 /** Returns the stages of the Service's outage after each failure. */
 function serviceRecoveries(run: CompactRun, service: string): (readonly StageDuration[])[] {
-  const causes = (run.causes ?? []).filter(({ of }) => of === service);
+  const causes = run.causes.filter(({ of }) => of === service);
   return rowsOf(run, service).map((row) => {
     const { rtoUs, outageAfterUs = 0 } = recoveryIn(row, service);
     const fromUs = outageStartUs({ atUs: row.atUs, outageAfterUs });

@@ -49,7 +49,7 @@ export async function statesFor(
   if (!boundsHarm(objective)) return undefined;
   const groups = allGroups.flatMap((group) => {
     const isRepeated = group.outages.map(
-      ({ run }) => !run.facts?.hasChosenPlacement && roundOf(model, run.replication) < ROUNDS_MAX,
+      ({ run }) => !run.facts.hasChosenPlacement && roundOf(model, run.replication) < ROUNDS_MAX,
     );
     const samples = group.samples.filter((_, index) => isRepeated[index]);
     return samples.length === 0 ? [] : { ...group, samples };

@@ -41,7 +41,7 @@ export const unrestoredCopy: Simplification = {
   find: ({ conditions = [], facts }) =>
     conditions.flatMap(({ of, facts: { damage } = {} }) => {
       // A runbook that has yet to reach its restore leaves the RPO undecided anyway.
-      if (damage?.usableForUs === undefined || facts?.openRecoveries?.includes(of)) return [];
+      if (damage?.usableForUs === undefined || facts.openRecoveries?.includes(of)) return [];
       const isReplica = damage.copy?.source.kind === "delayedReplica";
       // Nothing stops a replica by itself, whereas a day is enough to start a restore without a runbook.
       if (!isReplica && damage.usableForUs >= DAY) return [];

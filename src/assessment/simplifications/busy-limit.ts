@@ -33,7 +33,7 @@ export function servingFractions(
 ): Map<string, number> {
   const rowsByWorkload = lossesWithinClusters(run);
   const fractions = new Map<string, number>();
-  for (const { of, countBefore } of run.facts?.workloadPods ?? []) {
+  for (const { of, countBefore } of run.facts.workloadPods ?? []) {
     if (!isUnlimited(of, facts)) continue;
     const rows = rowsByWorkload.get(of) ?? [];
     const mostMissing = rows

@@ -26,7 +26,7 @@ export const standbyCentre: Simplification = {
   remedy: { field: "clusters", text: "simulate the standby cluster", page: "../concepts/clusters.md" },
   metrics: [...REQUESTS, ...RESPONSE_TIMES],
   find: ({ facts }) =>
-    facts?.usedStandby
+    facts.usedStandby
       ? [{ of: "cluster", text: "the standby cluster, which is not simulated, serves all its users at once" }]
       : [],
 };
@@ -41,7 +41,7 @@ export const launchedNodes: Simplification = {
   },
   metrics: [...REQUESTS, "fullCapacity", "podsPendingAtEnd"],
   find: (run, facts) =>
-    (run.facts?.centreLosses ?? []).flatMap(({ atUs, endedUs, places, seenFrom, down }) => {
+    (run.facts.centreLosses ?? []).flatMap(({ atUs, endedUs, places, seenFrom, down }) => {
       const usedUs = newNodeUsedUs(run, atUs);
       if (usedUs >= (endedUs ?? Infinity) || down.includes(seenFrom)) return [];
       // If the scenario lets the provider fail too, the user has said when it launches nodes again.
@@ -58,7 +58,7 @@ export const lostAutoscaler: Simplification = {
   remedy: { field: "workload.manifests", text: "spread its replicas" },
   metrics: [...REQUESTS, "fullCapacity", "podsPendingAtEnd"],
   find: (run, { autoscalers }) =>
-    (run.facts?.workloadPods ?? []).flatMap(({ of, countBefore }) => {
+    (run.facts.workloadPods ?? []).flatMap(({ of, countBefore }) => {
       if (!autoscalers.includes(of)) return [];
       const launchUs = launchWithoutPodsUs(of, countBefore, run);
       if (launchUs === undefined) return [];

@@ -54,7 +54,7 @@ export const lossyCommits: Simplification = {
   when: "A commit waited for a degraded link, in a run in which one lost at least 10 % of its packets.",
   metrics: [...SERVING, ...RESPONSE_TIMES, "latencyP50", "latencyP99", "writeLatencyMax"],
   find: (run, facts) => {
-    const commits = run.facts?.slowedCommits ?? [];
+    const commits = run.facts.slowedCommits ?? [];
     // A link that loses every packet is simply down, which does not vary between real runs.
     const isUnsteady = (loss: number): boolean => loss >= UNSTEADY_LOSS_MIN && loss < 1;
     if (commits.length === 0 || !slowLinks(run, facts).some(({ loss }) => isUnsteady(loss))) return [];
@@ -102,7 +102,7 @@ export const holdTimer: Simplification = {
   when: "Requests waited for it, and the whole hold time exceeds an RTO objective.",
   metrics: ["rto"],
   find: (run) =>
-    (run.causes ?? []).flatMap(({ of, object, failure, untilUs, facts: { holdUs } = {} }) => {
+    run.causes.flatMap(({ of, object, failure, untilUs, facts: { holdUs } = {} }) => {
       if (holdUs === undefined) return [];
       const injected = failuresOf(run).find((row) => row.failure === failure);
       if (injected === undefined) return [];
@@ -143,14 +143,14 @@ function slowRoundTripsUs(run: OutageRun, facts: SimplificationFacts): Micros[] 
 
 /** Returns, for each store whose commits waited on a degraded link, how long they did so on average. */
 function slowCommitsUs({ facts }: OutageRun): Micros[] {
-  return (facts?.slowedCommits ?? []).map(({ meanUs }) => meanUs);
+  return (facts.slowedCommits ?? []).map(({ meanUs }) => meanUs);
 }
 
 /** Returns the longest round trip on a link between the users of a Service and its pods. */
 function longestHopUs(service: string, run: OutageRun, facts: SimplificationFacts): Micros {
   const userCentres = facts.users.filter(({ of }) => of === service).flatMap(({ centres }) => centres);
-  const usage = run.facts?.serviceUses?.[service];
-  const podCentres = (run.facts?.workloadPods ?? [])
+  const usage = run.facts.serviceUses?.[service];
+  const podCentres = (run.facts.workloadPods ?? [])
     .filter(({ of }) => run.backends?.[service]?.includes(of))
     .flatMap(({ centres }) => centres)
     // The pods of a cluster that the users never entered have served none of them, unless the Service is global.

@@ -195,7 +195,7 @@ function periodsWithout(needs: Needed, run: OutageRun, facts: SimplificationFact
     case "noScaleUp":
       return conditionsOf(run, "nodes", "nodesAdded").length > 0 ? [WHOLE_RUN] : [];
     case "node":
-      return (run.facts?.nodeLosses ?? []).filter(({ name }) => name === needs.name);
+      return (run.facts.nodeLosses ?? []).filter(({ name }) => name === needs.name);
     case "someNode":
       return periodsWithoutNodes(needs.names, run);
     case "quorum":
@@ -216,7 +216,7 @@ function periodsWithout(needs: Needed, run: OutageRun, facts: SimplificationFact
 /** Returns the losses of nodes with which the last of the named ones was lost. */
 function periodsWithoutNodes(names: readonly string[], run: OutageRun): FailurePeriod[] {
   const needed = new Set(names);
-  const losses = (run.facts?.nodeLosses ?? []).filter(({ name }) => needed.has(name));
+  const losses = (run.facts.nodeLosses ?? []).filter(({ name }) => needed.has(name));
   return losses.filter(({ atUs }) => {
     const active = losses.filter((loss) => loss.atUs <= atUs && atUs < (loss.endedUs ?? Infinity));
     return new Set(active.map(({ name }) => name)).size === needed.size;
@@ -229,8 +229,8 @@ function periodsWithoutNodes(names: readonly string[], run: OutageRun): FailureP
  */
 function periodsWithoutCentre(needed: number | undefined, run: OutageRun): FailurePeriod[] {
   // Another cluster has its own gateways and load balancers.
-  if (run.facts?.usedStandby || run.failures.every(({ lostClusters }) => lostClusters)) return [];
-  return (run.facts?.centreLosses ?? []).filter(({ centres: unreachable, down, seenFrom }) => {
+  if (run.facts.usedStandby || run.failures.every(({ lostClusters }) => lostClusters)) return [];
+  return (run.facts.centreLosses ?? []).filter(({ centres: unreachable, down, seenFrom }) => {
     if (down.includes(seenFrom)) return false;
     return unreachable.some((centre) => (needed === undefined ? down.includes(centre) : centre === needed));
   });
@@ -243,7 +243,7 @@ function periodsWithoutWorkloads(
   { stores }: SimplificationFacts,
 ): FailurePeriod[] {
   const isStoppedBy = ({ atUs, kind }: FailureRow, workload: string): boolean => {
-    const podCount = run.facts?.workloadPods?.find(({ of }) => of === workload)?.countBefore ?? Infinity;
+    const podCount = run.facts.workloadPods?.find(({ of }) => of === workload)?.countBefore ?? Infinity;
     // A drain can evict the replicas one after the other.
     if (podCount > 1 && hasTrait(kind, "isMaintenance")) return false;
     const lostCount = lostPodsAt(podLossesOf(run, [workload]), atUs);

@@ -14,7 +14,7 @@ export const skippedEntryPoint: Simplification = {
   },
   metrics: [...REQUESTS, ...RESPONSE_TIMES],
   find: ({ facts }) =>
-    (facts?.skippedEntryPoints ?? []).map(({ name, centres }) => ({
+    (facts.skippedEntryPoints ?? []).map(({ name, centres }) => ({
       of: "cluster",
       text: `users can enter at ${listText(centres)} without ${name}, which is not deployed there`,
     })),

@@ -44,7 +44,7 @@ export const deletedPrimary: Simplification = {
   remedy: { field: "actors[].do[].switchover", text: "switch over first" },
   metrics: SERVING,
   find: ({ facts }) =>
-    (facts?.skippedSmartShutdowns ?? []).map((of) => ({
+    (facts.skippedSmartShutdowns ?? []).map((of) => ({
       of,
       text: `the deleted primary of ${nameText(of)} does not wait for its sessions to end`,
     })),
@@ -126,7 +126,7 @@ export const globalFailover: Simplification = {
   when: "They moved from one remote cluster to another.",
   metrics: REQUESTS,
   find: ({ facts }) =>
-    (facts?.redirected ?? []).map((of) => ({
+    (facts.redirected ?? []).map((of) => ({
       of,
       text: `the callers of ${nameText(of)} change clusters at once`,
     })),

@@ -92,7 +92,7 @@ function isNeededIn(
   run: OutageRun,
   facts: SimplificationFacts,
 ): boolean {
-  const uses = run.facts?.serviceUses;
+  const uses = run.facts.serviceUses;
   if (cluster === undefined || uses === undefined) return true;
   // A store's members confirm writes and vote, even in a cluster without users.
   if (facts.stores.some(({ workloads }) => workloads.includes(subject))) return true;

@@ -43,7 +43,7 @@ export function memberLosses(run: OutageRun, holders: readonly string[]): Member
     ({ workload, kind, lostClusters }) =>
       holders.includes(workload) && hasTrait(kind, "disruptsPods") && !lostClusters,
   );
-  const centreLosses = run.facts?.centreLosses ?? [];
+  const centreLosses = run.facts.centreLosses ?? [];
   const timesUs = new Set([...rows, ...centreLosses].map(({ atUs }) => atUs));
   return Array.from(timesUs, (atUs) => {
     const memberCentres = podsDuring(run, atUs, atUs)
@@ -131,7 +131,7 @@ function assumedFor(
 
 /** The metric `writesStopped` is a mean over the partitions, which hides the worst of them. */
 function averagedStops(run: OutageRun): SimplificationUse[] {
-  return (run.facts?.partlyStopped ?? [])
+  return (run.facts.partlyStopped ?? [])
     .filter((of) => metricOf(run, "writesStopped", of))
     .map((of) => ({
       of,

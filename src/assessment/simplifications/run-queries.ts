@@ -87,7 +87,7 @@ export function holdsAt(conditions: readonly ConditionRow[], us: Micros): boolea
 
 /** Returns the pods with data that existed at some time in the period, and had been Ready by its end. */
 export function podsDuring({ facts }: OutageRun, fromUs: Micros, untilUs: Micros | null): DataPod[] {
-  return (facts?.dataPods ?? []).filter(
+  return (facts.dataPods ?? []).filter(
     ({ readyUs, endedUs }) => readyUs <= (untilUs ?? Infinity) && (endedUs ?? Infinity) >= fromUs,
   );
 }

@@ -41,9 +41,8 @@ export const unpromotedCopy: Simplification = {
   remedy: { field: "applications.rules", text: "give the store a serving rule instead of `copies`" },
   metrics: [...SERVING, ...LOST_WRITES],
   find: (run, facts) =>
-    (run.facts?.unpromotedCopies ?? []).flatMap(({ of, standInUs, rivalUs, standbyUs }) => {
-      const servedBesidePrimary =
-        rivalUs !== undefined || (standbyUs !== undefined && run.facts?.usedStandby);
+    (run.facts.unpromotedCopies ?? []).flatMap(({ of, standInUs, rivalUs, standbyUs }) => {
+      const servedBesidePrimary = rivalUs !== undefined || (standbyUs !== undefined && run.facts.usedStandby);
       if (servedBesidePrimary)
         return { of, text: `a copy of ${nameText(of)} accepts writes while it is cut off from its primary` };
       if (standInUs === undefined || isOutageEndedByRunbook(of, standInUs, run, facts)) return [];
@@ -81,7 +80,7 @@ export const undetectedStore: Simplification = {
 
 /** Finds the pods that used a volume without node affinity while the place in which it may be was lost. */
 function unplacedVolumes(run: OutageRun): SimplificationUse[] {
-  return (run.facts?.centreLosses ?? []).flatMap((loss) => {
+  return (run.facts.centreLosses ?? []).flatMap((loss) => {
     const { seenFrom, atUs, endedUs, places } = loss;
     const lostClaims = claimsLostWith(loss, run);
     return podsDuring(run, atUs, endedUs)
@@ -108,7 +107,7 @@ function claimsLostWith({ atUs, centres, withSite }: CentreLoss, run: OutageRun)
 
 /** Finds the StorageClasses that served although the lost nodes could have held the replicas that a volume needs. */
 function exposedVolumes(run: OutageRun): SimplificationUse[] {
-  return (run.facts?.exposedVolumes ?? []).flatMap(({ of: storageClass, workloads }) => {
+  return (run.facts.exposedVolumes ?? []).flatMap(({ of: storageClass, workloads }) => {
     const text = `the lost nodes did not hold the replicas that a volume of ${nameText(storageClass)} needs`;
     return [...workloads, storageClass].map((of) => ({ of, text, lacksRemedy: true }));
   });
@@ -116,7 +115,7 @@ function exposedVolumes(run: OutageRun): SimplificationUse[] {
 
 /** Finds those in which a pod was removed while it wrote only to replicas that were cut off from the others. */
 function divergedVolumes(run: OutageRun): SimplificationUse[] {
-  return (run.facts?.divergedVolumes ?? []).flatMap(({ of: storageClass, workloads }) => {
+  return (run.facts.divergedVolumes ?? []).flatMap(({ of: storageClass, workloads }) => {
     const text = `nothing was written to a volume of ${nameText(storageClass)} while its pod was cut off with a replica`;
     return [...workloads, storageClass].map((of) => ({ of, text, metrics: LOST_WRITES, lacksRemedy: true }));
   });
@@ -130,8 +129,8 @@ function isOutageEndedByRunbook(
   facts: SimplificationFacts,
 ): boolean {
   const dependents = dependentsOf([store], run, facts);
-  const endedByRunbooks = run.facts?.endedByRunbooks ?? [];
-  return (run.outages ?? [])
+  const endedByRunbooks = run.facts.endedByRunbooks ?? [];
+  return run.outages
     .filter(({ of, fromUs, untilUs }) => dependents.includes(of) && fromUs < us && us <= untilUs)
     .some((outage) =>
       endedByRunbooks.some(({ of, untilUs }) => of === outage.of && untilUs === outage.untilUs),
@@ -150,7 +149,7 @@ function keptDataWithoutPods(store: string, run: OutageRun): boolean {
 
 /** Whether a centre with pods of the workload could not reach another one with such pods. */
 function isSplit(workload: string, run: OutageRun): boolean {
-  return (run.facts?.centreLosses ?? []).some(({ atUs, endedUs, seenFrom, centres: unreachable }) => {
+  return (run.facts.centreLosses ?? []).some(({ atUs, endedUs, seenFrom, centres: unreachable }) => {
     const podCentres = podsDuring(run, atUs, endedUs)
       .filter((pod) => pod.workload === workload)
       .map(({ centre }) => centre);

@@ -83,7 +83,7 @@ function hadHarmfulEvent(
     case "nodeLoss":
       return failuresOf(run).some(({ kind }) => kind === "power" || kind === "isolate");
     case "zoneLoss":
-      return (run.facts?.centreLosses ?? []).some(({ centres }) => centres.length > 0);
+      return (run.facts.centreLosses ?? []).some(({ centres }) => centres.length > 0);
   }
 }
 

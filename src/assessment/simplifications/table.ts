@@ -153,20 +153,6 @@ export interface Reliance {
   readonly field: string;
 }
 
-/** Stands in for the facts that the shards of older versions lack. Only the rows that need nothing but a run then find a use. */
-export const NO_FACTS: SimplificationFacts = {
-  accepted: [],
-  stores: [],
-  calls: [],
-  undetected: [],
-  slowdowns: [],
-  links: [],
-  users: [],
-  withLoad: [],
-  autoscalers: [],
-  latencyBounds: [],
-};
-
 /**
  * Returns what the runs relied on, in the order of `SIMPLIFICATION_NAMES`, apart from the rows that the scenario accepts.
  * `runs` are those of one policy under one failure. `measured` is undefined if nothing failed.
@@ -174,7 +160,7 @@ export const NO_FACTS: SimplificationFacts = {
 export function reliancesIn(
   runs: readonly OutageRun[],
   measured: MeasuredFailure | undefined,
-  { simplifications: facts = NO_FACTS }: TrialFacts,
+  { simplifications: facts }: TrialFacts,
 ): Reliance[] {
   return SIMPLIFICATION_NAMES.filter((name) => !facts.accepted.includes(name)).flatMap((name) => {
     const row = SIMPLIFICATIONS[name];

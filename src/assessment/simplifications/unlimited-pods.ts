@@ -40,8 +40,7 @@ export const unlimitedPods: Simplification = {
 /** A workload that served with only a part of its capacity. */
 interface CapacityGap {
   readonly of: string;
-  /** The results that older versions have stored can lack it. */
-  readonly keptFraction?: number | undefined;
+  readonly keptFraction: number;
 }
 
 function usesOfMissingCapacity(
@@ -58,10 +57,14 @@ function usesOfMissingCapacity(
 
   // A workload can have had even fewer pods when it recovered, because the replacements came later.
   const atRecovery = servingFractions(run, facts);
-  const limitOf = ({ of, keptFraction = 1 }: CapacityGap): number =>
+  const limitOf = ({ of, keptFraction }: CapacityGap): number =>
     busyLimit(of, Math.min(keptFraction, atRecovery.get(of) ?? 1), run, facts);
   // The sentence about too few nodes names no workload, so its limit must hold for all of them.
-  const allGaps = [...nodeGaps, ...Array.from(atRecovery.keys(), (of) => ({ of })), ...podGaps];
+  const allGaps = [
+    ...nodeGaps,
+    ...Array.from(atRecovery.keys(), (of) => ({ of, keptFraction: 1 })),
+    ...podGaps,
+  ];
   const commonLimit = Math.min(measured?.carriedLoad?.fraction ?? 1, ...allGaps.map(limitOf));
   return [
     ...nodeGaps.map((gap) => useOfGap(gap, "the pods", commonLimit, facts)),
@@ -71,9 +74,9 @@ function usesOfMissingCapacity(
   ];
 }
 
-/** `pods` is the subject of the sentence. A gap of unknown size is never minor. */
+/** `pods` is the subject of the sentence. */
 function useOfGap(
-  { of, keptFraction = 0 }: CapacityGap,
+  { of, keptFraction }: CapacityGap,
   pods: string,
   limit: number,
   { hasBusyMargin }: SimplificationFacts,
@@ -91,7 +94,7 @@ function useOfGap(
 function gapsOfTooFewNodes(run: OutageRun, measured: MeasuredFailure | undefined): CapacityGap[] {
   const { bottleneck, fraction = 1, isAssumed } = measured?.carriedLoad ?? {};
   if (!isAssumed) return [];
-  const unlimited = new Set(run.facts?.remainingCapacity?.flatMap((remaining) => remaining.unlimited));
+  const unlimited = new Set(run.facts.remainingCapacity?.flatMap((remaining) => remaining.unlimited));
   return (bottleneck?.workloads ?? [])
     .filter((of) => unlimited.has(of))
     .map((of) => ({ of, keptFraction: fraction }));
@@ -99,8 +102,10 @@ function gapsOfTooFewNodes(run: OutageRun, measured: MeasuredFailure | undefined
 
 /** Finds the workloads whose users moved to a cluster with fewer replicas. */
 function gapsOfSmallerClusters(run: OutageRun, facts: SimplificationFacts): CapacityGap[] {
-  return Object.values(run.facts?.serviceUses ?? {})
-    .flatMap(({ short, keptFractions }) => short.map((of) => ({ of, keptFraction: keptFractions?.[of] })))
+  return Object.values(run.facts.serviceUses ?? {})
+    .flatMap(({ keptFractions = {} }) =>
+      Object.entries(keptFractions).map(([of, keptFraction]) => ({ of, keptFraction })),
+    )
     .filter(({ of }) => isUnlimited(of, facts));
 }
 
@@ -114,7 +119,7 @@ function gapsOfUnreplacedPods(
   isMeasured: boolean,
 ): CapacityGap[] {
   const rowsByWorkload = lossesWithinClusters(run);
-  return (run.facts?.workloadPods ?? []).flatMap((pods) => {
+  return (run.facts.workloadPods ?? []).flatMap((pods) => {
     const { of, countBefore } = pods;
     if (!isUnlimited(of, facts)) return [];
     const rows = rowsByWorkload.get(of) ?? [];

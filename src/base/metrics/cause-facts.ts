@@ -1,6 +1,6 @@
 /**
  * What a run observed about a cause of failed requests, as data. The diagnosis (outages/diagnosis) decides by these
- * facts, and only quotes the `detail` of causes.csv. Results stored by older versions lack them.
+ * facts, and only quotes the `detail` of causes.csv.
  */
 import type { Micros } from "../units/time.js";
 import type { CauseName } from "./conditions.js";

@@ -54,8 +54,6 @@ export function endOf(run: Run, row: FailureRow, service: string, rtoUs: Micros)
   const atUs = outageStartUs({ atUs: row.atUs, ...recoveryIn(row, service) });
   const untilUs = atUs + rtoUs;
   const stages = users.filter(({ toUs }) => row.atUs + toUs <= untilUs).map(({ stage }) => stage);
-  // A promoted replica becomes Ready by itself.
-  const neededPods = stages.includes("podsReady") && !stages.includes("failover");
   const neededLeaders = stages.includes("controlPlane");
   const isByRunbook = isEndedByRunbook(run, { of: service, untilUs });
   if (stages.includes("repaired") && !wasRecoveringAt(run, service, endedUs ?? 0)) {
@@ -83,17 +81,16 @@ export function endOf(run: Run, row: FailureRow, service: string, rtoUs: Micros)
     .map((one) => quorumEnd(run, one));
   if (waits.includes("repair")) return "repair";
   if (isByRunbook !== undefined) return isByRunbook ? "operator" : "automatic";
-  // A run that an older version stored has only the order of events. Any other recovery than these ends with a timer.
-  const isOpenToHelp = run.runbooks === undefined && (neededPods || stages.includes("load"));
+  // Without `runbookCredit`, only the order of events is known. Any other recovery than these ends with a timer.
   const wasHelped =
     waits.includes("operator") ||
     stages.includes("step") ||
-    ((isOpenToHelp || stages.includes("shifted")) && hasIntervention(run, atUs, untilUs));
+    (stages.includes("shifted") && hasIntervention(run, atUs, untilUs));
   return wasHelped ? "operator" : "automatic";
 }
 
 /** Whether the Service only waited for the failover of a store outside the cluster, which a repair does not shorten. */
-function wasRecoveringAt({ causes = [] }: Run, service: string, atUs: Micros): boolean {
+function wasRecoveringAt({ causes }: Run, service: string, atUs: Micros): boolean {
   const own = causes.filter(({ of, fromUs, untilUs }) => of === service && fromUs < atUs && untilUs >= atUs);
   return (
     own.length > 0 &&
@@ -104,7 +101,7 @@ function wasRecoveringAt({ causes = [] }: Run, service: string, atUs: Micros): b
   );
 }
 
-function isCutOff({ causes = [] }: Run, service: string, atUs: Micros): boolean {
+function isCutOff({ causes }: Run, service: string, atUs: Micros): boolean {
   return causes.some(
     ({ of, kind, fromUs, untilUs }) =>
       of === service && NETWORK_CAUSES.includes(kind) && fromUs < atUs && untilUs >= atUs,
@@ -129,7 +126,7 @@ export function quorumEnd(run: Run, row: ConditionRow): OutageEnd {
 
 /** Returns undefined if the run does not say. */
 function isEndedByRunbook({ facts }: Run, { of, cluster, untilUs }: EndedOutage): boolean | undefined {
-  return facts?.endedByRunbooks?.some(
+  return facts.endedByRunbooks?.some(
     (one) => one.of === of && one.cluster === cluster && one.untilUs === untilUs,
   );
 }
@@ -143,7 +140,5 @@ function hasIntervention(
   const isInCluster = (atUs: Micros): boolean =>
     cluster === undefined ||
     runbooks.some(({ steps }) => steps.some((step) => step.actedUs === atUs && step.cluster === cluster));
-  return (
-    facts?.interventionsUs?.some((atUs) => atUs >= fromUs && atUs <= untilUs && isInCluster(atUs)) ?? false
-  );
+  return facts.interventionsUs.some((atUs) => atUs >= fromUs && atUs <= untilUs && isInCluster(atUs));
 }

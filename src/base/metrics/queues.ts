@@ -25,8 +25,8 @@ export interface QueueRow {
   readonly usageMean: number;
   readonly usageMax: number;
   readonly borrowedMean: number;
-  /** It is not written to queues.csv. Results stored by older versions lack it. */
-  readonly facts?: { readonly preemptions: readonly QueuePreemptions[] };
+  /** It is not written to queues.csv. */
+  readonly facts: { readonly preemptions: readonly QueuePreemptions[] };
 }
 
 /** The part of a queue's preemptions that followed one rule, in favour of one ClusterQueue. */

@@ -1,6 +1,6 @@
 /**
  * Reads the reasons from the text of a FailedScheduling message. This is only for messages that come without their
- * reasons: the events of a real cluster, and the result files of a stored run.
+ * reasons, such as the events of a real cluster.
  */
 import type { ConditionRow } from "./conditions.js";
 import {

@@ -253,8 +253,7 @@ export interface PodRow {
   readonly message: string;
   /** Why a pod without a node is pending, as data. Present only with the run option `pendingReasons`. */
   readonly reasons?: PendingReasons;
-  /** Results stored by older versions lack this field. */
-  readonly demand?: PodDemand;
+  readonly demand: PodDemand;
   /** Set if the scenario has several clusters. */
   readonly cluster?: string;
 }
@@ -423,18 +422,17 @@ export interface Replication {
   readonly runbooks?: readonly RunbookRun[];
   /** The abnormal conditions of the run, with their causes. */
   readonly conditions?: readonly ConditionRow[];
-  /** The request counts of each Service with traffic. Results stored by older versions lack them. */
-  readonly requests?: readonly RequestTotals[];
-  /** Why requests failed. Results stored by older versions lack them. */
-  readonly causes?: readonly CauseRow[];
-  /** Results stored by older versions lack them. */
-  readonly outages?: readonly OutageRow[];
+  /** The request counts of each Service with traffic. */
+  readonly requests: readonly RequestTotals[];
+  /** Why requests failed. */
+  readonly causes: readonly CauseRow[];
+  readonly outages: readonly OutageRow[];
   /** The workloads behind each Service with traffic, by `service/NAMESPACE/NAME`. */
   readonly backends?: Readonly<Record<string, readonly string[]>>;
-  /** These are in no CSV file. Results stored by older versions lack them. */
-  readonly facts?: {
+  /** These are in no CSV file. */
+  readonly facts: {
     /** The times at which an operator intervened. */
-    readonly interventionsUs?: readonly Micros[];
+    readonly interventionsUs: readonly Micros[];
     /** The outages that a runbook ended. It is undefined if no actor was triggered. */
     readonly endedByRunbooks?: readonly EndedOutage[];
     /** The actors whose trigger matched at the end of the run, but not yet for long enough. */
@@ -493,10 +491,9 @@ export interface Replication {
     readonly conditionsWithoutFailures?: readonly ConditionRow[];
   };
   readonly pods: readonly PodRow[];
-  /** Undefined if the run had no jobs, or was stored by an older version. */
+  /** Undefined if the run had no jobs. */
   readonly jobs?: readonly JobRow[];
-  /** Results stored by older versions lack this table. */
-  readonly nodes?: readonly NodeRow[];
+  readonly nodes: readonly NodeRow[];
   /** Undefined if the run had no ClusterQueue. */
   readonly queues?: readonly QueueRow[];
   /** The results of the isolation audit, or undefined if the run had no audit. */
@@ -516,13 +513,13 @@ export interface Replication {
   readonly digest: string;
   /** The number of simulation events that were handled, apart from those of etcd. */
   readonly steps: number;
-  /**
-   * The number of events inside etcd, such as Raft ticks, packets and fsyncs. A run that version 0.3.0 or earlier
-   * stored does not have it.
-   */
-  readonly etcdSteps?: number;
+  /** The number of events inside etcd, such as Raft ticks, packets and fsyncs. */
+  readonly etcdSteps: number;
   readonly warnings: readonly string[];
 }
+
+/** What the recorder and the components know of a run. Its etcd members count their own events. */
+export type RunTables = Omit<Replication, "etcdSteps">;
 
 /** A run without its largest tables. */
 export type CompactRun = Omit<Replication, "pods" | "nodes" | "events">;

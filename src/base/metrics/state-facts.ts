@@ -1,4 +1,4 @@
-/** What a run observed about a bad state, as data for the diagnosis. Results stored by older versions lack it. */
+/** What a run observed about a bad state, as data for the diagnosis. */
 import type { Micros } from "../units/time.js";
 import type { CommitFacts, Eviction, Shortage } from "./cause-facts.js";
 import type { CauseKindName } from "./cause-kinds.js";
@@ -28,9 +28,6 @@ export interface RolloutGap {
   /** When a new pod last became Ready or an old one was deleted, or else when the rollout started. */
   readonly progressUs: Micros;
   readonly resumedUs?: Micros;
-  /** Only results that were stored without their waits have these two. */
-  readonly zeroMaxUnavailable?: string;
-  readonly waitsFor?: "api" | "newPods" | "oldPods" | "minReadySeconds" | "deletion";
 }
 
 /** A latency objective, in the terms of the simulation. `of` may contain `*`. */

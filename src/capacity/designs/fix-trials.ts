@@ -100,7 +100,7 @@ function flawsIn({ trial, needs }: Retrial, failure: string, bounds: Bounds): Fl
 
 /** Nothing waits for an entry point, so its timers gain at most the time for which it fails requests beyond the bound. */
 function isInVain(
-  { fix, cause, run: { causes = [] } }: DiagnosedNeed,
+  { fix, cause, run: { causes } }: DiagnosedNeed,
   boundSeconds: number,
   lacking: number,
 ): boolean {

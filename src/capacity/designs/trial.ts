@@ -59,7 +59,7 @@ export function trialOf(
   const { compiled } = assessment.scenario;
   const { model } = compiled;
   const [failure] = model.failures;
-  const recovery = present(results.trialFacts?.recovery, "the scenario of a design has requirements");
+  const recovery = present(results.trialFacts.recovery, "the scenario of a design has requirements");
   const outcome = results.recovery?.[0]?.failures[0];
   const judged = present(assessment.outcomes[0], "a trial has a run");
   const unmet = unmetHarmsOf({ judged, recovery });
@@ -108,7 +108,7 @@ export function trialOf(
 }
 
 /** Overloaded pods fail their probes in turns, so that cause can pause just when the run ends. */
-function endsOverloaded({ causes = [] }: Replication): boolean {
+function endsOverloaded({ causes }: Replication): boolean {
   const endUs = causes.find(({ ongoing }) => ongoing)?.untilUs ?? Infinity;
   return causes.some(
     ({ kind, effect, untilUs }) =>

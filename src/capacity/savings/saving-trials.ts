@@ -72,9 +72,14 @@ const NO_RUN: CompactRun = {
   seed: "",
   metrics: [],
   failures: [],
+  requests: [],
+  causes: [],
+  outages: [],
+  facts: { interventionsUs: [] },
   series: { intervalUs: 0, columns: [], rows: [] },
   digest: "",
   steps: 0,
+  etcdSteps: 0,
   warnings: [],
 };
 

@@ -44,7 +44,7 @@ export function subsetOutages(impact: Impact): SubsetOutage[] {
     // A drain ends when the next one begins, which can be before the new pods are Ready.
     const untilRepair = timed.trial.kind !== "drain" && periods.some(({ ongoing }) => ongoing);
     // Another subset can lose more requests in the same failure, and would then be the main cause.
-    const causes = (run.result.causes ?? []).filter((row) => row.of !== service || isOwn(row));
+    const causes = run.result.causes.filter((row) => row.of !== service || isOwn(row));
     const failures = (run.result.failures ?? []).filter(({ workload }) =>
       destination.workloads.includes(workload),
     );

@@ -38,7 +38,7 @@ function lostReplicas(impact: Impact): Explanation | undefined {
   const lasts = ({ fromUs, untilUs }: CauseRow): boolean =>
     Math.min(untilUs, timed.untilUs) - Math.max(fromUs, timed.fromUs) > detectionTimeUs(setup);
   const { facts } =
-    run.result.causes?.find(
+    run.result.causes.find(
       (row) =>
         row.of === service && row.facts?.partitions && row.facts.outage !== "silentFollower" && lasts(row),
     ) ?? {};

@@ -13,7 +13,7 @@ export function causesBetween(
   untilUs: Micros,
 ): CauseRow[] {
   return rowsWithin(
-    (result.causes ?? []).filter(({ of }) => of === service),
+    result.causes.filter(({ of }) => of === service),
     { fromUs, untilUs },
   );
 }

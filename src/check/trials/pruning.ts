@@ -79,7 +79,7 @@ export function busiestNodes({ nodes, start, model }: TrialSetup): string[] {
     same
       .map(({ name }) => ({
         name,
-        requested: (pods.get(name) ?? []).reduce((sum, { demand }) => sum + (demand?.[resource] ?? 0), 0),
+        requested: (pods.get(name) ?? []).reduce((sum, { demand }) => sum + demand[resource], 0),
       }))
       .reduce((best, one) => (one.requested > best.requested ? one : best)).name;
   const pools = [...Map.groupBy(nodes, ({ pool, allocatable }) => `${pool} ${allocatable.cpu}`).values()];

@@ -3,7 +3,7 @@ import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { EventKind } from "../../base/metrics/event-kinds.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
-import type { MetricValue, Replication, SeriesTable } from "../../base/metrics/replication.js";
+import type { MetricValue, Replication, RunTables, SeriesTable } from "../../base/metrics/replication.js";
 import { RunDigest } from "../../engine/digest.js";
 
 export interface ClusterRun {
@@ -25,7 +25,7 @@ const SHARED_EVENTS: readonly string[] = [
 /** The metrics with these units count things, and add up. */
 const ADDITIVE_UNITS: readonly string[] = ["pods", "nodes", "times", "changes", "writes", "hours", "money"];
 
-export function withClusterResults(set: Replication, clusters: readonly ClusterRun[]): Replication {
+export function withClusterResults(set: RunTables, clusters: readonly ClusterRun[]): Replication {
   const rowsOf = <Row>(read: (run: Replication) => readonly Row[] | undefined) =>
     clusters.flatMap(({ name, run }) => (read(run) ?? []).map((row) => ({ ...row, cluster: name })));
   const digest = new RunDigest();
@@ -43,7 +43,7 @@ export function withClusterResults(set: Replication, clusters: readonly ClusterR
     clusters: clusters.map(({ name }) => name),
     metrics: metricsOf(set, clusters),
     conditions: markLostClusters([...(set.conditions ?? []), ...rowsOf(({ conditions }) => conditions)], set),
-    facts: { ...set.facts, waitLog: rowsOf(({ facts }) => facts?.waitLog) },
+    facts: { ...set.facts, waitLog: rowsOf(({ facts }) => facts.waitLog) },
     pods: rowsOf(({ pods }) => pods),
     nodes: rowsOf(({ nodes }) => nodes),
     ...(queues.length > 0 && { queues }),
@@ -54,7 +54,7 @@ export function withClusterResults(set: Replication, clusters: readonly ClusterR
       ...rowsOf(({ events }) => events.filter(({ kind }) => !SHARED_EVENTS.includes(kind))),
     ].sort((a, b) => a.atUs - b.atUs),
     digest: digest.hex(),
-    etcdSteps: clusters.reduce((sum, { run }) => sum + (run.etcdSteps ?? 0), 0),
+    etcdSteps: clusters.reduce((sum, { run }) => sum + run.etcdSteps, 0),
     warnings: [...new Set([set, ...clusters.map(({ run }) => run)].flatMap(({ warnings }) => warnings))],
   };
 }
@@ -62,7 +62,7 @@ export function withClusterResults(set: Replication, clusters: readonly ClusterR
 /** Lost data is a problem of its own, and so is a condition that outlasts the repair until the end of the run. */
 function markLostClusters(
   rows: readonly ConditionRow[],
-  { failures, unfelt = [] }: Replication,
+  { failures, unfelt = [] }: RunTables,
 ): ConditionRow[] {
   const losses = [...failures, ...unfelt].filter(({ lostClusters }) => lostClusters !== undefined);
   return rows.map((row) => {
@@ -83,7 +83,7 @@ function markLostClusters(
  * The subject `cluster` stands for all clusters together, and `cluster/NAME` for one. The set measures the users, pods
  * and nodes of all clusters itself, so their means, peaks and percentiles are exact. The rest is combined here.
  */
-function metricsOf(set: Replication, clusters: readonly ClusterRun[]): MetricValue[] {
+function metricsOf(set: RunTables, clusters: readonly ClusterRun[]): MetricValue[] {
   const keyOf = ({ metric, of }: MetricValue): string => `${metric} ${of}`;
   const known = new Set(set.metrics.map(keyOf));
   const others = clusters

@@ -97,7 +97,7 @@ function* podViolations({ pods }: Replication): Violations {
 
 /** Checks that every table that counts requests agrees with the totals of each Service. */
 function* requestViolations(run: Replication): Violations {
-  const { requests = [], causes = [], metrics, failures, unfelt = [] } = run;
+  const { requests, causes, metrics, failures, unfelt = [] } = run;
   if (requests.length === 0) return;
   const attributed = new Map<string, number>();
   const injectedUs = new Map([...failures, ...unfelt].map(({ failure, atUs }) => [failure, atUs]));

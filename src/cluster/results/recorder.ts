@@ -8,7 +8,7 @@ import type { Eviction, Shortage } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName, ImageWait } from "../../base/metrics/cause-kinds.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import type { Replication, StageName } from "../../base/metrics/replication.js";
+import type { RunTables, StageName } from "../../base/metrics/replication.js";
 import type { WaitReason } from "../../base/metrics/wait-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import type { RolloutRecord, SyncResult } from "../controllers/sync-result.js";
@@ -94,7 +94,7 @@ export class ClusterRecorder implements Observer {
     this.#watcher.recordInitialState();
   }
 
-  finish(...run: Parameters<Trackers["finish"]>): Replication {
+  finish(...run: Parameters<Trackers["finish"]>): RunTables {
     return this.#trackers.finish(...run);
   }
 

@@ -2,8 +2,9 @@
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import type { FailureRow, Replication } from "../../base/metrics/replication.js";
+import type { FailureRow, RunTables } from "../../base/metrics/replication.js";
 import type { RunbookRun } from "../../base/metrics/runbooks.js";
+import { interventionTimesUs } from "../../base/metrics/runbooks.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
@@ -107,7 +108,7 @@ export class Trackers {
     pendingReasons = false,
     paired?: PairedRuns,
     runbooks: readonly RunbookRun[] = [],
-  ): Replication {
+  ): RunTables {
     const { horizonUs } = this.#model;
     const servicesOf = (workload: string): string[] => [
       ...this.users.namesOf(workload),
@@ -150,6 +151,7 @@ export class Trackers {
       ],
       backends: this.users.backends(),
       facts: {
+        interventionsUs: interventionTimesUs(runbooks),
         remainingCapacity: this.capacities.results(),
         ...this.recovery.lostNodes(),
         ...(this.recovery.centreLosses.length > 0 && { centreLosses: this.recovery.centreLosses }),

@@ -105,8 +105,7 @@ export interface EtcdReplication {
   readonly occurrences: readonly OccurrenceRow[];
   /** The abnormal conditions, in order of their start. It is absent if there were none. */
   readonly conditions?: readonly ConditionRow[];
-  /** Results stored by older versions lack it. */
-  readonly history?: EtcdHistory;
+  readonly history: EtcdHistory;
   /** A hash of all role changes, process starts and exits, and finished operations, with their times. */
   readonly digest: string;
   /** The number of simulation events that were handled. */

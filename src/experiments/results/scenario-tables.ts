@@ -294,7 +294,7 @@ function outagesTable(replications: readonly WritableRun[]): Table {
       "attribution",
       "failures",
     ],
-    rowsOf: ({ outages = [] }) =>
+    rowsOf: ({ outages }) =>
       outages.map((row) => [
         row.of,
         seconds(row.fromUs),
@@ -326,7 +326,7 @@ function causesTable(replications: readonly WritableRun[]): Table {
       "cluster",
     ],
     rowsOf: (run) =>
-      (run.causes ?? []).map((row) => [
+      run.causes.map((row) => [
         row.of,
         row.kind,
         row.object,
@@ -380,10 +380,10 @@ function podsTable(replications: readonly WritableRun[]): Table {
         row.outcome,
         row.attempts,
         row.message,
-        row.demand?.priority ?? null,
-        row.demand?.cpuCores ?? null,
-        row.demand?.memoryBytes ?? null,
-        row.demand?.otherRequests ?? null,
+        row.demand.priority,
+        row.demand.cpuCores,
+        row.demand.memoryBytes,
+        row.demand.otherRequests,
         row.cluster ?? null,
       ]),
   });
@@ -444,7 +444,7 @@ function nodesTable(replications: readonly WritableRun[]): Table {
       "cluster",
     ],
     rowsOf: (run) =>
-      (run.nodes ?? []).map((row) => [
+      run.nodes.map((row) => [
         row.node,
         row.zone,
         row.pool,

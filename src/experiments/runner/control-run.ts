@@ -29,7 +29,7 @@ export function sharingControlRuns(
   const controlRun = (untilUs: Micros, change: RunChange = {}): ControlRun => {
     const simulate = (): ControlRun => {
       const simulated = paired.simulate({ ...change, failures: [] }, untilUs);
-      const { conditions = [], causes = [], metrics } = simulated.results(round);
+      const { conditions = [], causes, metrics } = simulated.results(round);
       return { conditions, causes, metrics, histories: simulated.recorder.serviceHistories() };
     };
     const actors = modelForRun(model, policy, replication).actors.map(({ name }) => name);

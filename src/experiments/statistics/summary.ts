@@ -61,8 +61,11 @@ export interface Summary {
 /**
  * The part of a run that the statistics need. `policy` can name anything that is compared, such as a variant.
  */
-export type MeasuredRun = Pick<Replication, "policy" | "replication" | "metrics" | "facts"> &
-  Pick<RunValue, "round">;
+export type MeasuredRun = Pick<Replication, "policy" | "replication" | "metrics"> &
+  Pick<RunValue, "round"> & {
+    /** A study keeps few of them, or none. */
+    readonly facts?: Partial<Replication["facts"]>;
+  };
 
 /** The first of `policies` is the baseline. */
 export function summarise(policies: readonly string[], replications: readonly MeasuredRun[]): Summary {

@@ -365,10 +365,10 @@ function pressureChain(conditions: readonly ConditionRow[], workload: string, { 
   return shortage === undefined ? [] : [shortageRoot(workload, shortage)];
 }
 
-/** Stored results can lack the workloads, and then only a single reason is known to apply. */
+/** If the pods of the workload have several reasons, none of them explains its wait. */
 function refusalToScale(conditions: readonly ConditionRow[], workload: string): Root[] {
   const [row, other] = conditions.filter(
-    ({ condition, facts }) => condition === "noNewNode" && (facts?.workloads?.includes(workload) ?? true),
+    ({ condition, facts }) => condition === "noNewNode" && facts?.workloads?.includes(workload),
   );
   const { autoscaler, groupToSplit } = row?.facts ?? {};
   return row && autoscaler && !other

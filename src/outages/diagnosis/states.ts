@@ -22,7 +22,6 @@ import type { Micros } from "../../base/units/time.js";
 import { fieldOfRoot } from "./blame.js";
 import { scalingChain } from "./diagnose.js";
 import { RunConditions } from "./run-conditions.js";
-import { withStoredStall } from "./stored-stalls.js";
 import type { DiagnosedRun, Root, StateDiagnosis } from "./types.js";
 import { explainStall, explainWait, UNKNOWN, type WaitCause } from "./waits.js";
 
@@ -112,7 +111,7 @@ function reasonFor(row: BadState, conditions: RunConditions): WaitCause {
     }
     case "rollOut":
     case "rollOutFailed":
-      return explainStall(facts.stall ? row : withStoredStall(row, conditions), conditions);
+      return explainStall(row, conditions);
     case "slowResponses": {
       const { slowness } = facts.latency ?? {};
       if (slowness === undefined) return UNKNOWN;

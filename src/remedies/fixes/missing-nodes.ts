@@ -127,7 +127,7 @@ class Estimate {
   /** Running pods can lack cores too, and `spec.requirements` can ask for capacity that no pod is waiting for. */
   coverShortage(): void {
     const { run, model, subject, cause } = this.#situation;
-    const { bottleneck } = run.facts?.remainingCapacity?.at(-1)?.fits.at(-1) ?? {};
+    const { bottleneck } = run.facts.remainingCapacity?.at(-1)?.fits.at(-1) ?? {};
     const pod = this.#podOf(subject === "cluster" ? (bottleneck?.workloads[0] ?? "") : subject);
     if (pod === undefined || (subject !== "cluster" && this.added.length > 0)) return;
     const required = Math.max(

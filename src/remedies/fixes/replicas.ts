@@ -19,7 +19,7 @@ export const SPARE_REPLICAS: Fix = {
     if (target === undefined || minimum === undefined) return [];
     // An autoscaler can have run more pods than its minimum.
     const running =
-      autoscalerOf(target) && run.facts?.workloadPods?.find(({ of }) => of === subject)?.countBefore;
+      autoscalerOf(target) && run.facts.workloadPods?.find(({ of }) => of === subject)?.countBefore;
     return missingPods(situation, Math.max(running ?? minimum, minimum), minimum);
   },
 };

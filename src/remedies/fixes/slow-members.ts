@@ -12,7 +12,7 @@ import { scenarioOnlyStep } from "./manual-steps.js";
 /** The time until the alert, and again until the first step. Together they outlast the usual automatic failover. */
 export const REACTION = "1m";
 
-export const LEAVE_SLOW_CENTRE = fixOf(({ files, run: { causes = [] } }) => {
+export const LEAVE_SLOW_CENTRE = fixOf(({ files, run: { causes } }) => {
   const found = causes.flatMap(({ of, object, facts: { commit } = {} }) =>
     commit && "centre" in commit && commit.delayedBy !== "standby"
       ? { service: parseSubject(of), object, commit }

@@ -129,7 +129,7 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
       "independentStartup",
       `take the call to ${detail} out of the startupProbe, and let the application connect when it can`,
     ),
-  // These two have a root, unless an older version has stored the results.
+  // These two apply only if the diagnosis has no shortage as its root.
   oomKill: ({ object }) =>
     fix("boundedQueue", `raise the memory request and limit of ${object}, or bound its request queue`),
   memoryEviction: ({ object }) =>

@@ -270,7 +270,7 @@ function byAsyncSetting(of: string, sentence: string, { asyncSettings }: StoreTr
 
 /** A reader who has chosen synchronous replication expects it of every replica. */
 function partlySyncText({ waitsForAll, replicas }: SyncStore): string {
-  if (waitsForAll || replicas === undefined) return "";
+  if (waitsForAll) return "";
   const nearest = replicas === 1 ? "replica is" : `${replicas} replicas are`;
   return ` Only the nearest ${nearest} synchronous, and any other can be behind.`;
 }

@@ -162,14 +162,14 @@ function nodeColumns(layouts: readonly RatedLayout[]): ComparisonColumn[] {
   return columnOf(
     layouts,
     { id: "nodes", title: "Nodes" },
-    (layout) => layout.sketch && `${nodeCountOf(layout)}${hasStandIn(layout) ? " + standby" : ""}`,
+    (layout) => `${nodeCountOf(layout)}${hasStandIn(layout) ? " + standby" : ""}`,
   );
 }
 
 function costColumns(layouts: readonly RatedLayout[]): ComparisonColumn[] {
   return [
     ...columnOf(layouts, { id: "price", title: "Price a month" }, (layout) =>
-      layout.sketch?.pricePerHour === undefined ? undefined : priceText(layout) || "unknown",
+      layout.sketch.pricePerHour === undefined ? undefined : priceText(layout) || "unknown",
     ),
     ...columnOf(
       layouts,
@@ -180,7 +180,7 @@ function costColumns(layouts: readonly RatedLayout[]): ComparisonColumn[] {
 }
 
 function designColumns(layouts: readonly RatedLayout[]): ComparisonColumn[] {
-  const replicated = new Set(layouts.flatMap(({ sketch }) => sketch?.replication ?? []).map(({ of }) => of));
+  const replicated = new Set(layouts.flatMap(({ sketch }) => sketch.replication).map(({ of }) => of));
   return [
     ...columnOf(layouts, { id: "clusters", title: "Clusters" }, (layout) =>
       hasClusters(layouts) ? clustersText(layout) : undefined,
@@ -188,7 +188,7 @@ function designColumns(layouts: readonly RatedLayout[]): ComparisonColumn[] {
     ...[...replicated].flatMap((store) => {
       const title = capitalised(`replication of ${parseSubject(store).name}`);
       return columnOf(layouts, { id: `replication:${store}`, title }, ({ sketch }) => {
-        const replication = sketch?.replication?.find(({ of }) => of === store);
+        const replication = sketch.replication.find(({ of }) => of === store);
         return replication && `${countText(replication.pods, "pod")}, ${replication.mode}`;
       });
     }),

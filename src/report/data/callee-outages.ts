@@ -37,7 +37,7 @@ export interface CalleeDowntime {
 /** Returns the outages of `callee` after each failure of the run that has, or may have, affected it. */
 export function calleeDowntimes(
   callee: string,
-  { causes = [], backends = {} }: Pick<Replication, "causes" | "backends">,
+  { causes, backends = {} }: Pick<Replication, "causes" | "backends">,
   graph: CallGraph,
 ): CalleeDowntime[] {
   const needed = neededBy(callee, graph);

@@ -163,8 +163,6 @@ function variantDetails(
     const run = worstRun(own, primary);
     const without = (note: string): VariantDetail => ({ clients: [], note });
     if (variant === undefined || run === undefined) return without("No run of this variant finished.");
-    if (run.history === undefined)
-      return without("These runs were stored by an older version, without the members' roles.");
     if (itemsLeft <= 0)
       return without(
         `The report has no room for this timeline. To see it, run the study with --variant ${index} --replication ${run.replication}.`,

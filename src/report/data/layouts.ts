@@ -49,7 +49,7 @@ export interface LayoutsReport extends ReportBase {
 
 export interface LayoutDetails {
   readonly question: string;
-  readonly sketch: LayoutSketch | undefined;
+  readonly sketch: LayoutSketch;
   /** In the order of the matrix's columns. An entry is null if the layout does not define that failure. */
   readonly failures: readonly (FailureDetails | null)[];
 }
@@ -113,7 +113,7 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[]): HeatMapD
 }
 
 function clusterCountText(layout: LayoutView): string {
-  return countText((layout.sketch?.clusters?.length ?? 1) + Number(hasStandIn(layout)), "cluster");
+  return countText(layout.sketch.clusters.length + Number(hasStandIn(layout)), "cluster");
 }
 
 const HEALTH: Readonly<Record<LayoutShortfall, Health>> = {

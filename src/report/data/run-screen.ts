@@ -98,7 +98,7 @@ export function runScreenOf(
   const furtherRuns = further.map(({ run, playback }): ShownRun => {
     const failure = failureOf(run);
     const trial =
-      isChosen(run) && `${capitalised(chosenRunClause(run.facts?.state))}${failure ? `: ${failure}` : ""}`;
+      isChosen(run) && `${capitalised(chosenRunClause(run.facts.state))}${failure ? `: ${failure}` : ""}`;
     return {
       label: trial ? `${trial} (trial ${run.replication})` : runLabel(run.replication, failure),
       failure,

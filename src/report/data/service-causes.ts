@@ -49,7 +49,7 @@ export function evidenceOf(value: JudgedValue, input: ScenarioResults, policy: s
       ? outageIn(run, value, input)
       : { ...NO_HARM, cause: lossCauseIn(run, subject.of, seconds === Infinity, input).sentence };
   return {
-    run: isChosen(run) ? `A trial ${chosenRunClause(run.facts?.state)}` : `Run ${run.replication}`,
+    run: isChosen(run) ? `A trial ${chosenRunClause(run.facts.state)}` : `Run ${run.replication}`,
     incident: capitalised(incidentSentence(incidentsOf({ runs: [run] }), input.terms)),
     ...harm,
     ...riskOf(value),
@@ -89,7 +89,7 @@ function outageIn(
   { subject, downtime, risks }: JudgedValue,
   { settingLines }: ScenarioResults,
 ): Harm {
-  const causes = downtime ? lastCauses(downtime) : (run.causes ?? []).filter(({ of }) => of === subject.of);
+  const causes = downtime ? lastCauses(downtime) : run.causes.filter(({ of }) => of === subject.of);
   const ranked = rankCauses([{ ...run, causes }], undefined, settingLines);
   const deciding = decidingCauses(ranked);
   // What still fails the requests at the end is why an outage has none.

@@ -183,7 +183,7 @@ function strictestObjective(
 ): Objective | undefined {
   if (kind === "called") return undefined;
   const inEveryRun = recovery?.[0]?.sharedFailures ?? [];
-  const failures = (trialFacts?.failures ?? [])
+  const failures = (trialFacts.failures ?? [])
     .filter(
       ({ name }) => separateFailures.length < 2 || name === outcome.failure || inEveryRun.includes(name),
     )

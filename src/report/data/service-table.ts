@@ -171,7 +171,7 @@ const CLASS_ORDER: readonly FailureClass[] = [
 ];
 
 function columnsOf(outcomes: readonly FailureOutcome[], input: ScenarioResults, model: Model): Column[] {
-  const written = (input.trialFacts?.failures ?? []).map(({ name }) => name);
+  const written = (input.trialFacts.failures ?? []).map(({ name }) => name);
   const rankOf = (outcome: FailureOutcome): number =>
     outcome.class ? CLASS_ORDER.indexOf(outcome.class) : CLASS_ORDER.length;
   const ordered = outcomes.toSorted(
@@ -198,7 +198,7 @@ function kindTitle(
   if (outcome.kind === "dataDamage") return "Damaged data";
   if (outcome.class === undefined) return undefined;
   const noun = capitalised(classNoun(outcome.class, terms));
-  const site = trialFacts?.failures?.find(({ name }) => name === outcome.failure)?.classified?.site;
+  const site = trialFacts.failures?.find(({ name }) => name === outcome.failure)?.classified?.site;
   switch (outcome.class) {
     case "anyIsolation": {
       const { targets = [] } = model.failures.find(({ name }) => name === outcome.failure) ?? {};

@@ -60,7 +60,7 @@ function labelled(label: LabelledPlayback["label"], run: Run | undefined): Label
 
 /** Returns undefined if no request failed in any run, because the runs then have no order. */
 function medianRun(runs: readonly Run[]): Run | undefined {
-  const failedIn = ({ requests = [] }: Run): number => requests.reduce((sum, { failed }) => sum + failed, 0);
+  const failedIn = ({ requests }: Run): number => requests.reduce((sum, { failed }) => sum + failed, 0);
   if (runs.every((run) => failedIn(run) === 0)) return undefined;
   const sorted = [...runs].sort((a, b) => failedIn(a) - failedIn(b) || a.replication - b.replication);
   return sorted[(sorted.length - 1) >> 1];

@@ -40,7 +40,17 @@ export interface PlaybackCondition extends Period {
 
 export type RecordedRun = Pick<
   CompactRun,
-  "policy" | "replication" | "recording" | "causes" | "conditions" | "failures" | "metrics" | "warnings"
+  | "policy"
+  | "replication"
+  | "recording"
+  | "causes"
+  | "conditions"
+  | "failures"
+  | "metrics"
+  | "warnings"
+  | "facts"
+  | "requests"
+  | "outages"
 >;
 
 /** A playback explains this many causes, the largest ones, and as many conditions, the first ones. */
@@ -54,7 +64,7 @@ export function playbackOf(run: RecordedRun): Playback | undefined {
   return { ...recording, policy, replication, causes: causesOf(run), conditions: conditionsOf(run) };
 }
 
-function causesOf({ replication, causes = [], conditions = [] }: RecordedRun): PlaybackCause[] {
+function causesOf({ replication, causes, conditions = [] }: RecordedRun): PlaybackCause[] {
   const rateOf = (row: (typeof causes)[number]): number =>
     row.failedRequests / Math.max(1, row.untilUs - row.fromUs);
   return causes

@@ -51,7 +51,7 @@ export function printedLayouts(details: LayoutsDetails): PrintedLayouts {
   const studyName = present(details.view.layouts[0], "a comparison has layouts").name;
   const layouts = ranked.map((layout, index) => ({
     layout,
-    design: layout.sketch ? designText(layout.sketch) : "",
+    design: designText(layout.sketch),
     size: Object.fromEntries(
       sizes.map(({ title, cells }) => [title, present(cells[index], "each layout has a cell").text]),
     ),
@@ -70,7 +70,7 @@ export function printedLayouts(details: LayoutsDetails): PrintedLayouts {
       result: result?.text ?? "not tested",
     }));
   const partial = ranked
-    .filter((layout) => priceText(layout) !== "" && layout.sketch?.omitsControlPlane)
+    .filter((layout) => priceText(layout) !== "" && layout.sketch.omitsControlPlane)
     .map(({ name }) => (name === studyName ? "this study" : layoutTitle(name)));
   const outcomes = Array.from(
     Map.groupBy(rows, ({ result }) => result),
@@ -125,7 +125,7 @@ function coveredCells(cells: readonly LayoutCell[]): LayoutCell[] {
   const objectives = cells.flatMap(({ result }) => requirementsIn(result).objectives);
   return cells.filter(({ result }) =>
     coversAny(
-      (result.trialFacts?.failures ?? []).flatMap(({ classified }) => classified ?? []),
+      (result.trialFacts.failures ?? []).flatMap(({ classified }) => classified ?? []),
       { ...requirementsIn(result), objectives },
     ),
   );

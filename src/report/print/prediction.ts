@@ -157,7 +157,7 @@ function columnNotesOf(
   const [siteTerm, centreTerm] = [termFor("site", terms), termFor("centre", terms)];
   const notes = outcomes.flatMap((outcome) => {
     const { site, centre } =
-      trialFacts?.failures?.find(({ name }) => name === outcome.failure)?.classified ?? {};
+      trialFacts.failures?.find(({ name }) => name === outcome.failure)?.classified ?? {};
     return outcome.class === "anyCentre" && site !== undefined && centre !== undefined
       ? `${capitalised(siteTerm)} ${site} has only ${centreTerm} ${centre}, so its loss counts as that of a ${centreTerm}.`
       : [];

@@ -111,7 +111,7 @@ function copiesOf(model: Model, run: CompactRun | undefined): { of: string; cent
   const placed = (of: string, role: string, centres: readonly number[] = []) =>
     centres.map((centre) => ({ of, centre, role }));
   return [
-    ...(run?.facts?.dataPods ?? [])
+    ...(run?.facts.dataPods ?? [])
       .filter(
         ({ workload, readyUs, endedUs }) =>
           names.has(workload) && readyUs <= atUs && (endedUs ?? atUs) >= atUs,

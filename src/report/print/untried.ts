@@ -32,7 +32,7 @@ export function untriedOf(
 ): Untried {
   const { centres, sites } = model.topology;
   const absent = outcomes.flatMap(({ failure, didNotOccur }) => (didNotOccur ? failure : []));
-  const tried = (trialFacts?.failures ?? []).filter(
+  const tried = (trialFacts.failures ?? []).filter(
     ({ name }) => outcomes.length > 0 && !absent.includes(name),
   );
   const damages = model.failures.filter(

@@ -98,7 +98,7 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
 }
 
 function injectingStep(failure: string, sources: FactSources | undefined): string {
-  const failures = sources?.input.trialFacts?.failures ?? [];
+  const failures = sources?.input.trialFacts.failures ?? [];
   const ranEachFailure = failures.some(({ isUnlisted }) => isUnlisted);
   return ranEachFailure
     ? `--each-failure does not inject ${failure}; add it to spec.failures, and run without that flag.`

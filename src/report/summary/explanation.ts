@@ -271,7 +271,7 @@ function damageBehind(
   { kind, objects }: RankedCause,
   service: string,
 ): ConditionRow | undefined {
-  const rows = (run.causes ?? []).filter((row) => row.of === service && row.kind === kind);
+  const rows = run.causes.filter((row) => row.of === service && row.kind === kind);
   const stores = [...objects, ...rows.flatMap(({ facts }) => facts?.storage?.of ?? [])];
   const damages = (run.conditions ?? []).filter(
     ({ condition, fromUs, untilUs }) =>
@@ -295,7 +295,7 @@ function shorterOutageExplanation(
   const service = services.find((row) => row.of === of || row.workloads.includes(of ?? ""));
   const runs = results.runs.map((run) => ({
     ...run,
-    causes: run.causes?.filter((row) => failureNameOf(row.failure ?? "") === failure) ?? [],
+    causes: run.causes.filter((row) => failureNameOf(row.failure ?? "") === failure),
   }));
   const [cause] = decidingCauses(rankCauses(runs, service?.of, input.settingLines));
   if (cause === undefined) return undefined;

@@ -233,7 +233,7 @@ function failureText(
 /** Describes harm that no injected failure caused, in the run that lost the most requests. */
 export function lostRequestsClause(results: PolicyResults, { name, of, failedRequests }: ServiceRow): string {
   const clause = ({ replication, value }: RunValue): string =>
-    `${name} lost ${requestsText(value)} ${failingTimeText(results.run(replication) ?? {}, of)}`.trimEnd();
+    `${name} lost ${requestsText(value)} ${failingTimeText(results.run(replication) ?? { causes: [] }, of)}`.trimEnd();
   const harmed = results.values({ metric: "requestsLost", of }).filter(({ value }) => value > 0);
   const worst = clause(failedRequests.worst);
   const areAlike = harmed.every((one) => clause(one) === worst);

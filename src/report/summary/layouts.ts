@@ -110,7 +110,7 @@ function assumedCapacitySentences({ chosen: [best], ranked }: LayoutRanking): st
 function unknownCostSentences({ ranked }: LayoutRanking): string[] {
   const standIns = ranked.filter(hasStandIn).map(({ name }) => name);
   const priced = ranked.filter((layout) => priceText(layout) !== "");
-  const partial = priced.filter(({ sketch }) => sketch?.omitsControlPlane).map(({ name }) => name);
+  const partial = priced.filter(({ sketch }) => sketch.omitsControlPlane).map(({ name }) => name);
   const prices =
     partial.length === priced.length ? "The prices leave" : `The price of ${listText(partial)} leaves`;
   return [

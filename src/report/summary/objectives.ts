@@ -77,7 +77,7 @@ function survivableFirst(
   { runs }: ScenarioResults,
 ): ObjectiveMeasurement[] {
   const total = new Set(
-    runs.flatMap(({ causes = [] }) =>
+    runs.flatMap(({ causes }) =>
       causes.flatMap(({ failure, facts }) => (facts?.hasLostAllNodes && failure) || []),
     ),
   );
@@ -146,7 +146,7 @@ function resultOf(
     ...(deciding.some(({ needsRestore }) => needsRestore) && { needsRestore: true as const }),
     damaged: outcomeOf(worst)?.stores.flatMap(({ store, damage }) => (damage ? store : [])) ?? [],
     excludesAdded: under === undefined && recovery.some(({ addedFailures }) => addedFailures),
-    isOnlyFailure: input.trialFacts?.failures?.length === 1,
+    isOnlyFailure: input.trialFacts.failures?.length === 1,
     hadRunbook: (outcomeOf(worst)?.timeline?.steps.length ?? 0) > 0,
     isUnharmed,
     hasNoSubject,
@@ -216,7 +216,7 @@ function failedCallees(
   if (metric !== "rto" || of !== "*" || (except === undefined && !isUnharmed)) return [];
   const withUsers = new Set(runs.flatMap(({ backends = {} }) => Object.keys(backends)));
   const failed = [
-    ...runs.flatMap(({ causes = [] }) => causes.flatMap(({ via, failure }) => (failure && via) || [])),
+    ...runs.flatMap(({ causes }) => causes.flatMap(({ via, failure }) => (failure && via) || [])),
     ...recovery.flatMap(({ failures }) =>
       failures.flatMap(({ calleeOutages = [] }) => calleeOutages.map((outage) => outage.of)),
     ),

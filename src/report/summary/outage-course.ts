@@ -29,7 +29,7 @@ export function lateRecovery(
   const [{ endedUs }, recoveredUs] = [row, recoveryTimeUs(row)];
   if (endedUs === null || recoveredUs <= endedUs) return undefined;
   const delay = `Recovery came ${durationText(recoveredUs - endedUs)} after the repair`;
-  const causes = rowsWithin(run.causes ?? [], { fromUs: endedUs, untilUs: recoveredUs });
+  const causes = rowsWithin(run.causes, { fromUs: endedUs, untilUs: recoveredUs });
   const [cause] = recoveredUs - endedUs < EXPLAINED_US_MIN ? [] : rankCauses([{ ...run, causes }], of);
   return cause?.matters && cause.kind !== main.kind ? `${delay}: ${cause.clause}.` : `${delay}.`;
 }

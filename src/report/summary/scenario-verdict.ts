@@ -194,7 +194,7 @@ function uncoveredStatements(
   sources: FactSources | undefined,
   chosen: readonly string[] = [],
 ): Statement[] {
-  const listed = sources?.input.trialFacts?.failures?.filter(({ isUnlisted }) => !isUnlisted) ?? [];
+  const listed = sources?.input.trialFacts.failures?.filter(({ isUnlisted }) => !isUnlisted) ?? [];
   const harms = uncoveredHarms(judgement, chosen);
   const firstUnder = (failures: typeof listed): Reason | undefined =>
     harms.find(({ failure }) => failures.some(({ name }) => name === failure));

@@ -31,9 +31,9 @@ export function stateAssumptions(
   const waiting = new Set(states.flatMap(({ kind, of }) => (kind === "simplification" ? [] : nameText(of))));
   // A default with a condition names the scenario's own file, whereas other assumptions can name one that it extends.
   const file = input.assumptions?.find(({ condition }) => condition !== undefined)?.file ?? "";
-  const pods = input.trialFacts?.simplifications?.withLoad.length ? "pods without a load model" : "pods";
+  const pods = input.trialFacts.simplifications.withLoad.length ? "pods without a load model" : "pods";
   const hasLimit =
-    limit < 1 && !input.trialFacts?.simplifications?.hasBusyMargin && !reliesOn(judgement, "unlimitedPods");
+    limit < 1 && !input.trialFacts.simplifications.hasBusyMargin && !reliesOn(judgement, "unlimitedPods");
   const assumption = (text: string, field: string): Assumption => ({
     text,
     file,
@@ -58,11 +58,11 @@ export function stateAssumptions(
 
 /** A met RTO depends on the unknown load if pods are still missing when its bound runs out. */
 function servingLimit({ objectives, trialFacts }: ScenarioResults, covered: readonly FactSources[]): number {
-  const facts = trialFacts?.simplifications;
+  const facts = trialFacts.simplifications;
   const bounds = objectives.flatMap(({ objective }) =>
     objective.metric === "rto" ? (objective.atMost ?? []) : [],
   );
-  if (!facts || facts.accepted.includes("unlimitedPods") || bounds.length === 0) return 1;
+  if (facts.accepted.includes("unlimitedPods") || bounds.length === 0) return 1;
   const boundUs = bounds.reduce((a, b) => Math.min(a, b)) * SECOND;
   let limit = 1;
   for (const run of covered.flatMap(({ results }) => results.runs))

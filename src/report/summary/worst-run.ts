@@ -64,7 +64,7 @@ export function recoveryStages(
   const own = rowOfService(row, service.of);
   const fromUs = outageStartUs(own);
   const period = { fromUs, untilUs: fromUs + (own.rtoUs ?? 0), ongoing: false };
-  const causes = (run.causes ?? []).filter(({ of }) => of === service.of);
+  const causes = run.causes.filter(({ of }) => of === service.of);
   const stages = stagesOf(run, causes, [period]).map(({ stage, durationUs }) => ({
     stage,
     seconds: durationUs / SECOND,

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Address, formatAddress, HOME, parseAddress } from "../../../src/app/web/page/address.js";
 
 describe("the address of the web page", () => {
-  it("reads the addresses of version 0.1.0", () => {
+  it("gives the fields that an address omits their defaults", () => {
     expect(parseAddress("#scenario=link-cut&until=12m&runs=1&policy=*")).toEqual({
       address: { ...HOME, scenario: "link-cut", horizon: "12m", runs: "1", policies: ["*"] },
       errors: [],

@@ -5,7 +5,7 @@ import type { ChallengeDepth } from "../../../src/assessment/depth.js";
 import { present } from "../../../src/base/assert.js";
 import type { CompactRun } from "../../../src/base/metrics/replication.js";
 import type { Objective } from "../../../src/scenario/objectives.js";
-import { failureRow, partly, seconds, WEB } from "../../hand-made.js";
+import { failureRow, partly, QUIET_RUN, seconds, WEB } from "../../hand-made.js";
 import { company } from "../../outages/company.js";
 
 const failures = ["a", "b"].map((centre) => ({
@@ -23,6 +23,7 @@ const WORST: Objective = { ...MEAN, runsFraction: 1 };
 function baselineOfB(objectives: Objective[], rtos: number[], depth: ChallengeDepth = "full") {
   const known = (replication: number): CompactRun =>
     partly({
+      ...QUIET_RUN,
       policy: "default",
       replication,
       metrics: [{ metric: "rto", of: WEB, unit: "s", value: present(rtos[replication], "the run exists") }],

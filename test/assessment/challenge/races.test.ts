@@ -9,7 +9,7 @@ import { FamilySearch, type PlacementTrial } from "../../../src/assessment/chall
 import type { TrialResult } from "../../../src/assessment/challenge/trials.js";
 import { placementFields } from "../../../src/assessment/challenge/witness.js";
 import type { OpenedScenario } from "../../../src/experiments/input/open-scenario.js";
-import { partly } from "../../hand-made.js";
+import { partly, QUIET_RUN } from "../../hand-made.js";
 
 const of = "deployment/default/web";
 const FAMILY = { aimedAt: () => ({ turn: { name: "a lost" } }) } as unknown as FailureFamily;
@@ -47,7 +47,7 @@ function trialsOf(
     trials.push(
       familySearch.record(
         next,
-        { misses, run: daemonRun ?? {} } as unknown as TrialResult,
+        { misses, run: { ...QUIET_RUN, ...daemonRun } } as unknown as TrialResult,
         next.placement,
         0,
       ),
@@ -112,7 +112,12 @@ describe("the search for placements", () => {
     const trials: PlacementTrial[] = [];
     for (let next = familySearch.next(); next !== undefined; next = familySearch.next())
       trials.push(
-        familySearch.record(next, { misses: [], run: {} } as unknown as TrialResult, next.placement, 0),
+        familySearch.record(
+          next,
+          { misses: [], run: QUIET_RUN } as unknown as TrialResult,
+          next.placement,
+          0,
+        ),
       );
     expect(trials.map(({ suspects }) => suspects[0]?.amount)).toEqual([2, 2, ...range(22).map(() => 1)]);
     expect(new Set(trials.map(({ placement }) => placement.runSeed)).size).toBe(24);
@@ -130,7 +135,7 @@ describe("the search for placements", () => {
     familySearch.stopRepeatingPartialRaces();
     let count = 0;
     for (let next = familySearch.next(); next !== undefined; next = familySearch.next(), count++)
-      familySearch.record(next, { misses: [], run: {} } as unknown as TrialResult, next.placement, 0);
+      familySearch.record(next, { misses: [], run: QUIET_RUN } as unknown as TrialResult, next.placement, 0);
     expect([count, familySearch.untried()]).toEqual([runs, []]);
   });
 
@@ -142,7 +147,7 @@ describe("the search for placements", () => {
       partly<PlaceExposure>({ kind: "crowded", workloads: [of], weight: WEIGHTS.role }),
       partly<PlaceExposure>({ kind: "pods", workloads: [of], weight: WEIGHTS.partial }),
     ];
-    const result = { misses: [{ of, objective: { metric } }], run: {} } as unknown as TrialResult;
+    const result = { misses: [{ of, objective: { metric } }], run: QUIET_RUN } as unknown as TrialResult;
     expect(culpritsOf(suspects, result, 0)).toMatchObject([{ kind }]);
   });
 
@@ -158,7 +163,7 @@ describe("the search for placements", () => {
     const familySearch = new FamilySearch(FAMILY, { exposuresOf } as unknown as Screening);
     familySearch.offer(placements);
     for (let next = familySearch.next(); next !== undefined; next = familySearch.next())
-      familySearch.record(next, { misses: [], run: {} } as unknown as TrialResult, next.placement, 0);
+      familySearch.record(next, { misses: [], run: QUIET_RUN } as unknown as TrialResult, next.placement, 0);
     expect(familySearch.untried()).toEqual([]);
   });
 });

@@ -10,7 +10,7 @@ import { witnessFile } from "../../../src/assessment/challenge/witness.js";
 import { distinctMisses } from "../../../src/assessment/challenge/witnessed-risks.js";
 import { present } from "../../../src/base/assert.js";
 import type { SampledPlacement } from "../../../src/placement/sampling/samples.js";
-import { causeRow, failureModel, type Partly, partly, SERVICE, seconds } from "../../hand-made.js";
+import { causeRow, failureModel, type Partly, partly, QUIET_RUN, SERVICE, seconds } from "../../hand-made.js";
 
 /** The amount of each subject's exposure. */
 type Amounts = Partial<Record<keyof typeof WEIGHT_OF, number>>;
@@ -39,7 +39,7 @@ function searchOf(offered: readonly Amounts[], own: readonly Amounts[] = [], inA
     const next = present(search.next(), "a placement is left");
     const { culprits } = search.record(
       next,
-      partly({ run: {}, misses: [], ...result }),
+      partly({ run: QUIET_RUN, misses: [], ...result }),
       actual ? placementOf(actual) : next.placement,
       seconds(100),
     );

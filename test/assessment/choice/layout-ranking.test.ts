@@ -21,7 +21,7 @@ function layout(name: string, { rtoSeconds, etcdMs, mode, metrics = [] }: Traits
   return {
     name,
     question: "",
-    sketch: { sites: [], replication: mode === undefined ? [] : [{ of: DB, pods: 2, mode }] },
+    sketch: { sites: [], clusters: [], replication: mode === undefined ? [] : [{ of: DB, pods: 2, mode }] },
     latencies: etcdMs === undefined ? [] : [{ centre: "a", medianUs: 1_000 * etcdMs }],
     cells: [{ failure: "outage", result }],
   };

@@ -24,7 +24,7 @@ function recoversIn(value: number): FailureOutcome[] {
 }
 
 function contender(trial: Partial<LossTrial>, given: FailureOutcome[] = []): Contender {
-  return partly({ given, trials: [{ others: [], searched: [], ...trial }] });
+  return partly({ given, trials: [{ others: [], originals: [], searched: [], ...trial }] });
 }
 
 describe("a policy's weakness", () => {
@@ -35,7 +35,7 @@ describe("a policy's weakness", () => {
     ["a slow recovery", outcome({ rto: { course: "recovers", value: 300 } }), { measure: "rto", value: 300 }],
     ["no recovery", outcome({ rto: { course: "untilRepair", value: 300 } }), { measure: "rto", value: null }],
     ["a Service that was down before", outcome({ wasDown: true }), { measure: "rto", value: null }],
-    ["failing requests", outcome({ failing: 0.5 }), { measure: "failing", value: 0.5 }],
+    ["failing requests", outcome({ failing: 0.5, peakFailing: 0.5 }), { measure: "failing", value: 0.5 }],
     ["a risk", outcome({ atRisk: true }), { measure: "risk", value: 1 }],
     ["a missed objective", outcome({ missed: ["rto"] }), { measure: "objective", value: 1 }],
     [
@@ -108,7 +108,7 @@ describe("a policy's weakness", () => {
 });
 
 it("takes a lead for luck only if it vanishes when another place fails", () => {
-  const failing = (fraction: number) => [outcome({ failing: fraction })];
+  const failing = (fraction: number) => [outcome({ failing: fraction, peakFailing: fraction })];
   const rival = contender({}, failing(0.2));
   expect(luckOf(contender({ others: failing(0.2) }, failing(0)), rival)).toMatchObject({
     isLuck: true,

@@ -11,7 +11,17 @@ import type { OutageRun } from "../../../src/outages/recovery-time.js";
 import type { RequiredRecovery, TrialFacts } from "../../../src/outages/trial-facts.js";
 import type { MeasuredFailure } from "../../../src/outages/types.js";
 import { harmText } from "../../../src/report/phrases/harms.js";
-import { conditionRow, DB, failureRow, type Partly, partly, SERVICE, seconds, WEB } from "../../hand-made.js";
+import {
+  conditionRow,
+  DB,
+  failureRow,
+  type Partly,
+  partly,
+  QUIET_RUN,
+  SERVICE,
+  seconds,
+  WEB,
+} from "../../hand-made.js";
 
 const RECOVERY = partly<RequiredRecovery>({
   capacities: [{ failure: "outage", fraction: 0.6 }],
@@ -27,7 +37,14 @@ const FACTS = partly<TrialFacts>({
 });
 
 function runOf(fields: Partly<OutageRun>): OutageRun {
-  return partly({ replication: 0, metrics: [], failures: [failureRow()], isSettled: true, ...fields });
+  return partly({
+    ...QUIET_RUN,
+    replication: 0,
+    metrics: [],
+    failures: [failureRow()],
+    isSettled: true,
+    ...fields,
+  });
 }
 
 function harmsOf(run: Partly<OutageRun>, measured: Partly<MeasuredFailure> = {}): JudgedHarm[] {

@@ -22,9 +22,11 @@ import {
   failureRow,
   type Partly,
   partly,
+  QUIET_RUN,
   SERVICE,
   seconds,
   TOPOLOGY,
+  trialFacts,
   WEB,
 } from "../../hand-made.js";
 
@@ -48,14 +50,14 @@ function sourcesOf(targets: readonly FailureTarget[], ...runs: readonly Partial<
     untestedStores: [],
   };
   const run = {
+    ...QUIET_RUN,
     policy: "default",
     metrics: [],
     failures: [failureRow()],
     backends: { [SERVICE]: [WEB], [PAY_SERVICE]: [PAY] },
   };
   return {
-    horizonUs: seconds(1000),
-    hasEtcd: false,
+    ...trialFacts({ horizonUs: seconds(1000) }),
     caches: ["statefulset/shop/cache"],
     failures: [facts],
     verdicts: [],

@@ -10,10 +10,11 @@ import type { TrialFacts } from "../../../src/outages/trial-facts.js";
 import { warningSentences } from "../../../src/report/summary/named-reasons.js";
 import { summaryOf } from "../../../src/report/summary/summary.js";
 import type { Objective } from "../../../src/scenario/objectives.js";
+import { trialFacts } from "../../hand-made.js";
 import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "../../report/hand-made-runs.js";
 import { judgeRuns } from "./judge-runs.js";
 
-const FACTS = { horizonUs: 20 * MINUTE, hasEtcd: false, graceUs: 50 * SECOND };
+const FACTS = trialFacts({ graceUs: 50 * SECOND });
 const WEB: Objective = { ...RTO, of: "statefulset/shop/web" };
 const RPO: Objective = { metric: "rpo", of: "*", atMost: 5 };
 

@@ -14,7 +14,6 @@ import { capacityLeft, quorumOutcomes } from "../../../src/outages/aftermath.js"
 import { hasLostData } from "../../../src/outages/data-losses.js";
 import { recoveryCsv } from "../../../src/outages/recovery-csv.js";
 import {
-  failingFractionOf,
   manualActionFor,
   type OutageRun,
   recoveryTimeOf,
@@ -28,20 +27,24 @@ import {
   DB,
   failureRow,
   type Partly,
+  QUIET_RUN,
+  runFacts,
   SERVICE,
   seconds,
   spansEndingAt,
+  trialFacts,
   WEB,
 } from "../../hand-made.js";
 
 /** The cluster settles `settling` seconds after the failure or its repair. */
 function factsOf(settling = 900, getsHelp = false, fields: Partial<TrialFacts> = {}): TrialFacts {
   const failures = [{ name: "outage", settlingUs: seconds(settling), getsHelp, untestedStores: [] }];
-  return { horizonUs: seconds(1000), hasEtcd: true, graceUs: seconds(40), failures, ...fields };
+  return trialFacts({ horizonUs: seconds(1000), hasEtcd: true, graceUs: seconds(40), failures, ...fields });
 }
 
 function runOf(row: Partial<FailureRow> = {}, fields: Partial<OutageRun> = {}): OutageRun {
   return {
+    ...QUIET_RUN,
     policy: "default",
     replication: 0,
     metrics: [],
@@ -108,11 +111,10 @@ describe("what ended an outage that lasted from 100s to 150s", () => {
       partition(100, 150, "service/shop/db"),
     ],
     ["automatic", "a partition that was repaired later", repairedAt(151), partition(100, 200)],
-    ["operator", "an operator who got the pods started", through("podsReady"), helpedAt(100)],
     ["operator", "an operator who shifted the traffic", through("shifted"), helpedAt(150)],
-    ["operator", "an operator who relieved the load", through("load"), helpedAt(120)],
-    ["automatic", "new pods, if the operator came later", through("podsReady"), helpedAt(151)],
-    ["automatic", "new pods, if the operator came earlier", through("podsReady"), helpedAt(99)],
+    ["automatic", "new pods, whatever the operator did meanwhile", through("podsReady"), helpedAt(120)],
+    ["automatic", "a shift, if the operator came later", through("shifted"), helpedAt(151)],
+    ["automatic", "a shift, if the operator came earlier", through("shifted"), helpedAt(99)],
     [
       "automatic",
       "a failover, after which a replica is Ready",
@@ -149,7 +151,7 @@ describe("what ended an outage that lasted from 100s to 150s", () => {
       { ...repairedAt(140), ...through("repaired") },
       {
         conditions: [conditionRow("node/x", "nodeRepair", 140, 140)],
-        facts: { endedByRunbooks: [{ of: SERVICE, untilUs: seconds(150) }] },
+        facts: runFacts({ endedByRunbooks: [{ of: SERVICE, untilUs: seconds(150) }] }),
       },
     ],
   ])("is %s for %s", (end, _, row, fields) => {
@@ -226,21 +228,6 @@ describe("an outage that lasts at the end of the run", () => {
     const rto = recoveryTimeOf(run, SERVICE, facts);
     expect(`${rto.course} ${manualActionFor(run, SERVICE, rto, facts)}`).toBe(expected);
   });
-
-  it.each([
-    [700, "outage", { value: 300, censored: true }, 0.25],
-    [100, "outage", { value: 900, censored: true }, 0.25],
-    [99, "outage", { value: 50, censored: false }, 0.5],
-    [700, undefined, { value: 50, censored: false }, 0.5],
-  ])(
-    "since %ds, with the failure %s among its causes, overrides an earlier recovery in a stored run: %j",
-    (from, failure, expected, failing) => {
-      const conditions = [conditionRow(SERVICE, "unanswered", from, null, { amount: 0.25 })];
-      const run = runOf({ minShare: 0.5 }, { conditions, ...ongoing("overloaded", from, { failure }) });
-      const rto = recoveryTimeOf(run, SERVICE, SETTLED);
-      expect([rto, failingFractionOf(run, SERVICE, rto)]).toMatchObject([expected, failing]);
-    },
-  );
 });
 
 describe("a Service was down before the failure", () => {

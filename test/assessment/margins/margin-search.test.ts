@@ -8,7 +8,7 @@ import type { CompactRun } from "../../../src/base/metrics/replication.js";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import { BadInput } from "../../../src/experiments/input/bad-input.js";
-import { constant, failureRow, partly } from "../../hand-made.js";
+import { constant, failureRow, partly, QUIET_RUN } from "../../hand-made.js";
 import { app, company } from "../../outages/company.js";
 import { openedOf, specOf } from "../challenge/support.js";
 
@@ -27,6 +27,7 @@ describe("the margin of a lag of 10s", () => {
   ) {
     const runAt = (lag: number, replication: number): CompactRun =>
       partly({
+        ...QUIET_RUN,
         policy: compiled.policies[0]?.name ?? "",
         replication,
         metrics: [{ metric: "rpo", of: WEB, unit: "s", value: rpoAt(lag, replication) }],

@@ -322,14 +322,6 @@ describe("the table of simplifications", () => {
     expect(names({ ...withStandby("10%", main), ...change, ...WEB_LOAD })).toEqual([]);
   });
 
-  it("works without the facts that older versions did not store", () => {
-    const older = (model: Model): TrialFacts => {
-      const { simplifications, ...facts } = trialFactsOf(model);
-      return facts;
-    };
-    expect(reliances(CASES.unlimitedPods.fires, older)).toMatchObject([{ name: "unlimitedPods" }]);
-  });
-
   it("lists an accepted row among the assumptions, and rejects an unknown name", () => {
     const accepting = (accepts: string) => compiled({ assumptions: [{ accepts, text: "4 replicas" }] });
     expect(accepting("lostPartitions").assumptions).toContainEqual(

@@ -6,6 +6,7 @@ import { Replication } from "../../../src/cluster/applications/replication.js";
 import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log.js";
 import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
 import { Workspace } from "../../app/cli/harness.js";
+import { trialFacts } from "../../hand-made.js";
 import { sentenceWith } from "../../printed-text.js";
 import { miscountedWrites } from "../fuzz/combinations/acknowledged-writes.js";
 import { compiledOf } from "../scenarios.js";
@@ -548,7 +549,11 @@ describe("the loss of the city with its etcd members", () => {
         ],
       },
     });
-    const rto = recoveryTimeOf(result, "service/default/db", { horizonUs: 50 * 60e6, hasEtcd: true });
+    const rto = recoveryTimeOf(
+      result,
+      "service/default/db",
+      trialFacts({ horizonUs: 50 * 60e6, hasEtcd: true }),
+    );
     expect([rto.end, Math.floor(rto.value / 60)]).toEqual(["operator", 17]);
     expect(ends.filter((end) => typeof end !== "number")).toEqual([]);
     expect([zones, ...values("rpo", "writesStranded")]).toEqual(["ca", 5, 0]);

@@ -8,6 +8,7 @@ import { quorumOutcomes } from "../../../src/outages/aftermath.js";
 import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
 import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
 import { adviceFor } from "../../../src/remedies/list/list.js";
+import { trialFacts } from "../../hand-made.js";
 import { compiledOf } from "../scenarios.js";
 import { cityLost, cut, lost, TOPOLOGY } from "./disasters.js";
 import { run, runUnpaired, service, workload } from "./harness.js";
@@ -104,7 +105,7 @@ describe("a service outside the cluster", () => {
     ["repair", "orders"],
   ])("has an outage whose end is %s, after a short crash of %j", (end, scope) => {
     const { result } = outcomeOf({ failures: [crash(scope, { for: "20s" })] });
-    const facts = { horizonUs: 900e6, hasEtcd: true };
+    const facts = trialFacts({ horizonUs: 900e6, hasEtcd: true });
     expect(recoveryTimeOf(result, of, facts).end).toBe(end);
     expect(recoveryTimeOf(result, "service/default/web", facts).end).toBe(end);
   });
@@ -124,7 +125,7 @@ describe("a service outside the cluster", () => {
       failures,
       steps: [{ promoteReplica: { of, in: "control" } }],
     });
-    const facts = { horizonUs: 900e6, hasEtcd: false, applications: [of] };
+    const facts = trialFacts({ horizonUs: 900e6, hasEtcd: false, applications: [of] });
     expect(recoveryTimeOf(result, of, facts).end).toBe("repair");
     expect(quorumOutcomes([result], facts)[0]?.lostFor.end).toBe("repair");
   });

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { manualActionFor, recoveryTimeOf } from "../../../src/outages/recovery-time.js";
+import { trialFacts } from "../../hand-made.js";
 import { compiledOf } from "../scenarios.js";
 import { DB, run, runUnpaired, scenarioText, service, withVolumes, workload } from "./harness.js";
 
@@ -62,7 +63,7 @@ describe("Members that need their peers to be Ready", () => {
     const lasting = result.causes?.filter(({ ongoing }) => ongoing).map(({ kind }) => kind) ?? [];
     expect(lasting).toEqual(isStuck ? ["orderedStart"] : []);
     expect(result.conditions?.some(({ untilUs }) => untilUs === null) === true).toBe(isStuck);
-    const facts = { horizonUs: 20 * MINUTE, hasEtcd: true };
+    const facts = trialFacts({ horizonUs: 20 * MINUTE, hasEtcd: true });
     if (isStuck)
       expect(manualActionFor(result, SERVICE, recoveryTimeOf(result, SERVICE, facts), facts)).toBe("yes");
   });

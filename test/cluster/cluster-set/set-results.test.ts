@@ -1,10 +1,20 @@
 import { describe, expect, it } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { withClusterResults } from "../../../src/cluster/cluster-set/set-results.js";
-import { conditionRow, failureRow, type Partly, partly, seconds, valuesOf, WEB } from "../../hand-made.js";
+import {
+  conditionRow,
+  failureRow,
+  type Partly,
+  partly,
+  QUIET_RUN,
+  seconds,
+  valuesOf,
+  WEB,
+} from "../../hand-made.js";
 
 function joined(set: Partly<Replication>, east: Partly<Replication>, west: Partly<Replication>): Replication {
   const empty = {
+    ...QUIET_RUN,
     metrics: [],
     failures: [],
     events: [],

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { manualActionFor, recoveryTimeOf } from "../../../src/outages/recovery-time.js";
+import { trialFacts } from "../../hand-made.js";
 import { run, runUnpaired, scenarioText, service, workload } from "../applications/harness.js";
 import { compiledOf } from "../scenarios.js";
 
@@ -68,7 +69,7 @@ describe("Connections to a former primary", () => {
     ["1h", "unknown"],
   ])("with the lifetime %s need a manual action: %s", (connectionLifetime, expected) => {
     const { result } = run([], specOf({ call: { connectionLifetime } }));
-    const [web, facts] = ["service/default/web", { horizonUs: 20 * MINUTE, hasEtcd: true }];
+    const [web, facts] = ["service/default/web", trialFacts({ horizonUs: 20 * MINUTE, hasEtcd: true })];
     expect(manualActionFor(result, web, recoveryTimeOf(result, web, facts), facts)).toBe(expected);
   });
 

@@ -1,7 +1,7 @@
 /** Workloads on Longhorn, with one node in each of the zones a, b and c. Failures begin at 5m. */
 
 import { describe, expect, it } from "vitest";
-import { NO_FACTS, SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
+import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
 import { present } from "../../../src/base/assert.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
@@ -9,6 +9,7 @@ import { longhornSettingsIn } from "../../../src/kube/read/longhorn-settings.js"
 import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
 import { reducedManifests } from "../../../src/scenario/init/piped.js";
 import { assessed } from "../../check/harness.js";
+import { NO_SIMPLIFICATIONS } from "../../hand-made.js";
 import { app } from "../../outages/company.js";
 import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.js";
 import { run, scenarioText } from "../applications/harness.js";
@@ -257,7 +258,7 @@ describe("the replicas of Longhorn", () => {
     const spec = { ...BASE, failures: isolation(more), longhorn: { nodeDownPodDeletionPolicy: BOTH } };
     const { model, policies } = compiledOf(scenarioText(objects("3"), spec));
     const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_FACTS, undefined),
+      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_SIMPLIFICATIONS, undefined),
     );
     expect(uses.map(({ of }) => of)).toEqual(doubted);
   });

@@ -2,11 +2,12 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { NO_FACTS, SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
+import { SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
 import { describeCluster } from "../../../src/check/cluster.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { inputOf } from "../../check/harness.js";
+import { NO_SIMPLIFICATIONS } from "../../hand-made.js";
 import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.js";
 import { DB, run, runUnpaired, scenarioText, service, workload } from "../applications/harness.js";
 import { clusterOf, compiledOf } from "../scenarios.js";
@@ -245,7 +246,7 @@ describe("the parameters of a StorageClass", () => {
     const spec = { topology, failures: [{ kind: "power", scope: { node: "a-w-0" }, at: "5m" }] };
     const { model, policies } = compiledOf(scenarioText(objectsOf(portworx(repl, "a,b"), ["c"]), spec));
     const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_FACTS, undefined),
+      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_SIMPLIFICATIONS, undefined),
     );
     expect(uses.map(({ of }) => of)).toEqual(doubted);
   });
@@ -384,7 +385,7 @@ describe("the verdict on replicated storage", () => {
     };
     const { model, policies } = compiledOf(scenarioText(objectsOf(portworx("2", zones), ["c"]), spec));
     const uses = policies.flatMap((one) =>
-      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_FACTS, undefined),
+      SIMPLIFICATIONS.survivingVolume.find(simulate(model, one, 0), NO_SIMPLIFICATIONS, undefined),
     );
     expect(uses.map(({ of }) => of)).toContain(OF);
   });

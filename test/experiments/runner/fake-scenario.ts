@@ -1,5 +1,6 @@
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import type { Model, ScenarioModel } from "../../../src/cluster/model/model.js";
+import { QUIET_RUN } from "../../hand-made.js";
 
 /**
  * Returns a stub scenario for tests that replace the simulation with a fake. Its model has only a name, a
@@ -23,10 +24,12 @@ export function replicationOf(
   parts: Partial<Replication> & Pick<Replication, "policy" | "replication">,
 ): Replication {
   return {
+    ...QUIET_RUN,
     seed: "test",
     metrics: [],
     failures: [],
     pods: [],
+    nodes: [],
     series: { intervalUs: 1_000_000, columns: [], rows: [] },
     events: [],
     digest: "0123456789abcdef",

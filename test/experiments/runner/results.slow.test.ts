@@ -94,6 +94,7 @@ function runs(): Replication[] {
           endedUs: null,
           outcome: "running",
           attempts: 1,
+          demand: { priority: 0, cpuCores: 0.5, memoryBytes: 1024, otherRequests: "" },
           message: "",
         },
         {
@@ -108,6 +109,7 @@ function runs(): Replication[] {
 
           outcome: "pending",
           attempts: 3,
+          demand: { priority: 9, cpuCores: 2, memoryBytes: 0, otherRequests: "nvidia.com/gpu=2" },
           message: '0/2 nodes are available: 1 "full", 1 tainted\nretrying',
         },
       ],
@@ -352,9 +354,9 @@ default,0,deployment/shop/web,notReplaced,waitsForNode,1,pods,1800,,"web-7, web-
     expect(
       files["pods.csv"],
     ).toBe(`policy,replication,pod,workload,node,zone,createdSeconds,scheduledSeconds,readySeconds,endedSeconds,outcome,attempts,message,priority,cpuCores,memoryBytes,otherRequests
-default,0,shop/web-1,deployment/shop/web,web-7,production,0,0.0015,2,,running,1,,,,,
+default,0,shop/web-1,deployment/shop/web,web-7,production,0,0.0015,2,,running,1,,0,0.5,1024,
 default,0,shop/web-2,deployment/shop/web,,,0.00001,,,,pending,3,"0/2 nodes are available: 1 ""full"", 1 tainted
-retrying",,,,
+retrying",9,2,0,nvidia.com/gpu=2
 `);
     expect(files["timeseries.csv"]).toBe(`policy,replication,timeSeconds,podsPending,"share, answered"
 default,0,0,1,0.333333333

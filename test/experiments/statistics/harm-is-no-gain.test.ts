@@ -106,7 +106,15 @@ describe("a policy under other losses", () => {
   const tried = (given: FailureOutcome, other: FailureOutcome, sampled = other) => ({
     policy: "p",
     given: [given],
-    trials: [{ survival: "anyCentre" as const, isLoss: true, others: [other], searched: [given, sampled] }],
+    trials: [
+      {
+        survival: "anyCentre" as const,
+        isLoss: true,
+        others: [other],
+        originals: [],
+        searched: [given, sampled],
+      },
+    ],
   });
   const [none, short, long] = [outcome(0), outcome(50), outcome(360)];
 
@@ -120,7 +128,7 @@ describe("a policy under other losses", () => {
   });
 
   it.each([
-    ["failing", outcome(50, { failing: 1 })],
+    ["failing", outcome(50, { failing: 1, peakFailing: 1 })],
     ["objective", outcome(50, { missed: ["rto"] })],
     ["risk", outcome(50, { atRisk: true })],
     ["rpo", outcome(50, {}, { stores: [{ store: "db", rpo: { value: 5 } }] })],

@@ -5,6 +5,7 @@ import { MINUTE } from "../../../src/base/units/time.js";
 import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
 import { type ExplainedState, explainStates } from "../../../src/report/states.js";
 import { type App, app, type Parts, run } from "../../cluster/requests/runs.js";
+import { runFacts } from "../../hand-made.js";
 
 const MANAGED = "controlPlane: { managed: true }";
 const ROLLOUT = "rollouts: [{ at: 2m, deployment: default/web, change: template }]";
@@ -475,7 +476,7 @@ describe("the diagnosis of a bad state", () => {
     const blame = (conditionsWithoutFailures: Replication["conditions"]) =>
       [
         ...explainStates(
-          { ...result, facts: conditionsWithoutFailures ? { conditionsWithoutFailures } : {} },
+          { ...result, facts: runFacts(conditionsWithoutFailures ? { conditionsWithoutFailures } : {}) },
           10 * MINUTE,
         ).values(),
       ].map(({ failures, alsoWithoutFailures }) => [failures, alsoWithoutFailures]);
@@ -485,7 +486,7 @@ describe("the diagnosis of a bad state", () => {
 
     const harmless = result.failures.map((one) => ({ ...one, failure: "other" }));
     const [state] = explainStates(
-      { ...result, unfelt: harmless, facts: { conditionsWithoutFailures: [] } },
+      { ...result, unfelt: harmless, facts: runFacts({ conditionsWithoutFailures: [] }) },
       10 * MINUTE,
     ).values();
     expect(state).toMatchObject({ failures: [], alsoWithoutFailures: false });
@@ -511,7 +512,7 @@ describe("the diagnosis of a bad state", () => {
     );
     const failure = "failures: [{ kind: power, scope: { centre: a }, at: 30s, for: 10s }]";
     const result = run({ ...leak, spec: [MANAGED, failure], horizon: "8m" });
-    const facts = { conditionsWithoutFailures: run(leak).conditions ?? [] };
+    const facts = runFacts({ conditionsWithoutFailures: run(leak).conditions ?? [] });
     expect(statesOf({ ...result, facts })).toContainEqual(
       expect.objectContaining({ cause: "shortage", failures: [], alsoWithoutFailures: true }),
     );

@@ -8,6 +8,7 @@ import { summarise } from "../../../src/experiments/statistics/summary.js";
 import { explainStates } from "../../../src/report/states.js";
 import { summaryOf } from "../../../src/report/summary/summary.js";
 import { app, type Parts, run } from "../../cluster/requests/runs.js";
+import { runFacts, trialFacts } from "../../hand-made.js";
 
 const WEB = "deployment/default/web";
 const MANAGED = "controlPlane: { managed: true }";
@@ -79,15 +80,6 @@ describe("a stalled rollout", () => {
     });
     expect(rolloutOf(result)).toMatchObject({ cause: "overQuota", object: "resourcequota/default/q" });
   });
-
-  it("is explained by the conditions of its pods if it was stored without waits", () => {
-    const result = run({ ...STALLED, horizon: "230s" });
-    const rollout = { progressUs: 2 * MINUTE, waitsFor: "newPods", zeroMaxUnavailable: "25%" } as const;
-    const conditions = (result.conditions ?? []).map((row) =>
-      row.condition === "rollOut" ? { ...row, facts: { total: 1, rollout } } : row,
-    );
-    expect(statesOf({ ...result, conditions, facts: {} })).toEqual(statesOf(result));
-  });
 });
 
 describe("a pod that is Pending without failures too", () => {
@@ -96,7 +88,7 @@ describe("a pod that is Pending without failures too", () => {
   const deletion =
     "actors: [{ name: remove, when: { nodeNotReadyFor: 10s }, do: [{ deleteNode: observed }] }]";
   const stateIn = (result: Replication, { conditions = [] }: Replication) =>
-    statesOf({ ...result, facts: { conditionsWithoutFailures: conditions } }).find(({ of }) =>
+    statesOf({ ...result, facts: runFacts({ conditionsWithoutFailures: conditions }) }).find(({ of }) =>
       of.endsWith("/x"),
     );
 
@@ -117,6 +109,7 @@ describe("the summary of a missed bound", () => {
     const scenario = { name: "", seed: "", question: "", warmUpUs: MINUTE, horizonUs: 12 * MINUTE };
     const { facts } = summaryOf({
       ...scenario,
+      trialFacts: trialFacts({ horizonUs: scenario.horizonUs }),
       policies,
       replications: 1,
       runs: [result],

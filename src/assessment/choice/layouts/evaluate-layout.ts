@@ -12,11 +12,7 @@ import type { Problem } from "../../../base/problem.js";
 import type { CommitLatency } from "../../../cluster/etcd/commit-latency.js";
 import type { VariantVerdict } from "../../../experiments/execution/kind.js";
 import type { ExperimentHeader } from "../../../experiments/runner/experiment.js";
-import {
-  NO_CONTEXT,
-  narrowedTo,
-  type ObjectiveContext,
-} from "../../../experiments/runner/objective-context.js";
+import { narrowedTo, type ObjectiveContext } from "../../../experiments/runner/objective-context.js";
 import {
   evaluateObjectives,
   isUntested,
@@ -42,18 +38,15 @@ import type { LayoutView } from "./layouts-view.js";
 export interface DescribedLayout {
   readonly header: ExperimentHeader;
   readonly question: string;
-  /** Shards of version 0.3.0 and earlier lack them. */
-  readonly facts?: TrialFacts;
-  readonly sketch?: LayoutSketch;
+  readonly facts: TrialFacts;
+  readonly sketch: LayoutSketch;
   readonly objectives: readonly Objective[];
-  /** Older shards lack it. */
-  readonly context?: ObjectiveContext;
+  readonly context: ObjectiveContext;
   /** Set without `--objectives`. The objectives then guide the choice and its label, but not the exit code or the tables. */
   readonly isAdvisory?: true;
   /** Set if `seatrial run` would have several of its failures in one run. */
   readonly combinesFailures?: true;
-  /** Older shards lack it. */
-  readonly unmodelled?: readonly Problem[];
+  readonly unmodelled: readonly Problem[];
 }
 
 /** What was simulated of a layout. */
@@ -86,7 +79,7 @@ export function evaluateLayout(
   { latencies, failures }: LayoutRuns,
   { findings, chosenRuns = [] }: Partial<ChallengeRecord> = {},
 ): EvaluatedLayout {
-  const { header, question, sketch, objectives, isAdvisory, facts, context = NO_CONTEXT } = layout;
+  const { header, question, sketch, objectives, isAdvisory, facts, context } = layout;
   const summarised = failures.map((failure) => withChosenRuns(failure, chosenRuns, header));
   const neverMeasured = objectives.filter((objective) =>
     summarised.every(({ summary }) => isUntested(objective, summary)),
@@ -94,9 +87,7 @@ export function evaluateLayout(
   const failureNames = failures.map(({ name }) => name);
   const evaluated = summarised.map((failure) => {
     const verdicts = verdictsUnder(failure, layout, neverMeasured);
-    const trialFacts = facts
-      ? factsUnder(facts, failure.name, failureNames)
-      : { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
+    const trialFacts = factsUnder(facts, failure.name, failureNames);
     return {
       failure: failure.name,
       verdicts,
@@ -104,7 +95,7 @@ export function evaluateLayout(
     };
   });
 
-  const hasStandby = sketch?.sites.some(({ centres }) => centres.some(({ isStandby }) => isStandby)) === true;
+  const hasStandby = sketch.sites.some(({ centres }) => centres.some(({ isStandby }) => isStandby));
   const cells = evaluated.map(({ failure, result }) => ({ failure, result, hasStandby }));
   const [policy = ""] = header.policies;
   const untested = objectives.flatMap((objective) => untestedVerdicts(objective, policy, context));
@@ -138,7 +129,7 @@ function withChosenRuns(
 
 function verdictsUnder(
   { runs, summary }: SummarisedFailure,
-  { header, objectives, context = NO_CONTEXT }: DescribedLayout,
+  { header, objectives, context }: DescribedLayout,
   neverMeasured: readonly Objective[],
 ): Verdict[] {
   // A Service that was already down has no recovery time either, but its objectives still apply.

@@ -119,15 +119,15 @@ function uncarriedFraction(cell: LayoutCell): number {
 
 /** Returns no criterion unless every layout has a whole price, in the same currency. */
 export function lowestPrice(layouts: readonly RatedLayout[]): LayoutCriterion[] {
-  const currencyOf = ({ sketch }: RatedLayout): string => sketch?.currency ?? "";
+  const currencyOf = ({ sketch }: RatedLayout): string => sketch.currency ?? "";
   // The price of a layout with `network.standby` lacks the standby's nodes.
   const hasWholePrice = ({ sketch, cells }: RatedLayout): boolean =>
-    sketch?.pricePerHour !== undefined && !cells.some(({ hasStandby }) => hasStandby);
+    sketch.pricePerHour !== undefined && !cells.some(({ hasStandby }) => hasStandby);
   const hasCommonCurrency = (layout: RatedLayout): boolean =>
     layouts.every((rival) => commonCurrency(currencyOf(layout), currencyOf(rival)) !== undefined);
   if (!layouts.every(hasWholePrice) || !layouts.every(hasCommonCurrency)) return [];
   // The price is rounded, because equal sums can differ in their last bit.
-  return [{ merit: "price", cost: ({ sketch }) => Number(sketch?.pricePerHour?.toPrecision(12)) }];
+  return [{ merit: "price", cost: ({ sketch }) => Number(sketch.pricePerHour?.toPrecision(12)) }];
 }
 
 /** Counts the shared failures whose worst consequence is one of `shortfalls`. */

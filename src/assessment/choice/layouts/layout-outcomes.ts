@@ -95,7 +95,7 @@ export function lossesOf({ stores }: FailureOutcome): StoreOutcome[] {
 
 /** Whether any of the layouts has several clusters. */
 export function hasClusters(layouts: readonly LayoutView[]): boolean {
-  return layouts.some(({ sketch }) => (sketch?.clusters?.length ?? 0) > 1);
+  return layouts.some(({ sketch }) => sketch.clusters.length > 1);
 }
 
 export function cellOf({ cells }: LayoutView, failure: string): LayoutCell | undefined {
@@ -112,6 +112,6 @@ export function failuresOf({ layouts }: LayoutsView): string[] {
  * happens to run, or by the distances, which etcd's latency shows without such noise.
  */
 export function isReplicatedDifferently(application: string, layouts: readonly LayoutView[]): boolean {
-  const modes = layouts.map(({ sketch }) => sketch?.replication?.find(({ of }) => of === application)?.mode);
+  const modes = layouts.map(({ sketch }) => sketch.replication.find(({ of }) => of === application)?.mode);
   return new Set(modes).size > 1;
 }

@@ -5,14 +5,14 @@
 
 export interface LayoutSketch {
   readonly sites: readonly { readonly name: string; readonly centres: readonly SketchCentre[] }[];
-  /** How each application with a primary replicates its writes. The shards of older versions have none. */
-  readonly replication?: readonly { readonly of: string; readonly pods: number; readonly mode: string }[];
+  /** How each application with a primary replicates its writes. */
+  readonly replication: readonly { readonly of: string; readonly pods: number; readonly mode: string }[];
   /** The price of the initial nodes and the control planes. It is undefined unless all nodes have one. */
   readonly pricePerHour?: number;
   /** Set if the price lacks a control plane, because the scenario gives none for it. */
   readonly omitsControlPlane?: true;
-  /** The shards of older versions have none. A centre of `network.standby` is in none of them. */
-  readonly clusters?: readonly SketchCluster[];
+  /** A centre of `network.standby` is in none of them. */
+  readonly clusters: readonly SketchCluster[];
   readonly currency?: string | undefined;
 }
 

@@ -10,8 +10,7 @@ import type { LayoutSketch } from "./layout-sketch.js";
 export interface LayoutView {
   readonly name: string;
   readonly question: string;
-  /** The shards of older versions have none. */
-  readonly sketch?: LayoutSketch | undefined;
+  readonly sketch: LayoutSketch;
   /** The latencies of an etcd write from each centre, without any failure. */
   readonly latencies: readonly CommitLatency[];
   readonly cells: readonly LayoutCell[];

@@ -14,7 +14,7 @@ import { recoveryTimeOf } from "../../../outages/recovery-time.js";
 import { isChosen } from "../../challenge/chosen-runs.js";
 import { brokenRulesIn } from "../../judgement/isolation.js";
 import { isMissed } from "../../judgement/judge.js";
-import { factsOf, judgePolicy } from "../../judgement/judge-scenario.js";
+import { judgePolicy } from "../../judgement/judge-scenario.js";
 import { isJobFailure } from "../../judgement/run-conditions.js";
 import { fails } from "../../label.js";
 import type { ScenarioResults } from "../../scenario-results.js";
@@ -96,7 +96,7 @@ function slowRecoveryRuns(
 
   // The very slowest run can be one of the challenge, although the scenario's own runs show the fault too.
   const { isOtherLoss: _, isSampled: _isSampled, ...row } = slowest;
-  const facts = factsOf(results);
+  const facts = results.trialFacts;
   const [mostOften] = coveredFailuresOf(results, policy)
     .map(({ failure }): FaultRuns & { readonly count: number } => {
       const runs = ownRunsUnder(results, policy, failure);

@@ -62,7 +62,7 @@ async function challengeVariant(
       policy: candidate.policy,
       replication: run.replication,
       metrics: run.metrics,
-      facts: { hasChosenPlacement: true as const, ...(run.facts?.state && { state: run.facts.state }) },
+      facts: { hasChosenPlacement: true as const, ...(run.facts.state && { state: run.facts.state }) },
       outcomeJson: outcomeJsonOf(run, facts),
     }),
   );

@@ -144,7 +144,7 @@ function confirmingPlan(
     },
     keep: (output, id) => ({
       ...plan.keep(output, { ...id, variant: entrantAt(pair, id.variant).variant }),
-      facts: { randomness: output.facts?.randomness ?? "cluster" },
+      facts: { randomness: output.facts.randomness ?? "cluster" },
     }),
   };
 }

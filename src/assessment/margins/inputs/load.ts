@@ -59,7 +59,7 @@ function isAboutRequests({ services }: MarginOutage): boolean {
 
 /** The fraction of the pods that the failures left, which is how busy they may be if nothing replaces the others. */
 function survivingFraction({ run }: MarginOutage): number {
-  const podsBefore = sumOf(run.facts?.workloadPods ?? [], ({ countBefore }) => countBefore);
+  const podsBefore = sumOf(run.facts.workloadPods ?? [], ({ countBefore }) => countBefore);
   const podsLost = sumOf(run.failures, ({ capacity }) => capacity?.lostPods ?? 0);
   return podsLost < podsBefore ? 1 - podsLost / podsBefore : 1;
 }

@@ -160,7 +160,7 @@ function raising(
 /** A container without a limit in its manifest can have the default of a LimitRange. */
 function raisingCpuLimit(factor: bigint): Proposal {
   return (situation) => {
-    const { causes = [] } = situation.run;
+    const { causes } = situation.run;
     const { cores } = defaultCpuLimitIn(causes.filter(({ object }) => object === situation.subject)) ?? {};
     const byDefault = cores === undefined ? undefined : fromMilli(Math.round(cores * 1_000));
     const limits = (written: Quantity | undefined): Quantity | undefined => {

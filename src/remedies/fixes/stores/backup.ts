@@ -107,7 +107,7 @@ function restoreStep(situation: Situation): ReturnType<Proposal> {
   const [successor] = loss?.successors ?? [];
   if (loss === undefined || successor === undefined) {
     // A loss of data has no cause of its own, so the trigger is the outage that comes with it.
-    const cause = situation.cause ?? run.causes?.find(({ object }) => object === of);
+    const cause = situation.cause ?? run.causes.find(({ object }) => object === of);
     if (cause === undefined) return undefined;
     const { namespace, name } = parseSubject(cause.of);
     const site = homeOf(situation);

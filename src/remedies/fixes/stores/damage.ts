@@ -52,7 +52,7 @@ export function damageIn({ files, model, run, failures, subject }: Situation): D
     .filter(({ targets }) => targets.some((target) => target.kind === "store" && target.of === name))
     .map((failure) => classifyInScenario(failure, model));
   // The objectives on a storage class are usually those on the workloads that have their volumes in it.
-  const causes = (run.causes ?? []).filter(
+  const causes = run.causes.filter(
     (cause) => storeOf(cause.object, [store]) !== undefined || cause.facts?.storage?.of === name,
   );
   const services = causes.flatMap(({ of }) => [of, ...(run.backends?.[of] ?? [])]);

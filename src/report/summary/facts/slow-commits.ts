@@ -8,7 +8,7 @@ import type { Fact, FactSources } from "./fact.js";
 const STATED_MAX_US = 5 * SECOND;
 
 export function slowCommitFacts({ results }: FactSources): Fact[] {
-  const slowed = results.runs.flatMap(({ facts }) => facts?.slowedCommits ?? []);
+  const slowed = results.runs.flatMap(({ facts }) => facts.slowedCommits ?? []);
   const [worst] = slowed.sort((a, b) => b.meanUs - a.meanUs);
   if (worst === undefined) return [];
   const { of, meanUs, usualUs } = worst;

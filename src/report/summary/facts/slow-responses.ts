@@ -4,7 +4,7 @@ import { reasonSentence } from "../reason-text.js";
 import type { Fact, FactSources } from "./fact.js";
 
 export function slowResponseFacts({ input, results }: FactSources): Fact[] {
-  const [slowest] = overloadsIn(results.runs, input.trialFacts ?? {});
+  const [slowest] = overloadsIn(results.runs, input.trialFacts);
   if (slowest === undefined) return [];
   const sentences = [reasonSentence(slowest)];
   return [

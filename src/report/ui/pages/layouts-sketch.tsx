@@ -40,7 +40,7 @@ export function sketchWidth(sketch: LayoutSketch): number {
 /** Explains the marks that occur in these sketches. */
 export function sketchLegend(sketches: readonly LayoutSketch[]): string {
   const centres = sketches.flatMap(({ sites }) => sites.flatMap((site) => site.centres));
-  const clusters = showsClusters(sketches) ? sketches.flatMap((sketch) => sketch.clusters ?? []) : [];
+  const clusters = showsClusters(sketches) ? sketches.flatMap((sketch) => sketch.clusters) : [];
   return [
     ...(centres.some(({ voters }) => voters > 0) ? ["● etcd"] : []),
     ...(centres.some(({ learners }) => learners > 0) ? ["○ learner"] : []),
@@ -92,7 +92,7 @@ function barsOf(sketch: LayoutSketch): Bar[] {
   let left = 0;
   for (const { centres } of sketch.sites) {
     for (const [index, { name, isStandby }] of centres.entries()) {
-      const cluster = sketch.clusters?.find((one) => one.centres.includes(name));
+      const cluster = sketch.clusters.find((one) => one.centres.includes(name));
       const [x, width, last] = [left + PADDING + index * step, step - PADDING, bars.at(-1)];
       if (cluster !== undefined && last?.cluster === cluster) last.width = x + width - last.x;
       else if (cluster !== undefined || isStandby) bars.push({ cluster, x, width });

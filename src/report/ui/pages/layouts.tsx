@@ -17,15 +17,14 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
     setSelected(cell);
     requestAnimationFrame(() => details.current?.firstElementChild?.scrollIntoView({ block: "nearest" }));
   };
-  const sketches = layouts.flatMap(({ sketch }) => sketch ?? []);
+  const sketches = layouts.map(({ sketch }) => sketch);
   const width = Math.max(0, ...sketches.map(sketchWidth));
   const hasClusters = showsClusters(sketches);
   const picture = {
     title: sketchLegend(sketches),
     width,
     height: sketchHeight(hasClusters),
-    draw: (row: number) =>
-      layouts[row]?.sketch && <Sketch sketch={layouts[row].sketch} hasClusters={hasClusters} />,
+    draw: (row: number) => layouts[row] && <Sketch sketch={layouts[row].sketch} hasClusters={hasClusters} />,
   };
   return (
     <Page name={name} actions={<PrintButton />}>

@@ -16,6 +16,7 @@ import { summarise } from "../../../../src/experiments/statistics/summary.js";
 import { diagnoseOutage } from "../../../../src/outages/diagnosis/diagnose.js";
 import { diagnoseStates, rootCauseOf } from "../../../../src/outages/diagnosis/states.js";
 import { firstFailureUs, rowsOf } from "../../../../src/outages/recovery-time.js";
+import { trialFactsOf } from "../../../../src/outages/trial-facts.js";
 import { shownStages } from "../../../../src/report/phrases/stages.js";
 import { summaryOf } from "../../../../src/report/summary/summary.js";
 import type { Summary } from "../../../../src/report/summary/types.js";
@@ -38,10 +39,21 @@ function seriesOf({ series }: Replication, column: string, fromUs = 0): number[]
     : series.rows.slice(Math.ceil(fromUs / series.intervalUs)).map((row) => row[index] ?? 0);
 }
 
-export function summaryOfRun(run: Replication, { name, seed, warmUpUs, horizonUs }: Model): Summary {
+export function summaryOfRun(run: Replication, model: Model): Summary {
+  const { name, seed, warmUpUs, horizonUs } = model;
   const policies = [run.policy];
   const tables = { runs: [run], summary: summarise(policies, [run]).rows, comparison: [], objectives: [] };
-  return summaryOf({ name, seed, question: "", policies, warmUpUs, horizonUs, replications: 1, ...tables });
+  return summaryOf({
+    name,
+    seed,
+    question: "",
+    policies,
+    warmUpUs,
+    horizonUs,
+    replications: 1,
+    trialFacts: trialFactsOf(model),
+    ...tables,
+  });
 }
 
 /** Returns each recovery from a failure, and each period in which one cause made the requests to a Service fail. */
