@@ -22,6 +22,7 @@ import { FileRecord, RECORD_FILE } from "../../src/experiments/results/file-reco
 import { journalHead, setJournalAside } from "../../src/experiments/runner/journal-folder.js";
 import { readForecast } from "../../src/kube/read/forecast.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { readTableContent } from "../../src/kube/read/table-file.js";
 import { readUsage } from "../../src/kube/read/usage.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { swf } from "../../src/kube/traces/swf.js";
@@ -294,7 +295,7 @@ function readStoredPrices(path: string): void {
 
 function readStoredForecast(path: string): void {
   const forecast = withoutErrors((problems) =>
-    readForecast(userFiles().readFile(path) ?? "", path, problems),
+    readForecast(readTableContent(path, userFiles(), {}) ?? "", path, problems),
   );
   expect(forecast?.months).toBeGreaterThan(0);
 }

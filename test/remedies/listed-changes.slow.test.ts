@@ -31,9 +31,9 @@ it.each(FIX_NAMES)("the listed changes of %s have the whole patch and the whole 
     const original = new ChangeSet(await new Project({ "scenario.yaml": scenario }).open());
     const model = await modelOf(original);
     const wanted = {
-      run: partly<DiagnosedNeed["run"]>(QUIET_RUN),
       fix,
       ...partly<object>(asked),
+      run: { ...QUIET_RUN, ...asked.run },
       model,
       failures: model.failures,
     } as DiagnosedNeed;

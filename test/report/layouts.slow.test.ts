@@ -330,7 +330,7 @@ describe("the table of layouts", () => {
   it("shows the worst run, with the RPO as a duration", () => {
     const runs = [losing(recovers(30), 2), losing(recovers(90, 1), 1)];
     const { lines } = compared(layout("a", { zone: runs }), layout("b", { zone: [NEVER] }));
-    expect(lines().join("\n")).toMatch(/^a ✓ +1m 30s .*\n +db RPO 2s$/m);
+    expect(lines().join("\n")).toMatch(/^a ✓ +0 +1m 30s .*\n +db RPO 2s$/m);
   });
 
   it("has the failure that the verdict names, and counts only recoveries without help", () => {
@@ -345,7 +345,7 @@ describe("the table of layouts", () => {
       layout("in-one", { site: [repaired], centre: [repaired] }),
     );
     expect(text).toContain("Avoid in-town: under site,");
-    expect(lines().join("\n")).toMatch(/^in-town +until repair +1m /m);
+    expect(lines().join("\n")).toMatch(/^in-town +0 +until repair +1m /m);
     expect(JSON.stringify(rows()[1])).toContain("recovers by itself from 1 of 2");
   });
 
