@@ -1,11 +1,13 @@
 /** A file that is input is refused at its first invalid byte. Other files may have any encoding. */
 import { describe, expect, it } from "vitest";
+import type { Omission } from "../../src/base/problem.js";
 import { readJsonStream } from "../../src/kube/read/json-stream.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { readUsage } from "../../src/kube/read/usage.js";
 import { RowProblems } from "../../src/kube/traces/format.js";
 import { LineFeeder } from "../../src/kube/traces/lines.js";
+import { readPlainFile } from "../../src/repository/render/documents.js";
 import { findManifests } from "../../src/scenario/init/manifests.js";
 
 const latin1 = (text: string): Uint8Array => Buffer.from(text, "latin1");
@@ -42,5 +44,8 @@ describe("a byte that is not UTF-8", () => {
     ]);
     const { errors, notes } = findManifests(["repo"], from);
     expect([errors, notes]).toMatchObject([[{ file: "repo/shop.yaml", line: 1 }], []]);
+    const gaps: Omission[] = [];
+    for (const name of ["api.yaml", "names.json", "shop.yaml"]) readPlainFile(`repo/${name}`, from, gaps);
+    expect(gaps).toMatchObject([{ subject: "repo/shop.yaml", line: 1 }]);
   });
 });

@@ -60,7 +60,9 @@ function readParts(
   const controlCharacter = CONTROL_CHARACTERS.exec(clean);
   if (controlCharacter !== null) {
     const { line, column } = lineAndColumn(clean, controlCharacter.index);
-    const message = `expected text, found the control character ${showValue(controlCharacter[0])}`;
+    // UTF-32 has zero bytes, and so has UTF-16 without a byte order mark.
+    const remedy = controlCharacter[0] === "\0" ? ": save the file as UTF-8" : "";
+    const message = `expected text, found the control character ${showValue(controlCharacter[0])}${remedy}`;
     problems.add({ file, line, column, path: "", message, severity: "error" });
     return documents;
   }

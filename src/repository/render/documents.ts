@@ -1,4 +1,5 @@
 /** Reads the files of a source, and gives rendered objects their positions in those files. */
+
 import type { Omission, Problem } from "../../base/problem.js";
 import { isMapping, textAt, valueAt } from "../../base/units/plain-data.js";
 import type { FileSource } from "../../kube/read/file-source.js";
@@ -6,6 +7,7 @@ import { readDocuments } from "../../kube/read/json-documents.js";
 import { CLUSTER_SCOPED, omittedPath } from "../../kube/read/omissions.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { Problems } from "../../kube/read/problems.js";
+import { isUndecodedError } from "../../kube/read/undecoded.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
 import { readManifestYaml } from "../../kube/read/yaml-reader.js";
 import { RenderFailure } from "./failure.js";
@@ -16,6 +18,9 @@ export function readPlainFile(file: string, from: FileSource, gaps: Omission[]):
   const documents = [...readDocuments(file, from, problems)];
   const error = problems.list().find(({ severity }) => severity === "error");
   if (error === undefined) return documents;
+  // The encoding of another tool's file does not matter.
+  const hasObjects = documents.some(({ data }) => textAt(data, "apiVersion") !== "");
+  if (!hasObjects && problems.errors().every(isUndecodedError)) return documents;
   const isUnreadable = error.line === undefined && /\.ya?ml$/.test(file) && from.readFile(file) === undefined;
   const reason = isUnreadable
     ? "it cannot be read; if it is a link that leaves the repository, replace it with a copy"

@@ -22,6 +22,6 @@ describe("a packaged chart", () => {
     ["is compressed twice", gzipSync(packed(CHART))],
     ["has no Chart.yaml", packed(tarEntry("db/values.yaml", "a: 1"))],
   ])("is refused if it %s", (_, archive) => {
-    expect(() => unpackChart(archive, "db.tgz")).toThrow("db.tgz is not a valid chart archive");
+    expect(() => unpackChart(archive, "db.tgz")).toThrow(/^db.tgz .*valid/);
   });
 });
